@@ -73,6 +73,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Lets so many callers go on at a time.</summary>
     public Turns NewTurns(int places) => new(places, _options.Resumption);
 
+    /// <inheritdoc cref="StoreOptions.Resumption"/>
+    public TaskCreationOptions Resumption => _options.Resumption;
+
     /// <summary>Makes the caller the only one who may write a key, and loads it. Waits for a commit of the key that is under way.</summary>
     /// <exception cref="StoreRefusedException">The key can't be stored: it is too long, or not valid Unicode.</exception>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -163,12 +166,18 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken giveUp) => WaitAsync(
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken giveUp) =>
+        PostponeAsync(key, message, tries, due, isUrgent: false, giveUp);
+
+    /// <summary>The same; one that is urgent does not wait behind reads. A node has one such at a time.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => WaitAsync(
         async () =>
         {
             await _database.PostponeAsync(key, message, tries, due).ConfigureAwait(false);
             return true;
         },
+        isUrgent,
         giveUp);
 
     /// <inheritdoc cref="IStateDatabase.NoteReminderAsync"/>
@@ -226,12 +235,14 @@ internal sealed class StateStore : IAsyncDisposable
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken giveUp) =>
         key.Fault() is null ? WaitAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
 
-    private async Task<T> WaitAsync<T>(Func<Task<T>> attempt, CancellationToken giveUp)
+    private Task<T> WaitAsync<T>(Func<Task<T>> attempt, CancellationToken giveUp) => WaitAsync(attempt, isUrgent: false, giveUp);
+
+    private async Task<T> WaitAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken giveUp)
     {
         try
         {
             return Interlocked.Increment(ref _reading) <= _options.MaxWaiting
-                ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, giveUp), _options, giveUp).ConfigureAwait(false)
+                ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, giveUp), _options, giveUp).ConfigureAwait(false)
                 : throw new StoreUnavailableException($"{_options.MaxWaiting} read from the store already.");
         }
         finally
@@ -240,9 +251,9 @@ internal sealed class StateStore : IAsyncDisposable
         }
     }
 
-    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> attempt, CancellationToken giveUp)
+    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken giveUp)
     {
-        if (!await _readers.TakeAsync(giveUp).ConfigureAwait(false))
+        if (!await _readers.TakeAsync(isUrgent, giveUp).ConfigureAwait(false))
         {
             throw new DatabaseException(DatabaseFault.Delayed, "The store is busy with other reads.");
         }

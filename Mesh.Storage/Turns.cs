@@ -6,11 +6,14 @@ namespace Mesh.Storage;
 internal sealed class Turns(int places, TaskCreationOptions resumption)
 {
     private readonly Lock _lock = new();
-    private Queue<TaskCompletionSource<bool>>? _waiting; // with those that have given up
+    private LinkedList<TaskCompletionSource<bool>>? _waiting; // with those that have given up
     private int _free = places;
 
     /// <summary>Waits for a place, which the caller then has to <see cref="Release"/>; false if it has given up.</summary>
-    public ValueTask<bool> TakeAsync(CancellationToken giveUp)
+    public ValueTask<bool> TakeAsync(CancellationToken giveUp) => TakeAsync(isUrgent: false, giveUp);
+
+    /// <summary>The same; one that is urgent goes before all that wait.</summary>
+    public ValueTask<bool> TakeAsync(bool isUrgent, CancellationToken giveUp)
     {
         TaskCompletionSource<bool> turn;
         lock (_lock)
@@ -21,7 +24,8 @@ internal sealed class Turns(int places, TaskCreationOptions resumption)
             }
 
             turn = new(resumption);
-            (_waiting ??= new()).Enqueue(turn);
+            _waiting ??= new();
+            _ = isUrgent ? _waiting.AddFirst(turn) : _waiting.AddLast(turn);
         }
 
         return WaitAsync(turn, giveUp);
@@ -50,11 +54,14 @@ internal sealed class Turns(int places, TaskCreationOptions resumption)
         {
             lock (_lock)
             {
-                if (_waiting is null || !_waiting.TryDequeue(out next))
+                next = _waiting?.First?.Value;
+                if (next is null)
                 {
                     _free++;
                     return;
                 }
+
+                _waiting!.RemoveFirst();
             }
         }
         while (!next.TrySetResult(true));

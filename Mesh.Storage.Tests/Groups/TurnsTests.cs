@@ -5,6 +5,19 @@ public sealed class TurnsTests
     private readonly Turns _turns = new(1, TaskCreationOptions.None);
 
     [Fact]
+    public async Task OneThatIsUrgentGoesFirst()
+    {
+        var turns = new Turns(1, TaskCreationOptions.RunContinuationsAsynchronously);
+        Assert.True(turns.TryTake());
+        var (early, urgent) = (turns.TakeAsync(default).AsTask(), turns.TakeAsync(isUrgent: true, default).AsTask());
+
+        turns.Release();
+
+        Assert.Same(urgent, await Task.WhenAny(early, urgent));
+        Assert.False(early.IsCompleted);
+    }
+
+    [Fact]
     public async Task EachGetsItsTurnInTheOrderInWhichItCame()
     {
         Assert.True(await _turns.TakeAsync(default));

@@ -89,91 +89,71 @@ internal sealed partial class DurableKeyHandler<TState>
     {
         var messages = await store.Store.TakeAsync(key, patience.OrStopped).ConfigureAwait(false);
         var changes = loaded.Begin(service.Class, store);
-        var (ran, isAlone, failed) = (0, false, new List<(StoredMessage Message, MailFault Fault)>(0));
-        try
+        var (ran, failed) = (0, new List<(StoredMessage Message, MailFault Fault)>(0));
+        foreach (var message in messages)
         {
-            foreach (var message in messages)
+            var tries = _taken.TriesOf(message);
+            var step = MailRules.Judge(tries.Failures, tries.UnknownEnds);
+            if (ran > 0 && (run.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MostSentBytes))
             {
-                var tries = _taken.TriesOf(message);
-                var step = MailRules.Judge(tries.Failures, tries.UnknownEnds);
-                if (ran > 0 && (run.MustCommit || step == MailStep.RunAlone || changes.SentBytes > MailRules.MostSentBytes))
-                {
-                    break;
-                }
-
-                if (step == MailStep.RunAlone)
-                {
-                    if (!store.TryRunSuspect())
-                    {
-                        _ = LookAgainAsync();
-                        return null; // those behind it wait as well: they keep their order
-                    }
-
-                    isAlone = true;
-                    var begun = tries with { UnknownEnds = tries.UnknownEnds + 1 };
-                    _taken.OnStored(message.Name, begun);
-                    await PostponeAsync(message.Name, begun, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false);
-                }
-
-                ran++;
-                var fault = step == MailStep.Park ? MailFault.EndedProcesses : await DeliverAsync(message, changes, run).ConfigureAwait(false);
-                if (fault is null)
-                {
-                    changes.Consume(message.Name);
-                }
-                else if (step == MailStep.Park || !run.IsInterrupted)
-                {
-                    failed.Add((message, fault.Value));
-                }
-                else
-                {
-                    await PostponeAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false); // its try does not count
-                    _taken.Remove(message.Name);
-                }
-
-                if (isAlone)
-                {
-                    if (fault is null) // its process may still end before the commit, and not for its sake
-                    {
-                        await PostponeAsync(message.Name, tries with { UnknownEnds = 0 }, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false);
-                        _taken.Remove(message.Name);
-                    }
-
-                    break;
-                }
+                break;
             }
 
-            var result = changes.IsChangeOf(loaded)
-                ? await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Unavailable).ConfigureAwait(false) // they keep their order, and wait
-                : new(CommitOutcome.Committed);
-            if (result.Outcome == CommitOutcome.Committed)
+            if (!TryBegin(message, tries, step))
             {
-                changes.Consumed.ToList().ForEach(_taken.Remove);
-            }
-            else if (result.Outcome == CommitOutcome.Refused)
-            {
-                run.RunsAlone = true;
-                if (changes.Consumed.Count == 1)
-                {
-                    var refused = messages.First(message => message.Name == changes.Consumed[0]);
-                    failed.Add((refused, new(result.Detail ?? "the store does not accept what it changed.")));
-                }
+                return null; // those behind it wait as well: they keep their order
             }
 
-            foreach (var (message, fault) in failed)
+            ran++;
+            var fault = step switch
             {
-                await SetAsideAsync(message, _taken.TriesOf(message), fault).ConfigureAwait(false);
+                MailStep.Park => MailFault.EndedProcesses,
+                MailStep.RunAlone => await DeliverSuspectAsync(message, tries, changes, run).ConfigureAwait(false),
+                _ => await DeliverAsync(message, changes, run).ConfigureAwait(false),
+            };
+            if (fault is null)
+            {
+                changes.Consume(message.Name);
+            }
+            else if (step == MailStep.Park || !run.IsInterrupted)
+            {
+                failed.Add((message, fault.Value));
+            }
+            else
+            {
+                await PostponeAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false); // its try does not count
+                _taken.Remove(message.Name);
             }
 
-            return messages.Count == 0 ? null : result;
-        }
-        finally
-        {
-            if (isAlone)
+            if (step == MailStep.RunAlone)
             {
-                store.EndSuspect();
+                break;
             }
         }
+
+        var result = changes.IsChangeOf(loaded)
+            ? await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Unavailable).ConfigureAwait(false) // they keep their order, and wait
+            : new(CommitOutcome.Committed);
+        if (result.Outcome == CommitOutcome.Committed)
+        {
+            changes.Consumed.ToList().ForEach(_taken.Remove);
+        }
+        else if (result.Outcome == CommitOutcome.Refused)
+        {
+            run.RunsAlone = true;
+            if (changes.Consumed.Count == 1)
+            {
+                var refused = messages.First(message => message.Name == changes.Consumed[0]);
+                failed.Add((refused, new(result.Detail ?? "the store does not accept what it changed.")));
+            }
+        }
+
+        foreach (var (message, fault) in failed)
+        {
+            await SetAsideAsync(message, _taken.TriesOf(message), fault).ConfigureAwait(false);
+        }
+
+        return messages.Count == 0 ? null : result;
     }
 
     /// <summary>Runs a message; returns why it failed, or null.</summary>
@@ -231,10 +211,10 @@ internal sealed partial class DurableKeyHandler<TState>
         return PostponeAsync(message.Name, new(tries, UnknownEnds: 0), due);
     }
 
-    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due)
+    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent = false)
     {
         using var patience = new StorePatience(store.Clock, MailRules.StoreTime, stopping);
-        await store.Store.PostponeAsync(key, message, tries.Stored, due, patience.Token).ConfigureAwait(false);
+        await store.Store.PostponeAsync(key, message, tries.Stored, due, isUrgent, patience.Token).ConfigureAwait(false);
     }
 
     /// <summary>Says of messages that this node leaves to the next owner that it has not ended with them.</summary>
@@ -250,16 +230,6 @@ internal sealed partial class DurableKeyHandler<TState>
         catch (StoreUnavailableException)
         {
             // The next owner runs them one by one.
-        }
-    }
-
-    /// <summary>Looks at the mail again when another suspect may have run.</summary>
-    private async Task LookAgainAsync()
-    {
-        await Task.Delay(MailRules.SuspectPause, store.Clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!stopping.IsCancellationRequested)
-        {
-            await _looks.AskAsync().ConfigureAwait(false);
         }
     }
 

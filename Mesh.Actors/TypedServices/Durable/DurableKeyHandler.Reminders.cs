@@ -32,9 +32,9 @@ internal sealed partial class DurableKeyHandler<TState>
             return await RunReminderAsync(loaded, run, name, reminder).ConfigureAwait(false);
         }
 
-        if (!store.TryRunSuspect())
+        if (!store.Suspects.TryBegin())
         {
-            _ = LookAgainAsync();
+            QueueAsSuspect();
             return null;
         }
 
@@ -44,7 +44,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
         finally
         {
-            store.EndSuspect();
+            store.Suspects.End();
         }
     }
 

@@ -35,8 +35,8 @@ internal static class MailRules
     /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
     public const int MostUnknownEnds = 2;
 
-    /// <summary>How long a suspect waits that finds another one at work on its node.</summary>
-    public static readonly TimeSpan SuspectPause = TimeSpan.FromMilliseconds(100);
+    /// <summary>After this time a node that lives has stored the end of a message that it has begun.</summary>
+    public static readonly TimeSpan EndIsKnownAfter = CallTime + StoreTime;
 
     /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);

@@ -8,13 +8,10 @@ internal sealed partial class NodeStore
 {
     private readonly ConcurrentDictionary<string, TimeSpan> _sweeps = new(); // since when, in monotonic time
 
-    private int _suspects; // 0 or 1
+    private Suspects? _suspects;
 
-    /// <summary>Lets a message or a reminder run that may have ended a process, if no other one does; <see cref="EndSuspect"/> must follow.</summary>
-    public bool TryRunSuspect() => Interlocked.CompareExchange(ref _suspects, 1, 0) == 0;
-
-    /// <summary>Called when it has run.</summary>
-    public void EndSuspect() => Volatile.Write(ref _suspects, 0);
+    /// <summary>What may have ended a process. Only once the store is open.</summary>
+    public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
 
     /// <summary>Whether this node looks after the mail of a service although it is not the first one that could.</summary>
     public bool SweepsFor(string service) =>

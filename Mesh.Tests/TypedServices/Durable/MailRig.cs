@@ -73,6 +73,9 @@ internal sealed class MailRig : IAsyncDisposable
         Assert.Equal(CommitOutcome.Committed, (await _open.CommitAsync(commit, default)).Outcome);
     }
 
+    /// <summary>Acts as if the process had ended, with the suspect that it ran, if any.</summary>
+    public void EndProcess() => Store.Suspects.End();
+
     /// <summary>Lets a node have a key.</summary>
     public Account Activate(string key, CancellationToken stopping = default)
     {

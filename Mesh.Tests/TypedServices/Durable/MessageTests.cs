@@ -1,3 +1,5 @@
+using Mesh.TypedServices;
+
 namespace Mesh.Tests.TypedServices.Durable;
 
 /// <summary>Messages between keys with a store, whatever becomes of their methods and their nodes.</summary>
@@ -158,11 +160,32 @@ public sealed class MessageTests : IAsyncLifetime
                 return new TaskCompletionSource().Task; // the node is gone
             };
             await Task.WhenAny(_rig.Activate("b").Look(), running.Task);
-            _rig.Store.EndSuspect(); // with its process; otherwise no other one would run
+            _rig.EndProcess();
+            _rig.Clock.Advance(MailRules.EndIsKnownAfter);
         }
 
         Assert.Equal(2, begun);
         Assert.Equal(2, Assert.Single(await _rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+    }
+
+    [Fact]
+    public async Task ASuspectThatStillRunsOnTheFormerOwnerIsNotParked()
+    {
+        await PayAsync(1, 2);
+        await LookAndDieAsync(of: 1);
+        var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
+        _rig.OnDeposit = (_, _) => running.TrySetResult() ? go.Task : Task.CompletedTask;
+        var former = Task.Run(() => _b.Look());
+        await running.Task;
+
+        var next = _rig.Activate("b");
+        await next.Look();
+        Assert.Empty(await _rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+
+        go.SetResult();
+        await former;
+        await next.Look();
+        Assert.Equal("\"3: 1 2\"", await next.Ask("show"));
     }
 
     [Fact]
@@ -213,7 +236,7 @@ public sealed class MessageTests : IAsyncLifetime
         };
         await _b.Look();
         await _b.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
-        Assert.True(_rig.Store.TryRunSuspect()); // so that no suspect could run
+        Assert.True(_rig.Store.Suspects.TryBegin()); // so that no suspect could run
 
         var next = _rig.Activate("b");
         await next.Look();
@@ -315,7 +338,8 @@ public sealed class MessageTests : IAsyncLifetime
             return new TaskCompletionSource().Task;
         };
         await Task.WhenAny(_rig.Activate(key).Look(), died.Task);
-        _rig.Store.EndSuspect(); // its process is gone
+        _rig.EndProcess();
+        _rig.Clock.Advance(MailRules.EndIsKnownAfter);
     }
 
     private async Task PayAsync(params int[] cents)

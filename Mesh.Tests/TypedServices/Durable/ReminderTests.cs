@@ -81,7 +81,7 @@ public sealed class ReminderTests : IAsyncLifetime
                 return new TaskCompletionSource().Task;
             };
             await Task.WhenAny(_rig.Activate("a").Look(), died.Task);
-            _rig.Store.EndSuspect(); // its process is gone
+            _rig.EndProcess();
             _rig.Clock.Advance(TimeSpan.FromMinutes(1));
         }
 

@@ -86,7 +86,7 @@ public sealed class OpenStreamTests
             return default;
         },
         _clock,
-        ContractJson.Options);
+        new(ContractJson.Options));
 
     private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.ReadAsync(stream, Patience, default));
 

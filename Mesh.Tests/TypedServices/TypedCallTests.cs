@@ -17,7 +17,7 @@ public sealed class TypedCallTests
     [Fact]
     public void ArgumentsArriveAsTheyWere() => Arguments.Sample(arguments =>
     {
-        var payload = JsonScratch.Write(Method, TypedCall.ToPayload(Method.Name, default), [.. arguments, CancellationToken.None]);
+        var payload = Method.Arguments.Write(TypedCall.ToPayload(Method.Name, default), [.. arguments, CancellationToken.None]);
 
         Assert.True(TypedCall.TryRead(payload, out var name, out var format, out var json));
         Assert.Equal(Method.Name, Encoding.UTF8.GetString(name));

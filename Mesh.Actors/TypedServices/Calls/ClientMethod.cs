@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
@@ -21,7 +20,7 @@ internal abstract class ClientMethod(ContractMethod method)
 
     private ValueTask<RequestResult> SendAsync(ContractProxy proxy, object?[] arguments, CancellationToken cancellation) =>
         proxy.SendAsync(
-            method.Format is null ? JsonScratch.Write(method, _head, arguments) : FormattedScratch.Write(method, _head, arguments),
+            method.Format is null ? method.Arguments.Write(_head, arguments) : FormattedScratch.Write(method, _head, arguments),
             method.IsReadOnly,
             cancellation);
 
@@ -42,11 +41,11 @@ internal abstract class ClientMethod(ContractMethod method)
     /// <param name="json">How JSON has it.</param>
     /// <param name="read">Reads it in the format of the contract.</param>
     private T Read<T>(
-        ContractProxy proxy, in RequestResult result, JsonTypeInfo<T> json, Func<ReadOnlyMemory<byte>, MeshFormatAttribute, T> read)
+        ContractProxy proxy, in RequestResult result, ValueJson<T> json, Func<ReadOnlyMemory<byte>, MeshFormatAttribute, T> read)
     {
         try
         {
-            return method.Format is null ? JsonSerializer.Deserialize(result.Payload.Span, json)! : read(result.Payload, method.Format);
+            return method.Format is null ? json.Read(result.Payload.Span) : read(result.Payload, method.Format);
         }
         catch (Exception fault) when (fault is JsonException or NotSupportedException or FormatException)
         {
@@ -59,7 +58,7 @@ internal abstract class ClientMethod(ContractMethod method)
     private sealed class WithResult<T>(ContractMethod method) : ClientMethod(method)
     {
         private readonly bool _returnsTask = method.ReturnsTask;
-        private readonly JsonTypeInfo<T> _json = method.Json.TypeOf<T>();
+        private readonly ValueJson<T> _json = new(method.Json);
 
         public override object Call(ContractProxy proxy, object?[] arguments)
         {
@@ -104,7 +103,7 @@ internal abstract class ClientMethod(ContractMethod method)
     private sealed class WithStream<T>(ContractMethod method) : ClientMethod(method)
     {
         private readonly string _name = method.Name;
-        private readonly JsonTypeInfo<StreamPage<T>> _json = method.Json.TypeOf<StreamPage<T>>();
+        private readonly ValueJson<StreamPage<T>> _json = new(method.Json);
 
         public override object Call(ContractProxy proxy, object?[] arguments) => ReadAsync(proxy, arguments);
 

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Encodings.Web;
 using System.Text.Json;
@@ -51,7 +52,13 @@ internal static class ContractJson
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // it is never written into HTML, and people read it
             TypeInfoResolver = known,
         };
+        var defaults = new JsonSerializerOptions(options);
         configure?.Invoke(options);
+        if (known.Modifiers.Count == 0 && (configure is null || DiffersInConvertersAndNamesAlone(options, defaults)))
+        {
+            JsonCodecs.Allow(options);
+        }
+
         options.Converters.Add(new JsonStringEnumConverter()); // the first converter of a type counts: a program's own is before it
         options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known) // a generated context doesn't have all types
             .WithAddedModifier(InitialValues.Keep)
@@ -59,4 +66,10 @@ internal static class ContractJson
         options.MakeReadOnly();
         return options;
     }
+
+    /// <summary>By reflection, so that settings count which later versions of .NET add. A changed chain of resolvers is another resolver.</summary>
+    private static bool DiffersInConvertersAndNamesAlone(JsonSerializerOptions options, JsonSerializerOptions defaults) =>
+        typeof(JsonSerializerOptions).GetProperties(BindingFlags.Public | BindingFlags.Instance)
+            .Where(setting => setting.CanWrite && setting.Name != nameof(JsonSerializerOptions.PropertyNamingPolicy))
+            .All(setting => Equals(setting.GetValue(options), setting.GetValue(defaults)));
 }

@@ -31,6 +31,9 @@ internal sealed record ContractMethod(
     /// <summary>How JSON has its arguments and its result.</summary>
     public required JsonSerializerOptions Json { get; init; }
 
+    /// <summary>Writes and reads its arguments as JSON.</summary>
+    public ArgumentsJson Arguments { get; } = new(Parameters);
+
     /// <summary>The format of its calls; null for JSON.</summary>
     public MeshFormatAttribute? Format { get; init; }
 

@@ -96,7 +96,7 @@ internal class CallRecorder : DispatchProxy
             throw Fault($"{missing.Name} of {method.Info.Name} is null", $"a {TypeNames.Of(missing.Type)} is wanted");
         }
 
-        _recorded = new(method.Name, JsonScratch.Write(method, default, args!));
+        _recorded = new(method.Name, method.Arguments.Write(default, args!));
         return called.Returned;
     }
 

@@ -14,7 +14,14 @@ internal static class ArgumentReader
     /// <param name="fault">The sentence.</param>
     public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault)
     {
-        var arguments = AllMissing(method);
+        var arguments = RoomFor(method);
+        if (method.Arguments.TryRead(json, arguments))
+        {
+            fault = null;
+            return arguments;
+        }
+
+        MarkMissing(method, arguments);
         fault = json.IsEmpty ? null : ReadMembers(method, json, arguments);
         return fault is null ? Complete(method, arguments, out fault) : null;
     }
@@ -25,20 +32,20 @@ internal static class ArgumentReader
     /// <param name="fault">The sentence.</param>
     public static object?[]? ReadFormatted(ContractMethod method, ReadOnlyMemory<byte> parts, out string? fault)
     {
-        var arguments = AllMissing(method);
+        var arguments = RoomFor(method);
+        MarkMissing(method, arguments);
         fault = ReadParts(method, parts, arguments);
         return fault is null ? Complete(method, arguments, out fault) : null;
     }
 
-    private static object?[] AllMissing(ContractMethod method)
+    private static object?[] RoomFor(ContractMethod method) => new object?[method.Parameters.Length + (method.Cancellation < 0 ? 0 : 1)];
+
+    private static void MarkMissing(ContractMethod method, object?[] arguments)
     {
-        var arguments = new object?[method.Parameters.Length + (method.Cancellation < 0 ? 0 : 1)];
         foreach (var parameter in method.Parameters)
         {
             arguments[parameter.Position] = Missing;
         }
-
-        return arguments;
     }
 
     /// <summary>Gives the missing arguments their defaults.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Mesh.Primitives;
 
 namespace Mesh.TypedServices;
@@ -39,7 +38,7 @@ internal sealed class OpenStream<T>(
     CancellationTokenSource end,
     Func<ValueTask> release,
     TimeProvider clock,
-    JsonSerializerOptions json,
+    ValueJson<T> json,
     MeshFormatAttribute? format = null)
     : OpenStream
 {

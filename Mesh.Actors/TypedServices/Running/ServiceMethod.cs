@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization.Metadata;
-
 namespace Mesh.TypedServices;
 
 /// <summary>Runs one method of a service. Prepared once, so that a call needs no reflection.</summary>
@@ -22,7 +20,7 @@ internal abstract class ServiceMethod(ContractMethod contract)
     private sealed class WithResult<T>(ContractMethod method) : ServiceMethod(method)
     {
         private readonly Func<object, object?[], CancellationToken, ValueTask<T>> _call = CompiledCall.Of<ValueTask<T>>(method);
-        private readonly JsonTypeInfo<T> _json = method.Json.TypeOf<T>();
+        private readonly ValueJson<T> _json = new(method.Json);
 
         public override ValueTask<ReadOnlyMemory<byte>> CallAsync(
             object service, object?[] arguments, MeshFormatAttribute? format, CancellationToken cancellation)
@@ -35,7 +33,7 @@ internal abstract class ServiceMethod(ContractMethod contract)
             Write(await result.ConfigureAwait(false), format);
 
         private ReadOnlyMemory<byte> Write(T result, MeshFormatAttribute? format) =>
-            format is null ? JsonScratch.Write(result, _json, "the result") : FormattedScratch.Write(result, format);
+            format is null ? _json.Write(result, "the result") : FormattedScratch.Write(result, format);
     }
 
     private sealed class WithoutResult(ContractMethod method) : ServiceMethod(method)

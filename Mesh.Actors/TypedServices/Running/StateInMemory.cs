@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
@@ -31,7 +30,7 @@ internal sealed partial class StateInMemory<T> : KeyState
 
     public override bool IsEmpty => _kept is null;
 
-    private JsonTypeInfo<T> Json => _json.Type;
+    private ValueJson<T> Json => _json.Value;
 
     public override RequestState Begin(bool isReadOnly) => new Access(this, isReadOnly);
 
@@ -40,7 +39,7 @@ internal sealed partial class StateInMemory<T> : KeyState
     private T Read(object? kept) => kept switch
     {
         null => new T(),
-        byte[] json => JsonSerializer.Deserialize(json, Json)!,
+        byte[] json => Json.Read(json),
         UnreadableState unreadable => throw unreadable.ToException(),
         var state => (T)state,
     };
@@ -52,7 +51,7 @@ internal sealed partial class StateInMemory<T> : KeyState
     {
         var whole = state is null || isNew || _whole is null
             ? null
-            : UnknownMembers.Keep(_whole, state as byte[] ?? JsonScratch.Write((T)state, Json), Json, _hasNewerNodes);
+            : UnknownMembers.Keep(_whole, state as byte[] ?? Json.Write((T)state), Json.Type, _hasNewerNodes);
         (_kept, _whole) = (state, whole);
     }
 
@@ -94,7 +93,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             }
             else if (_value is not null && !IsImmutable)
             {
-                CommitJson(JsonScratch.Write(_value, key.Json));
+                CommitJson(key.Json.Write(_value));
             }
             else if (_change != Change.None)
             {
@@ -110,7 +109,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             var value = key.Read(kept);
             if (!IsImmutable)
             {
-                _given = kept as byte[] ?? JsonScratch.Write(value, key.Json);
+                _given = kept as byte[] ?? key.Json.Write(value);
             }
 
             return value;
@@ -132,8 +131,8 @@ internal sealed partial class StateInMemory<T> : KeyState
         /// <summary>Notices a change in the object that a reader got: it would be lost, although the method has succeeded.</summary>
         private void ThrowIfChanged()
         {
-            if (_value is not null && !IsImmutable && !JsonScratch.Writes(_value, key.Json, _given)
-                && !JsonComparison.AreSame(_given!, JsonScratch.Write(_value, key.Json), key.Json))
+            if (_value is not null && !IsImmutable && !key.Json.Writes(_value, _given)
+                && !JsonComparison.AreSame(_given!, key.Json.Write(_value), key.Json.Type))
             {
                 throw ChangedByReader();
             }
@@ -163,10 +162,10 @@ internal sealed partial class StateInMemory<T> : KeyState
     /// <summary>What the serializer knows of the state.</summary>
     private sealed class StateJson(JsonSerializerOptions options)
     {
-        public JsonTypeInfo<T> Type { get; } = options.TypeOf<T>();
+        public ValueJson<T> Value { get; } = new(options);
 
         /// <summary>What a key has that has no state; nothing if that can't change.</summary>
-        public byte[] Initial { get; } = IsImmutable ? [] : JsonScratch.Write(new T(), options.TypeOf<T>());
+        public byte[] Initial { get; } = IsImmutable ? [] : new ValueJson<T>(options).Write(new T());
     }
 
     private enum Change

@@ -18,12 +18,13 @@ internal abstract class StreamMethod
     private sealed class Items<T>(ContractMethod method) : StreamMethod
     {
         private readonly Func<object, object?[], CancellationToken, IAsyncEnumerable<T>> _call = CompiledCall.Of<IAsyncEnumerable<T>>(method);
+        private readonly ValueJson<T> _json = new(method.Json);
 
         public override OpenStream Open(
             object service, object?[] arguments, Func<ValueTask> release, TimeProvider clock, MeshFormatAttribute? format)
         {
             var end = new CancellationTokenSource(); // has no timer, and nothing to free
-            return new OpenStream<T>(_call(service, arguments, end.Token), end, release, clock, method.Json, format);
+            return new OpenStream<T>(_call(service, arguments, end.Token), end, release, clock, _json, format);
         }
     }
 }

@@ -1,7 +1,5 @@
 using System.Buffers;
 using System.Text;
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
@@ -13,8 +11,8 @@ internal abstract class StreamPageWriter<T>
 
     protected ArrayBufferWriter<byte> Page { get; } = new();
 
-    public static StreamPageWriter<T> Of(JsonSerializerOptions json, MeshFormatAttribute? format) =>
-        format is null ? new AsJson(json.TypeOf<T>()) : new Formatted(format);
+    public static StreamPageWriter<T> Of(ValueJson<T> json, MeshFormatAttribute? format) =>
+        format is null ? new AsJson(json) : new Formatted(format);
 
     public abstract void Add(T item);
 
@@ -24,10 +22,10 @@ internal abstract class StreamPageWriter<T>
 
     private sealed class AsJson : StreamPageWriter<T>
     {
-        private readonly JsonTypeInfo<T> _json;
+        private readonly ValueJson<T> _json;
         private bool _hasItems;
 
-        public AsJson(JsonTypeInfo<T> json)
+        public AsJson(ValueJson<T> json)
         {
             _json = json;
             Page.Write("{\"items\":["u8);
@@ -36,7 +34,7 @@ internal abstract class StreamPageWriter<T>
         public override void Add(T item)
         {
             Page.Write(_hasItems ? ","u8 : default);
-            Page.Write(JsonScratch.Write(item, _json, "an item"));
+            Page.Write(_json.Write(item, "an item"));
             _hasItems = true;
         }
 

@@ -1,0 +1,84 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Writes and reads a whole result or state: by its <see cref="JsonCodec"/> where that can, otherwise by the serializer. Thread-safe.</summary>
+internal sealed class ValueJson<T>(JsonSerializerOptions options)
+{
+    private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.TypeOf<T>())); // no start waits for its compiler
+
+    public JsonTypeInfo<T> Type { get; } = options.TypeOf<T>();
+
+    /// <summary>Returns a value as JSON.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="what">What it is, in case that it can't be written.</param>
+    /// <exception cref="MeshException">JSON has no place for something in it; says for what.</exception>
+    public byte[] Write(T value, string what = "the state") => Serialize(value, what).Return();
+
+    /// <summary>Whether a value has certain JSON.</summary>
+    /// <inheritdoc cref="Write"/>
+    public bool Writes(T value, ReadOnlySpan<byte> expected)
+    {
+        var scratch = Serialize(value, "the state");
+        var isSame = scratch.Written.SequenceEqual(expected);
+        scratch.Release();
+        return isSame;
+    }
+
+    /// <exception cref="JsonException">The JSON is no such value.</exception>
+    public T Read(ReadOnlySpan<byte> json)
+    {
+        if (_codec.Value is { } codec)
+        {
+            try
+            {
+                var input = new JsonCursor(json);
+                var value = codec.Read(ref input);
+                if (input.IsComplete)
+                {
+                    return value;
+                }
+            }
+            catch (Exception)
+            {
+                // The serializer says where the fault is.
+            }
+        }
+
+        return JsonSerializer.Deserialize(json, Type)!;
+    }
+
+    private JsonScratch Serialize(T value, string what)
+    {
+        var scratch = JsonScratch.Rent();
+        if (_codec.Value is { } codec)
+        {
+            try
+            {
+                codec.Write(scratch, value);
+                if (!scratch.HasFailed)
+                {
+                    return scratch;
+                }
+            }
+            catch (Exception)
+            {
+                // The serializer says where the fault is.
+            }
+
+            scratch.Clear();
+        }
+
+        try
+        {
+            scratch.Serialize(value, Type);
+            return scratch;
+        }
+        catch (Exception fault) when (UnwritableValue.Caused(fault))
+        {
+            throw new MeshException(
+                "unwritable-value", UnwritableValue.Describe(what, value, Type, fault), Outcome.HandlerFailed, Reason.HandlerThrew, fault);
+        }
+    }
+}

@@ -161,7 +161,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     }
 
     /// <inheritdoc/>
-    public TimeSpan? LastDialledAt => Plane.SoughtAt;
+    public TimeSpan? LastDialledAt => Plane.LastDialledAt;
 
     /// <inheritdoc/>
     public bool IsSuspect(MeshMember member) =>

@@ -11,7 +11,7 @@ namespace Mesh.Routing;
 /// call it for that request.
 /// </summary>
 internal sealed class Delivery(
-    RetryOptions options, TimeProvider clock, Dispatcher dispatcher, WaitingRequests room, Random random)
+    RetryOptions options, TimeProvider clock, Dispatcher dispatcher, WaitingRequests waiting, Random random)
 {
     private readonly Lock _gate = new(); // a Random is not thread-safe
 
@@ -33,7 +33,7 @@ internal sealed class Delivery(
             return;
         }
 
-        var retryState = request.NoteSetback();
+        var retryState = request.EnsureRetryState();
         retryState.LastReason = answer.Reason;
         var end = Describe(request, AttemptOutcome.Answered, answer);
         var next = RetryPolicy.Judge(end, options);
@@ -59,8 +59,8 @@ internal sealed class Delivery(
     {
         if (sent)
         {
-            request.NoteSetback().AddLost(request.Peer!);
-            NoteLosses(request, request.Setbacks!);
+            request.EnsureRetryState().AddLost(request.Peer!);
+            NoteLosses(request, request.Retry!);
         }
 
         var end = Describe(request, sent ? AttemptOutcome.ConnectionLost : AttemptOutcome.NeverSent, default);
@@ -78,7 +78,7 @@ internal sealed class Delivery(
     /// <summary>Sends the request elsewhere, because its node has become suspect and another one is healthy.</summary>
     public void LeftSuspect(PendingRequest request)
     {
-        request.NoteSetback().AddAbandoned(request.Peer!);
+        request.EnsureRetryState().AddAbandoned(request.Peer!);
         Continue(request, NextStep.Reroute, mayHaveRun: true, "suspect");
     }
 
@@ -94,7 +94,7 @@ internal sealed class Delivery(
             routes?.KeepsState ?? false,
             routes?.Spills(request.Key) ?? false,
             LossesOf(request),
-            request.Setbacks?.Retries ?? 0);
+            request.Retry?.Retries ?? 0);
     }
 
     private void NoteLosses(PendingRequest request, RetryState retryState)
@@ -113,7 +113,7 @@ internal sealed class Delivery(
     /// </summary>
     private int LossesOf(PendingRequest request)
     {
-        var own = request.Setbacks?.Losses ?? 0;
+        var own = request.Retry?.Losses ?? 0;
         return request.RequestId is { } id && Losses.IsPoisonous(request.Service, id) ? Math.Max(own, RetryPolicy.MaxLosses) : own;
     }
 
@@ -162,11 +162,11 @@ internal sealed class Delivery(
                 dispatcher.Dispatch(request);
                 break;
             case NextStep.Retry:
-                request.Setbacks!.Retries++;
-                room.Enter(request, request.Setbacks.NotBefore, wakesOnNews: false);
+                request.Retry!.Retries++;
+                waiting.Enter(request, request.Retry.NotBefore, wakesOnNews: false);
                 break;
             default:
-                room.Enter(request, NextAttemptAt(++request.NoteSetback().Waits), wakesOnNews: true);
+                waiting.Enter(request, NextAttemptAt(++request.EnsureRetryState().Waits), wakesOnNews: true);
                 break;
         }
     }

@@ -7,7 +7,7 @@ namespace Mesh.Routing;
 /// <summary>
 /// Offers a request to one node after another until one accepts it, or completes it if none can. Thread-safe.
 /// </summary>
-internal sealed class Dispatcher(TimeProvider clock, WaitingRequests room, DecisionLog decisions)
+internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, DecisionLog decisions)
 {
     private static readonly TimeSpan OwnerLook = TimeSpan.FromMilliseconds(100);
 
@@ -74,7 +74,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests room, Decis
             if (result == SendResult.Dialling || routes.IsStrictFor(request.Key))
             {
                 // A change of the node or of the ring wakes it earlier; this is for a change that came just before it began to wait.
-                room.Enter(request, clock.Monotonic() + OwnerLook, wakesOnNews: true);
+                waiting.Enter(request, clock.Monotonic() + OwnerLook, wakesOnNews: true);
                 return;
             }
 
@@ -120,8 +120,8 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests room, Decis
             return routes.Choose(request.Key, request.Position, request.Tried);
         }
 
-        var route = routes.Choose(request.Key, request.Position, request.Tried, out var sight);
-        decisions.Record(routes, new(request.Key, request.Position, request.Attempts + 1, request.Tried), route, sight, now);
+        var route = routes.Choose(request.Key, request.Position, request.Tried, out var snapshot);
+        decisions.Record(routes, new(request.Key, request.Position, request.Attempts + 1, request.Tried), route, snapshot, now);
         return route;
     }
 

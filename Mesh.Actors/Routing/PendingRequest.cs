@@ -45,7 +45,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     public string[] Tried { get; private set; } = [];
 
     /// <summary>What is known of failed attempts; null for most requests.</summary>
-    public RetryState? Setbacks { get; private set; }
+    public RetryState? Retry { get; private set; }
 
     /// <summary>The node of the latest attempt, or <see cref="WaitingRequests"/>.</summary>
     public IPeer? Peer { get; set; }
@@ -68,7 +68,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     public void AddTried(string node) => Tried = [.. Tried, node];
 
     /// <summary>What stood in its way, to note one more.</summary>
-    public RetryState NoteSetback() => Setbacks ??= new RetryState();
+    public RetryState EnsureRetryState() => Retry ??= new RetryState();
 
     /// <summary>Takes over a caller's request.</summary>
     public void Begin(in Call call)
@@ -138,7 +138,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <param name="goesOnHere">Whether the caller may go on on this thread.</param>
     public void Complete(in RequestResult result, ReplyBatch? batch = null, bool goesOnHere = false)
     {
-        Setbacks?.Budget?.Release();
+        Retry?.Budget?.Release();
         _result = result;
         Count(result);
         Trace?.End(result);
@@ -172,7 +172,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         RequestId = null;
         Trace = null;
         Chain = null;
-        Setbacks = null;
+        Retry = null;
         Peer = null;
         Load = null;
         Attempts = 0;

@@ -35,7 +35,7 @@ internal static class RequestResults
     {
         Reason = Reason.ConnectionLost,
         Detail = $"the connection to {request.Peer?.Name} was lost while the request was under way: {cause}."
-            + (request.Setbacks?.Losses < RetryPolicy.MaxLosses
+            + (request.Retry?.Losses < RetryPolicy.MaxLosses
                 ? ""
                 : $" It is the second that this request took with it, so it is sent to no other node."),
     };
@@ -161,10 +161,10 @@ internal static class RequestResults
 
     private static TimeSpan RetryAfter => TimeSpan.FromSeconds(1);
 
-    private static bool WasOverloaded(PendingRequest request) => request.Setbacks?.LastReason == Reason.Overloaded;
+    private static bool WasOverloaded(PendingRequest request) => request.Retry?.LastReason == Reason.Overloaded;
 
     /// <summary>The request did not run anywhere; the reason is what it waited for.</summary>
-    private static RequestResult WaitExpired(PendingRequest request) => request.Setbacks?.LastReason switch
+    private static RequestResult WaitExpired(PendingRequest request) => request.Retry?.LastReason switch
     {
         Reason.Moved => Unreachable(
             request, Reason.Moved, "its key is moving to another node, and had not arrived there by the deadline."),
@@ -189,7 +189,7 @@ internal static class RequestResults
     /// <summary>
     /// The result of the attempt whose handler ran and threw, if there was one: the most that is known of the request.
     /// </summary>
-    private static RequestResult? Failed(PendingRequest request) => request.Setbacks?.Failure is { } failure
+    private static RequestResult? Failed(PendingRequest request) => request.Retry?.Failure is { } failure
         ? Of(request) with
         {
             Outcome = failure.Answer.Outcome,
@@ -203,7 +203,7 @@ internal static class RequestResults
     private static RequestResult Of(PendingRequest request) => new()
     {
         Outcome = Outcome.Unknown,
-        Node = request.Peer is WaitingRequests ? request.Setbacks?.Node : request.Peer?.Name,
+        Node = request.Peer is WaitingRequests ? request.Retry?.Node : request.Peer?.Name,
         Attempts = request.Attempts,
     };
 }

@@ -25,7 +25,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     private readonly string _node;
     private readonly TimeProvider _clock;
     private readonly RequestTable _requests;
-    private readonly WaitingRequests _room = new();
+    private readonly WaitingRequests _waiting = new();
     private readonly Dispatcher _dispatcher;
     private readonly Delivery _delivery;
     private readonly Hedging _hedging;
@@ -44,10 +44,10 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         Start = new StartGate(limits, clock);
         _requests = new RequestTable(limits.MaxInFlight, RequestSweeps.EndCancelled, Traffic = new CallTraffic(clock));
         Decisions = new DecisionLog(decisions);
-        _dispatcher = new Dispatcher(clock, _room, Decisions);
-        _delivery = new Delivery(limits.Retry, clock, _dispatcher, _room, random);
+        _dispatcher = new Dispatcher(clock, _waiting, Decisions);
+        _delivery = new Delivery(limits.Retry, clock, _dispatcher, _waiting, random);
         _hedging = new Hedging(clock, _delivery.Budgets, (call, cancellation) => Send(call, clock.Monotonic(), known: null, cancellation));
-        _sweeps = new RequestSweeps(_requests, _room, _dispatcher, _delivery, clock);
+        _sweeps = new RequestSweeps(_requests, _waiting, _dispatcher, _delivery, clock);
         Origin = node;
     }
 
@@ -91,7 +91,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     }
 
     /// <summary>Requests that wait for an owner, or for the end of a backoff.</summary>
-    public int Waiting => _room.InFlight;
+    public int Waiting => _waiting.InFlight;
 
     /// <summary>The most requests that may be in flight.</summary>
     public int MaxInFlight => _limits.MaxInFlight;

@@ -6,11 +6,11 @@ namespace Mesh.Routing;
 
 /// <summary>Goes through all requests in flight when something happens to many of them, or time has passed. Thread-safe.</summary>
 /// <param name="requests">The requests.</param>
-/// <param name="room">Where those wait that no node has.</param>
+/// <param name="waiting">Where those wait that no node has.</param>
 /// <param name="dispatcher">Chooses a node, and sends.</param>
 /// <param name="delivery">Decides what follows when an attempt has ended.</param>
 /// <param name="clock">For deadlines and backoff.</param>
-internal sealed class RequestSweeps(RequestTable requests, WaitingRequests room, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
+internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
     private int _looking; // 1 while a thread looks for overdue requests
 
@@ -38,11 +38,11 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests room,
     /// <summary>Chooses a route again for the requests that wait for an owner, or for a change of membership.</summary>
     public void WakeWaiting()
     {
-        if (room.InFlight > 0)
+        if (waiting.InFlight > 0)
         {
             requests.ForEachInFlight(this, static (request, generation, sweeps) =>
             {
-                if (sweeps.IsWaiting(request) && request.Setbacks is { WakesOnNews: true })
+                if (sweeps.IsWaiting(request) && request.Retry is { WakesOnNews: true })
                 {
                     sweeps.SendWaiting(request, generation);
                 }
@@ -84,12 +84,12 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests room,
         request.Complete(RequestResults.Cancelled(request));
     }
 
-    private bool IsWaiting(PendingRequest request) => request.Peer == room;
+    private bool IsWaiting(PendingRequest request) => request.Peer == waiting;
 
     private void Reroute(PendingRequest request, long generation, ICandidate suspect)
     {
         if (request.Peer == suspect
-            && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Setbacks?.Losses ?? 0)
+            && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Retry?.Losses ?? 0)
             && dispatcher.HasBetterThan(suspect, request)
             && request.TryClaim(generation))
         {
@@ -116,7 +116,7 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests room,
                 EndCancelled(request);
             }
         }
-        else if (IsWaiting(request) && request.Setbacks is { } setbacks && setbacks.NotBefore <= now)
+        else if (IsWaiting(request) && request.Retry is { } retryState && retryState.NotBefore <= now)
         {
             SendWaiting(request, generation);
         }
@@ -126,7 +126,7 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests room,
     {
         if (request.TryClaim(generation))
         {
-            room.AttemptEnded();
+            waiting.AttemptEnded();
             dispatcher.Dispatch(request);
         }
     }

@@ -31,7 +31,7 @@ internal sealed class WaitingRequests : IPeer
     /// <param name="wakesOnNews">Whether a change of routes or links may end the wait early.</param>
     public void Enter(PendingRequest request, TimeSpan notBefore, bool wakesOnNews)
     {
-        var retryState = request.NoteSetback();
+        var retryState = request.EnsureRetryState();
         retryState.Node = request.Peer is null or WaitingRequests ? retryState.Node : request.Peer.Name;
         retryState.NotBefore = notBefore;
         retryState.WakesOnNews = wakesOnNews;

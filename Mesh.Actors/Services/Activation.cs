@@ -115,7 +115,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     }
 
     /// <summary>Adds a call that only reads.</summary>
-    public Entry TryEnterBeside()
+    public Entry TryEnterInterleaved()
     {
         lock (_gate)
         {

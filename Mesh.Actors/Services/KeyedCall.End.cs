@@ -33,15 +33,15 @@ internal sealed partial class KeyedCall
         }
 
         var next = host.EndCall(this);
-        var told = host.HasLostLease && !IsStored ? KeyedHost.LeaseLostWhileRunning : answer;
-        _span?.End(told);
+        var reply = host.HasLostLease && !IsStored ? KeyedHost.LeaseLostWhileRunning : answer;
+        _span?.End(reply);
         if (_ownsThread)
         {
-            request.AnswerAtEnd(told);
+            request.AnswerAtEnd(reply);
         }
         else
         {
-            request.Answer(told);
+            request.Answer(reply);
         }
 
         return next;

@@ -34,7 +34,7 @@ internal sealed partial class KeyedHost
         }
 
         Interlocked.Increment(ref _readers); // before it enters, so that a drain that has closed the activation sees it
-        switch (activation.TryEnterBeside())
+        switch (activation.TryEnterInterleaved())
         {
             case Entry.Full:
                 OnReaderEnded();

@@ -45,14 +45,14 @@ internal static class AccessPipeline
     }
 
     /// <summary>Rejects requests that only look as if they were meant, while nobody is asked for a token in somebody else's application.</summary>
-    internal static void UseGuestGuard(this WebApplication app)
+    internal static void UseEmbeddedGuard(this WebApplication app)
     {
         var access = app.Services.GetRequiredService<GatewayAccess>();
         app.Use(next => context => FaultOf(context) is { } fault ? ProblemResponse.WriteAsync(context, fault) : next(context));
 
         GatewayFault? FaultOf(HttpContext context) =>
-            access.GuardsHosts ? GuestGuard.FaultOfSender(context)
-            : access.IsOpen ? GuestGuard.FaultOfOrigin(context.Request)
+            access.GuardsHosts ? EmbeddedGuard.FaultOfSender(context)
+            : access.IsOpen ? EmbeddedGuard.FaultOfOrigin(context.Request)
             : null;
     }
 

@@ -70,7 +70,7 @@ internal sealed record GatewayOptions(string Host, int Port, int Http2Port)
     /// <summary>Reads the settings of a gateway in somebody else's application, without those of its server, which are the application's.</summary>
     /// <param name="settings">The settings.</param>
     /// <param name="port">The number that the names of the dashboard's cookies have.</param>
-    internal static GatewayOptions ReadGuest(SettingsReader settings, int port) =>
+    internal static GatewayOptions ReadEmbedded(SettingsReader settings, int port) =>
         Read(settings, IPAddress.Any.ToString(), port, http2Port: 0); // reachable by all, until it is known better
 
     private static GatewayOptions Read(SettingsReader settings, string host, int port, int http2Port) => new(host, port, http2Port)

@@ -79,13 +79,13 @@ internal static class GatewayEndpoints
     /// Builds the gateway as a part of an application that is not Mesh's. It takes no requests by their host names, because those are the
     /// application's.
     /// </summary>
-    internal static RequestDelegate BuildGuest(this WebApplication app)
+    internal static RequestDelegate BuildEmbedded(this WebApplication app)
     {
         var spans = app.Services.GetRequiredService<GatewaySpans>();
         app.Use(next => context => IsTracedByHost() ? next(context) : spans.TraceAsync(context, next));
         app.UseFarewell();
         app.UseMiddleware<ErrorResponses>();
-        app.UseGuestGuard();
+        app.UseEmbeddedGuard();
         app.UseHostGuard();
         UseRoutes(app);
         app.UseMeshAccess();

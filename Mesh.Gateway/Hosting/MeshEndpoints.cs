@@ -41,33 +41,33 @@ public static class MeshEndpoints
         var deployment = host.GetService<Deployment>()
             ?? throw new InvalidOperationException("This host has no node: call AddMesh of its builder before.");
         var (gateway, node) = Read(deployment.Settings);
-        var app = GuestServices.Build(host, gateway, node);
-        var guest = new GuestGateway(app);
+        var app = EmbeddedServices.Build(host, gateway, node);
+        var embedded = new EmbeddedGateway(app);
         var tools = host.GetRequiredService<UpstreamTools>();
         tools.Prober = app.Services.GetRequiredService<IInstanceProber>;
         tools.Resolver = app.Services.GetRequiredService<INameResolver>;
 
-        var route = endpoints.Map($"{prefix}/{{**{GuestGateway.Rest}}}", guest.AnswerAsync)
+        var route = endpoints.Map($"{prefix}/{{**{EmbeddedGateway.Rest}}}", embedded.AnswerAsync)
             .WithDisplayName("Mesh")
             .WithMetadata(new DisableRequestTimeoutAttribute()) // requests have deadlines, and streams of events have no end
-            .WithMetadata(guest)
+            .WithMetadata(embedded)
             .ExcludeFromDescription();
 
         var lifetime = host.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStarted.Register(() => GuestAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, guest)));
+        lifetime.ApplicationStarted.Register(() => EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
         lifetime.ApplicationStopped.Register(() => _ = app.DisposeAsync().AsTask());
         return route;
     }
 
-    private static Endpoint? RouteOf(IServiceProvider host, GuestGateway guest) =>
-        host.GetService<EndpointDataSource>()?.Endpoints.FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<GuestGateway>() == guest);
+    private static Endpoint? RouteOf(IServiceProvider host, EmbeddedGateway embedded) =>
+        host.GetService<EndpointDataSource>()?.Endpoints.FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<EmbeddedGateway>() == embedded);
 
     private static (GatewayOptions Gateway, string Node) Read(Config deployment)
     {
         var settings = new SettingsReader(deployment, Config.Empty);
 
         // Browsers share cookies between ports, and the dashboard names its own by the gateway's: this one is the node's alone.
-        var gateway = GatewayOptions.ReadGuest(settings, settings.Number("mesh.node.port", 1, 65_535));
+        var gateway = GatewayOptions.ReadEmbedded(settings, settings.Number("mesh.node.port", 1, 65_535));
         if (!settings.Faults.IsEmpty)
         {
             throw new MeshConfigurationException(settings.Faults);

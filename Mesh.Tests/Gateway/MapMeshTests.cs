@@ -19,7 +19,7 @@ public sealed class MapMeshTests
     [Fact]
     public async Task AllOfItIsBelowThePrefixAndNothingElseChanges()
     {
-        await using var host = await GuestHost.StartAsync(
+        await using var host = await EmbeddingHost.StartAsync(
             app =>
             {
                 app.UseStatusCodePages("text/plain", "ours: {0}");
@@ -45,7 +45,7 @@ public sealed class MapMeshTests
     [Fact]
     public async Task ItFitsWhereverTheApplicationPutsIt()
     {
-        await using var host = await GuestHost.StartAsync(app =>
+        await using var host = await EmbeddingHost.StartAsync(app =>
         {
             app.UsePathBase("/shop");
             app.UseRouting();
@@ -66,13 +66,13 @@ public sealed class MapMeshTests
     [InlineData("/{tenant}")]
     public async Task ThePrefixIsAPathOfItsOwn(string prefix)
     {
-        await using var host = await GuestHost.StartAsync(app => Assert.Throws<ArgumentException>(() => app.MapMesh(prefix)));
+        await using var host = await EmbeddingHost.StartAsync(app => Assert.Throws<ArgumentException>(() => app.MapMesh(prefix)));
     }
 
     [Fact]
     public async Task AFaultOfItsSettingsIsToldWhereItIsMapped()
     {
-        var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => GuestHost.StartAsync(app => app.MapMesh(), "mesh.gateway.limits.burst = 0"));
+        var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => EmbeddingHost.StartAsync(app => app.MapMesh(), "mesh.gateway.limits.burst = 0"));
 
         Assert.Equal("mesh.gateway.limits.burst is 0; it must be a whole number from 1 to 1000000.", Assert.Single(fault.Faults));
     }
@@ -80,7 +80,7 @@ public sealed class MapMeshTests
     [Fact]
     public async Task TokensHoldForTheGatewayAlone()
     {
-        await using var host = await GuestHost.StartAsync(
+        await using var host = await EmbeddingHost.StartAsync(
             app =>
             {
                 app.MapMesh();
@@ -97,7 +97,7 @@ public sealed class MapMeshTests
     [Fact]
     public async Task TheApplicationsOwnPoliciesComeFirst()
     {
-        await using var host = await GuestHost.StartAsync(
+        await using var host = await EmbeddingHost.StartAsync(
             app =>
             {
                 app.UseAuthentication();
@@ -124,7 +124,7 @@ public sealed class MapMeshTests
     [Fact]
     public async Task WithoutTokensOnlyCallersOfThisMachineAreServed()
     {
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh());
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh());
 
         Assert.Contains("foreign-host", (await host.GetAsync("/mesh/v1/members", ("Host", "shop.example"))).Body, StringComparison.Ordinal);
         Assert.Contains("proxied", (await host.GetAsync("/mesh/v1/members", ("X-Forwarded-For", "10.0.0.1"))).Body, StringComparison.Ordinal);
@@ -141,12 +141,12 @@ public sealed class MapMeshTests
     [InlineData("http://[::]:8080", "http://[::]:8080/")]
     [InlineData("https://shop.example", "https://shop.example/")]
     public void AnAddressThatIsNoLoopbackIsReachable(string addresses, string? reachable) => Assert.Equal(
-        reachable, GuestAccess.FirstReachable(addresses.Split(';', StringSplitOptions.RemoveEmptyEntries))?.ToString());
+        reachable, EmbeddedAccess.FirstReachable(addresses.Split(';', StringSplitOptions.RemoveEmptyEntries))?.ToString());
 
     [Fact]
     public async Task TheDashboardWorksBelowThePrefix()
     {
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh("/ops/mesh"), DashboardGateway.Tokens);
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh("/ops/mesh"), DashboardGateway.Tokens);
 
         using var moved = await SendAsync(host, "/ops/mesh?service=echo");
         Assert.Equal("/ops/mesh/?service=echo", moved.Headers.Location!.ToString());
@@ -170,7 +170,7 @@ public sealed class MapMeshTests
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/ops/mesh/dashboard/dashboard.js")).Status);
     }
 
-    private static async Task<HttpResponseMessage> SendAsync(GuestHost host, string path)
+    private static async Task<HttpResponseMessage> SendAsync(EmbeddingHost host, string path)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
         request.Headers.Accept.ParseAdd(Browser.Item2);

@@ -97,7 +97,7 @@ public sealed class PathKeyTests
     [InlineData("/where/KEY/is")]
     public async Task WhatAnApplicationDoesWithThePathChangesNoKey(string path)
     {
-        await using var host = await GuestHost.StartAsync(app =>
+        await using var host = await EmbeddingHost.StartAsync(app =>
         {
             app.UsePathBase("/shop");
             app.UseRewriter(new RewriteOptions().AddRewrite("^where/(.*)/is$", "mesh/v1/routes/echo/$1", skipRemainingRules: true));

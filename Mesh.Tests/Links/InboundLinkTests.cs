@@ -300,7 +300,7 @@ public sealed class InboundLinkTests
     [Theory]
     [InlineData("node1", true)]
     [InlineData("node3", false)] // the node that had this address before
-    public async Task ANodeInNoClusterKnowsThatMembersOfOneLookForIt(string meant, bool isSought)
+    public async Task ANodeInNoClusterKnowsThatMembersOfOneLookForIt(string meant, bool isDialled)
     {
         _rig.Plane.Self = null;
         var (outbox, wire) = _rig.NewOutbox();
@@ -308,7 +308,7 @@ public sealed class InboundLinkTests
         await _rig.DeliverAsync(wire);
 
         Assert.Equal(EntryKind.HelloRefused, (await _rig.NextAsync()).Kind);
-        Assert.Equal(isSought ? _rig.Clock.Monotonic() : null, _rig.Plane.SoughtAt);
+        Assert.Equal(isDialled ? _rig.Clock.Monotonic() : null, _rig.Plane.LastDialledAt);
     }
 
     private async Task<(Outbox Outbox, Pipe Wire)> GreetedAsync(long pauseAt = 0)

@@ -199,8 +199,8 @@ public sealed class DecisionLogTests
         var request = Request(key, key is null ? (ulong)random.NextInt64() : Ring.PositionOf(key));
         string[] tried = [.. routes.Peers.Where(_ => random.Next(routes.Peers.Length * 2) == 0).Select(peer => peer.Name)];
 
-        var route = routes.Choose(key, request.Position, tried, out var sight);
-        log.Record(routes, request with { Tried = tried }, route, sight, TimeSpan.FromTicks(now));
+        var route = routes.Choose(key, request.Position, tried, out var snapshot);
+        log.Record(routes, request with { Tried = tried }, route, snapshot, TimeSpan.FromTicks(now));
     }
 
     private static RecordedRequest Request(string? key, ulong position) => new(key, position, Attempt: 1, Tried: []);

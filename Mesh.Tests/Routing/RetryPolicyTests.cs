@@ -83,7 +83,7 @@ public sealed class RetryPolicyTests
     [Fact]
     public void NothingThatMayHaveRunIsSentAgainUnlessItIsIdempotent()
     {
-        foreach (var fate in Enum.GetValues<AttemptOutcome>())
+        foreach (var result in Enum.GetValues<AttemptOutcome>())
         {
             foreach (var outcome in Enum.GetValues<Outcome>())
             {
@@ -91,7 +91,7 @@ public sealed class RetryPolicyTests
                 {
                     foreach (var strict in new[] { false, true })
                     {
-                        var end = new AttemptEnd(fate, outcome, reason, IsStrict: strict, Spills: true);
+                        var end = new AttemptEnd(result, outcome, reason, IsStrict: strict, Spills: true);
                         Assert.True(!end.MayHaveRun || Judge(end) == NextStep.End, $"{end}");
                     }
                 }

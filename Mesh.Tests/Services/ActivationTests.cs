@@ -53,7 +53,7 @@ public sealed class ActivationTests
     public void ReadersHaveNoTurnAndALimitOfTheirOwn()
     {
         _key.TryEnter(Call(), out _);
-        Assert.Equal([Entry.Begins, Entry.Begins, Entry.Begins, Entry.Full], Enumerable.Range(0, 4).Select(_ => _key.TryEnterBeside()));
+        Assert.Equal([Entry.Begins, Entry.Begins, Entry.Begins, Entry.Full], Enumerable.Range(0, 4).Select(_ => _key.TryEnterInterleaved()));
 
         Assert.Null(End());
         Assert.False(_key.IsIdle);
@@ -135,7 +135,7 @@ public sealed class ActivationTests
         _key.TryEnter(behind, out _);
 
         Assert.False(_key.Close(DeactivationReason.Moved));
-        Assert.Equal((Entry.Closed, Entry.Closed), (_key.TryEnter(Call(), out _), _key.TryEnterBeside()));
+        Assert.Equal((Entry.Closed, Entry.Closed), (_key.TryEnter(Call(), out _), _key.TryEnterInterleaved()));
         Assert.Same(behind, _key.EndCall(TimeSpan.Zero, out var isOver));
         Assert.False(isOver);
         Assert.Null(_key.EndCall(TimeSpan.Zero, out isOver));
@@ -162,7 +162,7 @@ public sealed class ActivationTests
         _key.TryEnter(Call(), out _);
         Assert.False(_key.TryClose());
         End();
-        _key.TryEnterBeside();
+        _key.TryEnterInterleaved();
         Assert.False(_key.TryClose());
         _key.EndReader(TimeSpan.Zero);
         _state.IsEmpty = false;

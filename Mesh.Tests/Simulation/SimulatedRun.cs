@@ -13,7 +13,7 @@ internal sealed class SimulatedRun
     private static readonly TimeSpan Calm = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Answered = TimeSpan.FromSeconds(6);
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Glance = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly World _world;
     private readonly Cluster _cluster;
@@ -106,7 +106,7 @@ internal sealed class SimulatedRun
         _world.RunUntil(Settled);
         for (var end = _world.Now + idle; _world.Now < end;)
         {
-            _world.RunUntil(_world.Now + Glance);
+            _world.RunUntil(_world.Now + CheckInterval);
             alarms.AddRange(
                 from process in _cluster.Live
                 from link in process.Runtime.Links.Active

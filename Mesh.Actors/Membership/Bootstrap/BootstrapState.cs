@@ -51,7 +51,7 @@ internal sealed record BootstrapState
     private (ClusterId Cluster, TimeSpan Since, bool IsFormed)? Attempt { get; init; }
 
     /// <summary>When a member of a cluster last dialled this node as one of its members; null for never.</summary>
-    private TimeSpan? SoughtAt { get; init; }
+    private TimeSpan? LastDialledAt { get; init; }
 
     /// <summary>Whether this node is joining or forming a cluster, so that no other node may count on it.</summary>
     public bool IsCommitted { get; private init; }
@@ -71,7 +71,7 @@ internal sealed record BootstrapState
     }
 
     /// <summary>Sets when a member of a cluster last dialled this node as one of its members; null for never.</summary>
-    public BootstrapState WithLastDialledAt(TimeSpan? at) => this with { SoughtAt = at };
+    public BootstrapState WithLastDialledAt(TimeSpan? at) => this with { LastDialledAt = at };
 
     /// <summary>Casts this node's vote, if it is free: for the first of a majority of voters that could form a cluster.</summary>
     public BootstrapState WithVote(TimeSpan now)
@@ -198,7 +198,7 @@ internal sealed record BootstrapState
         var wait = Rules.Options.SoleSeedWait;
         return Attempt is { IsFormed: false } attempt
                 ? new BootstrapDecision.Waits($"cluster {attempt.Cluster} has fallen silent, and may still let this node in")
-            : now - SoughtAt < wait
+            : now - LastDialledAt < wait
                 ? new BootstrapDecision.Waits("members of a cluster look for this node, and are about to call")
             : Rules.Options.Alone || now - _began >= wait
                 ? new BootstrapDecision.Forms()

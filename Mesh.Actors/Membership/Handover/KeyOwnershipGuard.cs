@@ -96,13 +96,13 @@ internal sealed partial class KeyOwnershipGuard
         }
     }
 
-    private void Update(Func<Handover, Handover> verb)
+    private void Update(Func<Handover, Handover> transition)
     {
         bool hasSettled;
         lock (_gate)
         {
             var before = _handover;
-            var after = verb(before);
+            var after = transition(before);
             Volatile.Write(ref _handover, after);
             if (after.Rings > 0 && (before.Rings == 0 || after.ToPublish != before.ToPublish))
             {

@@ -61,11 +61,11 @@ internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
     public TimeSpan? LastGapOf(NodeIdentity node, TimeSpan readLease, TimeSpan now)
     {
         var present = voters.Now;
-        Span<VoterSilence> told = stackalloc VoterSilence[present.Indexes.Length];
+        Span<VoterSilence> reports = stackalloc VoterSilence[present.Indexes.Length];
         var count = 0;
         if (present.Self != Quorum.None && own?.TellSilenceOf(node, readLease, now) is { } silence)
         {
-            told[count++] = new VoterSilence(now - silence, now);
+            reports[count++] = new VoterSilence(now - silence, now);
         }
 
         lock (_gate)
@@ -75,12 +75,12 @@ internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
             {
                 if (voter != present.Self && voter < known.Length && known[voter] is { } other)
                 {
-                    told[count++] = other;
+                    reports[count++] = other;
                 }
             }
         }
 
-        return StandIn.LastGap(told[..count], present.Veto, readLease);
+        return StandIn.LastGap(reports[..count], present.Veto, readLease);
     }
 
     private void RemoveOld(TimeSpan now)

@@ -37,9 +37,9 @@ internal readonly record struct RingReport(string Service, string Node, ulong Di
         }
 
         yield return new RingReport(service.Name, self.Name, DigestOf(service));
-        foreach (var (peer, told) in states.DirectPeers)
+        foreach (var (peer, report) in states.DirectPeers)
         {
-            if (told.RingOf(service.Name) is { } heard && (IsFresh(heard.At) || IsFresh(told.ConfirmedAt)))
+            if (report.RingOf(service.Name) is { } heard && (IsFresh(heard.At) || IsFresh(report.ConfirmedAt)))
             {
                 yield return new RingReport(service.Name, peer.Name, heard.State.Digest);
             }

@@ -49,29 +49,29 @@ internal sealed class PeerReport
     /// </summary>
     /// <returns>The previous state.</returns>
     /// <exception cref="WireProtocolException">The peer reported more services than a node can offer.</exception>
-    public Received<RingState>? Receive(in Versioned<RingState> told, TimeSpan now, bool isDirect)
+    public Received<RingState>? Receive(in Versioned<RingState> update, TimeSpan now, bool isDirect)
     {
-        var before = RingOf(told.State.Service);
+        var before = RingOf(update.State.Service);
         if (before is null && _rings.Count >= MaxRings)
         {
             throw new WireProtocolException($"a node told of more than {MaxRings} services");
         }
 
-        if (Accepts(told.Number, before?.Number, isDirect, now))
+        if (Accepts(update.Number, before?.Number, isDirect, now))
         {
-            _rings[told.State.Service] = new Received<RingState>(told.State, now, told.Number);
+            _rings[update.State.Service] = new Received<RingState>(update.State, now, update.Number);
         }
 
         return before;
     }
 
     /// <inheritdoc cref="Receive(in Versioned{RingState}, TimeSpan, bool)"/>
-    public Received<NodeState>? Receive(in Versioned<NodeState> told, TimeSpan now, bool isDirect)
+    public Received<NodeState>? Receive(in Versioned<NodeState> update, TimeSpan now, bool isDirect)
     {
         var before = Node;
-        if (Accepts(told.Number, before?.Number, isDirect, now))
+        if (Accepts(update.Number, before?.Number, isDirect, now))
         {
-            Volatile.Write(ref _node, new Box(new Received<NodeState>(told.State, now, told.Number)));
+            Volatile.Write(ref _node, new Box(new Received<NodeState>(update.State, now, update.Number)));
         }
 
         return before;

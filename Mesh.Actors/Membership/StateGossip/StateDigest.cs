@@ -55,22 +55,22 @@ internal sealed class StateDigest
     }
 
     /// <summary>Replaces one version of a state by another.</summary>
-    /// <param name="matter">The key of the state.</param>
+    /// <param name="key">The key of the state.</param>
     /// <param name="before">The previous version; 0 for none.</param>
     /// <param name="after">The new version; 0 for none.</param>
-    public void Replace(in StateKey matter, ulong before, ulong after)
+    public void Replace(in StateKey key, ulong before, ulong after)
     {
         // Sums, so that the order of the updates does not matter.
-        var bucket = BucketOf(matter.Origin);
+        var bucket = BucketOf(key.Origin);
         unchecked
         {
-            _sums[bucket] += HashOf(matter, after) - HashOf(matter, before);
+            _sums[bucket] += HashOf(key, after) - HashOf(key, before);
         }
     }
 
     public void Clear() => Array.Clear(_sums);
 
-    private static ulong HashOf(in StateKey matter, ulong number)
+    private static ulong HashOf(in StateKey key, ulong number)
     {
         if (number == 0)
         {
@@ -78,8 +78,8 @@ internal sealed class StateDigest
         }
 
         Span<byte> bytes = stackalloc byte[MaxBytes];
-        var length = Write(matter.Origin, bytes);
-        length += Encoding.UTF8.GetBytes(matter.Service, bytes[length..]);
+        var length = Write(key.Origin, bytes);
+        length += Encoding.UTF8.GetBytes(key.Service, bytes[length..]);
         return XxHash3.HashToUInt64(bytes[..length], StateSeed ^ (long)number);
     }
 

@@ -77,36 +77,36 @@ internal sealed partial class StateGossip
     /// <exception cref="WireProtocolException">The origin reported more services than a node can offer.</exception>
     public void Receive(NodeIdentity sender, in RelayedState<RingState> received)
     {
-        var (origin, told) = received;
+        var (origin, update) = received;
         lock (_gate)
         {
             if (!Accepts(sender, origin, out var report)
-                || !(Track(origin, report, told, report.Receive(told, clock.Monotonic(), sender == origin)) && report.WasMember)
+                || !(Track(origin, report, update, report.Receive(update, clock.Monotonic(), sender == origin)) && report.WasMember)
                 && sender != origin)
             {
                 return;
             }
         }
 
-        RingReceived?.Invoke(origin, told.State);
+        RingReceived?.Invoke(origin, update.State);
         SignalPendingRelays();
     }
 
     /// <inheritdoc cref="Receive(NodeIdentity, in RelayedState{RingState})"/>
     public void Receive(NodeIdentity sender, in RelayedState<NodeState> received)
     {
-        var (origin, told) = received;
+        var (origin, update) = received;
         lock (_gate)
         {
             if (!Accepts(sender, origin, out var report)
-                || !(Track(origin, report, told, report.Receive(told, clock.Monotonic(), sender == origin)) && report.WasMember)
+                || !(Track(origin, report, update, report.Receive(update, clock.Monotonic(), sender == origin)) && report.WasMember)
                 && sender != origin)
             {
                 return;
             }
         }
 
-        NodeReceived?.Invoke(origin, told.State);
+        NodeReceived?.Invoke(origin, update.State);
         SignalPendingRelays();
     }
 
@@ -156,14 +156,14 @@ internal sealed partial class StateGossip
     }
 
     /// <summary>Returns the current state of a key, to be relayed; null if it is unknown.</summary>
-    public RelayedState<RingState>? RelayedRing(in StateKey matter) =>
-        RingOf(matter.Origin, matter.Service) is { State.IsRelayed: true } heard
-            ? new(matter.Origin, new(heard.State, heard.Number))
+    public RelayedState<RingState>? RelayedRing(in StateKey key) =>
+        RingOf(key.Origin, key.Service) is { State.IsRelayed: true } heard
+            ? new(key.Origin, new(heard.State, heard.Number))
             : null;
 
     /// <inheritdoc cref="RelayedRing"/>
-    public RelayedState<NodeState>? RelayedNode(in StateKey matter) => NodeOf(matter.Origin) is { } heard
-        ? new(matter.Origin, new(heard.State.Aged(clock.Monotonic() - heard.At), heard.Number))
+    public RelayedState<NodeState>? RelayedNode(in StateKey key) => NodeOf(key.Origin) is { } heard
+        ? new(key.Origin, new(heard.State.Aged(clock.Monotonic() - heard.At), heard.Number))
         : null;
 
     /// <summary>Whether a sender may report about a node: about itself always, about others only if it is a member.</summary>
@@ -186,33 +186,33 @@ internal sealed partial class StateGossip
     }
 
     /// <summary>Adds a received state to the digest and to the states to relay; returns whether it is new.</summary>
-    private bool Track(NodeIdentity origin, PeerReport states, in Versioned<RingState> told, in Received<RingState>? before) =>
-        told.Number > (before?.Number ?? 0)
+    private bool Track(NodeIdentity origin, PeerReport states, in Versioned<RingState> update, in Received<RingState>? before) =>
+        update.Number > (before?.Number ?? 0)
         && Track(
-            new StateKey(origin, told.State.Service),
+            new StateKey(origin, update.State.Service),
             states,
             before is { State.IsRelayed: true } known ? known.Number : 0,
-            told.State.IsRelayed ? told.Number : 0);
+            update.State.IsRelayed ? update.Number : 0);
 
-    private bool Track(NodeIdentity origin, PeerReport states, in Versioned<NodeState> told, in Received<NodeState>? before) =>
-        told.Number > (before?.Number ?? 0)
-        && Track(new StateKey(origin, StateKey.TheNode), states, before?.Number ?? 0, told.Number);
+    private bool Track(NodeIdentity origin, PeerReport states, in Versioned<NodeState> update, in Received<NodeState>? before) =>
+        update.Number > (before?.Number ?? 0)
+        && Track(new StateKey(origin, StateKey.TheNode), states, before?.Number ?? 0, update.Number);
 
-    private bool Track(in StateKey matter, PeerReport states, ulong before, ulong after)
+    private bool Track(in StateKey key, PeerReport states, ulong before, ulong after)
     {
-        if (!matter.Origin.CanBeRelayed)
+        if (!key.Origin.CanBeRelayed)
         {
             return true;
         }
 
-        if (_members.Contains(matter.Origin))
+        if (_members.Contains(key.Origin))
         {
-            _digest.Replace(matter, before, after);
+            _digest.Replace(key, before, after);
         }
 
         if (IsRelaying && states.WasMember && after > 0)
         {
-            _pendingRelays.Add(matter);
+            _pendingRelays.Add(key);
         }
 
         return true;
@@ -221,12 +221,12 @@ internal sealed partial class StateGossip
     /// <summary>Removes the states of a forgotten node from the digest and from the states to relay.</summary>
     private void Untrack(NodeIdentity peer, PeerReport states)
     {
-        foreach (var (matter, number) in StateKey.WithVersions(peer, states))
+        foreach (var (key, number) in StateKey.WithVersions(peer, states))
         {
-            _pendingRelays.Remove(matter);
+            _pendingRelays.Remove(key);
             if (_members.Contains(peer))
             {
-                _digest.Replace(matter, number, 0);
+                _digest.Replace(key, number, 0);
             }
         }
     }
@@ -251,12 +251,12 @@ internal sealed partial class StateGossip
         var met = new List<NodeIdentity>();
         foreach (var (peer, states) in _peers.Where(peer => members.Contains(peer.Key)))
         {
-            foreach (var (matter, number) in StateKey.WithVersions(peer, states))
+            foreach (var (key, number) in StateKey.WithVersions(peer, states))
             {
-                _digest.Replace(matter, 0, number);
+                _digest.Replace(key, 0, number);
                 if (!states.WasMember && IsRelaying)
                 {
-                    _pendingRelays.Add(matter);
+                    _pendingRelays.Add(key);
                 }
             }
 

@@ -33,7 +33,7 @@ internal sealed partial class StateGossip(TimeProvider clock)
     public event Action? Changed;
 
     /// <summary>The ring states that this node publishes.</summary>
-    public ImmutableArray<RingState> OwnRings => [.. _own.Rings.Select(told => told.State)];
+    public ImmutableArray<RingState> OwnRings => [.. _own.Rings.Select(update => update.State)];
 
     /// <summary>The state that this node publishes about itself.</summary>
     public NodeState Own => _own.Node.State;
@@ -77,10 +77,10 @@ internal sealed partial class StateGossip(TimeProvider clock)
 
     /// <summary>Receives a state from the peer's own connection.</summary>
     /// <exception cref="WireProtocolException">The peer reported more services than a node can offer.</exception>
-    public void Receive(NodeIdentity peer, in Versioned<RingState> told) => Receive(peer, new RelayedState<RingState>(peer, told));
+    public void Receive(NodeIdentity peer, in Versioned<RingState> update) => Receive(peer, new RelayedState<RingState>(peer, update));
 
     /// <summary>Receives a state from the peer's own connection.</summary>
-    public void Receive(NodeIdentity peer, in Versioned<NodeState> told) => Receive(peer, new RelayedState<NodeState>(peer, told));
+    public void Receive(NodeIdentity peer, in Versioned<NodeState> update) => Receive(peer, new RelayedState<NodeState>(peer, update));
 
     /// <summary>Forgets incarnations that are not members and have sent nothing for <see cref="KeptFor"/>.</summary>
     /// <param name="members">All current members.</param>

@@ -43,7 +43,7 @@ internal sealed class DecisionLog
     }
 
     /// <summary>Records a decision in place of the oldest.</summary>
-    public void Record(ServiceRoutes routes, in RecordedRequest request, in Route route, in CandidateSnapshot sight, TimeSpan now)
+    public void Record(ServiceRoutes routes, in RecordedRequest request, in Route route, in CandidateSnapshot snapshot, TimeSpan now)
     {
         if (!IsOn)
         {
@@ -61,9 +61,9 @@ internal sealed class DecisionLog
             At = now.Ticks,
             Position = request.Position,
             Tried = request.Tried.Length == 0 ? 0 : BitsOf(routes, request.Tried),
-            Barred = sight.Barred,
-            Doubted = sight.Doubted,
-            Full = sight.Full,
+            Barred = snapshot.Barred,
+            Doubted = snapshot.Doubted,
+            Full = snapshot.Full,
             Epoch = routes.Epoch,
             Member = (short)route.Member,
             Attempt = (byte)Math.Min(request.Attempt, byte.MaxValue),

@@ -47,7 +47,7 @@ internal sealed class DecisionReplay
             return new Route(_ring.OwnerAt(decision.Position), decision.Rule); // the node is the same whether or not the request waits
         }
 
-        var sight = new CandidateSnapshot
+        var snapshot = new CandidateSnapshot
         {
             Barred = decision.Barred,
             Doubted = decision.Doubted,
@@ -60,7 +60,7 @@ internal sealed class DecisionReplay
             : [.. _epoch.Members.Where((_, member) => CandidateSnapshot.Has(tried, member)).Select(member => member.Name)];
         var query = new RouteQuery(_ring, _peers, decision.Position, names, conditions: _conditions)
         {
-            Snapshot = new ReadOnlySpan<CandidateSnapshot>(in sight),
+            Snapshot = new ReadOnlySpan<CandidateSnapshot>(in snapshot),
         };
         return (isKeyed ? _keyed : _keyless).Choose(query);
     }

@@ -1,7 +1,7 @@
 namespace Mesh.Routing;
 
 /// <summary>The end of an attempt, with everything that the next step depends on.</summary>
-/// <param name="Fate">How the attempt ended.</param>
+/// <param name="Result">How the attempt ended.</param>
 /// <param name="Outcome">The node's answer; only with <see cref="AttemptOutcome.Answered"/>.</param>
 /// <param name="Reason">The reason for that outcome.</param>
 /// <param name="Idempotent">Whether the request may run twice without harm.</param>
@@ -11,7 +11,7 @@ namespace Mesh.Routing;
 /// <param name="Losses">Attempts that may have run and whose connection was lost, including this one.</param>
 /// <param name="Retries">Retries made so far.</param>
 internal readonly record struct AttemptEnd(
-    AttemptOutcome Fate,
+    AttemptOutcome Result,
     Outcome Outcome = default,
     Reason Reason = default,
     bool Idempotent = false,
@@ -22,7 +22,7 @@ internal readonly record struct AttemptEnd(
     int Retries = 0)
 {
     /// <summary>Whether the handler may have run in this attempt, as far as this node knows.</summary>
-    public bool MayHaveRun => Fate switch
+    public bool MayHaveRun => Result switch
     {
         AttemptOutcome.NeverSent => false,
         AttemptOutcome.Answered => Outcome is not (Outcome.Rejected or Outcome.Unreachable),

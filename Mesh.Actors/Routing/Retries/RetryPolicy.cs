@@ -19,7 +19,7 @@ internal static class RetryPolicy
             return NextStep.End;
         }
 
-        return end.Fate switch
+        return end.Result switch
         {
             AttemptOutcome.NeverSent => NextStep.Reroute,
             AttemptOutcome.ConnectionLost => end.Losses >= MaxLosses ? NextStep.End : NextStep.Reroute,

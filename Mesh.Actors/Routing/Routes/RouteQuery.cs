@@ -41,8 +41,8 @@ internal readonly ref struct RouteQuery(
     public ReadOnlySpan<CandidateSnapshot> Snapshot { get; init; }
 
     /// <summary>Whether the request should avoid the member, if another one can take it.</summary>
-    public bool Avoids(int member) => Snapshot is [var sight]
-        ? CandidateSnapshot.Has(sight.Barred, member) || (CandidateSnapshot.Has(sight.Doubted, member) && !FailsOpen)
+    public bool Avoids(int member) => Snapshot is [var snapshot]
+        ? CandidateSnapshot.Has(snapshot.Barred, member) || (CandidateSnapshot.Has(snapshot.Doubted, member) && !FailsOpen)
         : Peers[member].IsDraining
             || (IsSuspect(member) && !(FailsOpen && Peers[member].IsInDoubt))
             || (IsEjected(member) && !FailsOpen);
@@ -54,9 +54,9 @@ internal readonly ref struct RouteQuery(
     /// <summary>Whether one more request keeps the member within its bound: the load factor × its fair share.</summary>
     public bool HasRoom(int member)
     {
-        if (Snapshot is [var sight])
+        if (Snapshot is [var snapshot])
         {
-            return !CandidateSnapshot.Has(sight.Full, member);
+            return !CandidateSnapshot.Has(snapshot.Full, member);
         }
 
         if (Conditions.Service is not { } service)
@@ -75,7 +75,7 @@ internal readonly ref struct RouteQuery(
 
     /// <summary>Whether one member is expected to answer sooner than another.</summary>
     public bool Prefers(int one, int other) =>
-        Snapshot is [{ Preferred: >= 0 } sight] ? one == sight.Preferred : CostOf(one) < CostOf(other);
+        Snapshot is [{ Preferred: >= 0 } snapshot] ? one == snapshot.Preferred : CostOf(one) < CostOf(other);
 
     /// <summary>
     /// Reads the state of all members, of which there must be no more than <see cref="CandidateSnapshot.MaxMembers"/>.
@@ -83,17 +83,17 @@ internal readonly ref struct RouteQuery(
     /// <param name="bounded">Whether the room of members matters.</param>
     public CandidateSnapshot TakeSnapshot(bool bounded)
     {
-        var sight = new CandidateSnapshot { Preferred = -1 };
+        var snapshot = new CandidateSnapshot { Preferred = -1 };
         for (var member = 0; member < Peers.Length; member++)
         {
             var isSuspect = IsSuspect(member);
             var isInDoubt = isSuspect && Peers[member].IsInDoubt;
-            sight.Barred |= CandidateSnapshot.Bit(Peers[member].IsDraining || (isSuspect && !isInDoubt), member);
-            sight.Doubted |= CandidateSnapshot.Bit(isInDoubt || IsEjected(member), member);
-            sight.Full |= CandidateSnapshot.Bit(bounded && !HasRoom(member), member);
+            snapshot.Barred |= CandidateSnapshot.Bit(Peers[member].IsDraining || (isSuspect && !isInDoubt), member);
+            snapshot.Doubted |= CandidateSnapshot.Bit(isInDoubt || IsEjected(member), member);
+            snapshot.Full |= CandidateSnapshot.Bit(bounded && !HasRoom(member), member);
         }
 
-        return sight;
+        return snapshot;
     }
 
     /// <summary>
@@ -116,8 +116,8 @@ internal readonly ref struct RouteQuery(
         };
     }
 
-    private bool IsDoubted(int member) => Snapshot is [var sight]
-        ? CandidateSnapshot.Has(sight.Doubted, member)
+    private bool IsDoubted(int member) => Snapshot is [var snapshot]
+        ? CandidateSnapshot.Has(snapshot.Doubted, member)
         : IsEjected(member) || (IsSuspect(member) && Peers[member].IsInDoubt);
 
     private bool IsSuspect(int member) =>

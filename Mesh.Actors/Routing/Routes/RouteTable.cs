@@ -88,11 +88,11 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     /// <param name="key">The request's key, or null.</param>
     /// <param name="position">The key's position, or a number that varies.</param>
     /// <param name="tried">Names of the nodes that must not get the request again.</param>
-    /// <param name="sight">The state that the choice depends on, if it is marked <see cref="Route.Looked"/>: the same state gives
+    /// <param name="snapshot">The state that the choice depends on, if it is marked <see cref="Route.Looked"/>: the same state gives
     /// the same choice. Empty on rings of more than <see cref="CandidateSnapshot.MaxMembers"/> members.</param>
-    public Route Choose(string? key, ulong position, ReadOnlySpan<string> tried, out CandidateSnapshot sight)
+    public Route Choose(string? key, ulong position, ReadOnlySpan<string> tried, out CandidateSnapshot snapshot)
     {
-        sight = default;
+        snapshot = default;
         if (IsStrictFor(key))
         {
             return StrictRoute.Choose(Ring, Peers, position, IsDurable);
@@ -103,8 +103,8 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
         var route = policy.Choose(query);
         if (route.Looked && Peers.Length <= CandidateSnapshot.MaxMembers)
         {
-            sight = query.TakeSnapshot(policy.NeedsInFlight);
-            route = policy.Choose(query with { Snapshot = new(in sight) }) with { Looked = true };
+            snapshot = query.TakeSnapshot(policy.NeedsInFlight);
+            route = policy.Choose(query with { Snapshot = new(in snapshot) }) with { Looked = true };
         }
 
         return route;

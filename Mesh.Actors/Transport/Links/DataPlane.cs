@@ -12,7 +12,7 @@ namespace Mesh.Transport;
 internal sealed class DataPlane : IRefusingPort
 {
     private Hello? _self;
-    private long _soughtAt = long.MinValue; // in ticks of monotonic time
+    private long _lastDialledAt = long.MinValue; // in ticks of monotonic time
 
     /// <param name="node">Provides the clock and the log.</param>
     /// <param name="options">Options of the connections.</param>
@@ -99,10 +99,10 @@ internal sealed class DataPlane : IRefusingPort
     /// When a peer last dialled this node while it was in no cluster, as monotonic time; null for never. Such a peer takes this
     /// node for a member of its cluster, because an earlier incarnation was one.
     /// </summary>
-    public TimeSpan? SoughtAt => Volatile.Read(ref _soughtAt) is var ticks and not long.MinValue ? new(ticks) : null;
+    public TimeSpan? LastDialledAt => Volatile.Read(ref _lastDialledAt) is var ticks and not long.MinValue ? new(ticks) : null;
 
     /// <summary>Records that a peer dialled this node, which is in no cluster.</summary>
-    public void NoteSought() => Volatile.Write(ref _soughtAt, Clock.Monotonic().Ticks);
+    public void RecordDialled() => Volatile.Write(ref _lastDialledAt, Clock.Monotonic().Ticks);
 
     /// <summary>Creates a hello from this node to a peer.</summary>
     public Hello HelloTo(NodeIdentity peer) =>

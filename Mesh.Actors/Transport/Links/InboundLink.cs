@@ -223,7 +223,7 @@ internal sealed class InboundLink : IEntrySink
     {
         if (hello.To.Name == _plane.Options.Node.Name)
         {
-            _plane.NoteSought();
+            _plane.RecordDialled();
         }
 
         return new(0, "this node is starting and is in no cluster yet");

@@ -7,7 +7,7 @@ namespace Mesh.Transport;
 
 /// <summary>
 /// Reads a socket. The code that awaits the bytes continues on the thread that received them. Before the peer is known, one thread waits
-/// for all such connections (<see cref="Lobby"/>); after <see cref="UseThread"/>, each has its own, or waits as other sockets of .NET do
+/// for all such connections (<see cref="UnidentifiedConnections"/>); after <see cref="UseThread"/>, each has its own, or waits as other sockets of .NET do
 /// if there are too many.
 /// </summary>
 /// <remarks>For one caller at a time.</remarks>
@@ -101,7 +101,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
         }
         else if (_threads is null)
         {
-            Lobby.Add(turn);
+            UnidentifiedConnections.Add(turn);
         }
         else
         {

@@ -19,11 +19,11 @@ internal static class NodeStateEntry
 
     public static int RelayedSizeOf(NodeState state) => StateOrigin.MaxBytes + SizeOf(state);
 
-    public static int Write(Versioned<NodeState> told, Span<byte> space)
+    public static int Write(Versioned<NodeState> update, Span<byte> space)
     {
         var writer = new EntryWriter(space);
         writer.WriteByte((byte)EntryKind.NodeState);
-        Write(ref writer, told);
+        Write(ref writer, update);
         return writer.Written;
     }
 
@@ -60,11 +60,11 @@ internal static class NodeStateEntry
     /// <exception cref="WireProtocolException">It has values that no node's state can have.</exception>
     public static RelayedState<NodeState> ReadRelayed(ref EntryReader entry) => new(StateOrigin.Read(ref entry), Read(ref entry));
 
-    private static void Write(ref EntryWriter writer, in Versioned<NodeState> told)
+    private static void Write(ref EntryWriter writer, in Versioned<NodeState> update)
     {
-        var state = told.State;
+        var state = update.State;
         var fences = FencesIn(state).Count;
-        writer.WriteUInt64(told.Number);
+        writer.WriteUInt64(update.Number);
         writer.WriteByte(state.Draining ? (byte)1 : (byte)0);
         writer.WriteByte((byte)state.Doubt);
         writer.WriteUInt16((ushort)fences);

@@ -15,11 +15,11 @@ internal static class RingStateEntry
 
     private const int MaxNameBytes = 63;
 
-    public static int Write(Versioned<RingState> told, Span<byte> space)
+    public static int Write(Versioned<RingState> update, Span<byte> space)
     {
         var writer = new EntryWriter(space);
         writer.WriteByte((byte)EntryKind.RingState);
-        Write(ref writer, told);
+        Write(ref writer, update);
         return writer.Written;
     }
 
@@ -53,14 +53,14 @@ internal static class RingStateEntry
             : throw new WireProtocolException($"what {relayed.Origin} says of '{relayed.Report.State.Service}' must not be relayed");
     }
 
-    private static void Write(ref EntryWriter writer, in Versioned<RingState> told)
+    private static void Write(ref EntryWriter writer, in Versioned<RingState> update)
     {
-        writer.WriteUInt64(told.Number);
-        writer.WriteText(told.State.Service);
-        writer.WriteUInt64(told.State.Digest);
-        writer.WriteUInt64((ulong)told.State.Term);
-        writer.WriteByte(told.State.Released ? (byte)1 : (byte)0);
-        if (told.State.Busy is { } busy) // nodes up to 0.9.0 ignore it
+        writer.WriteUInt64(update.Number);
+        writer.WriteText(update.State.Service);
+        writer.WriteUInt64(update.State.Digest);
+        writer.WriteUInt64((ulong)update.State.Term);
+        writer.WriteByte(update.State.Released ? (byte)1 : (byte)0);
+        if (update.State.Busy is { } busy) // nodes up to 0.9.0 ignore it
         {
             writer.WriteByte((byte)busy.Positions.Length);
             foreach (var position in busy.Positions)

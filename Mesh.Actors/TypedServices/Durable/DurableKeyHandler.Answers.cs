@@ -30,13 +30,13 @@ internal sealed partial class DurableKeyHandler<TState>
     };
 
     /// <summary>Returns the answer to a request that has changed nothing: the reply, unless another node has changed what the request has read.</summary>
-    private async ValueTask<Reply> AnswerUnchangedAsync(Request request, LoadedState<TState> loaded, Reply reply, StorePatience patience)
+    private async ValueTask<Reply> AnswerUnchangedAsync(Request request, LoadedState<TState> loaded, Reply reply, StoreDeadline deadline)
     {
         try
         {
             return request.IsConfirmed
                 || await _key.IsNewestAsync(loaded).ConfigureAwait(false)
-                || await _key.IsStoredAsync(loaded, patience.Token).ConfigureAwait(false)
+                || await _key.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false)
                     ? reply
                     : AnswerOf(new(CommitOutcome.ClaimLost), reply);
         }

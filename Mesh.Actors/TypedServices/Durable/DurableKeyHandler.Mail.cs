@@ -17,7 +17,7 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <summary>Waits for a look at the mail that begins from now on.</summary>
     private async ValueTask<Reply> LookAsync(CancellationToken cancellation)
     {
-        var answer = await _looks.AskAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        var answer = await _mailboxTurns.AskAsync().WaitAsync(cancellation).ConfigureAwait(false);
         return answer.Outcome switch
         {
             Outcome.Replied => Reply.Empty,
@@ -30,7 +30,7 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <summary>Runs the mail of the key until there is none, or its callers have waited long enough for their turn.</summary>
     private async ValueTask<Reply> RunMailAsync(Request turn, CancellationToken cancellation)
     {
-        _looks.Begin();
+        _mailboxTurns.Begin();
         var run = new MailRun(turn, store.Clock, stopping, cancellation);
         try
         {
@@ -44,12 +44,12 @@ internal sealed partial class DurableKeyHandler<TState>
 
                 if (run.IsOver)
                 {
-                    _ = _looks.AskAsync();
+                    _ = _mailboxTurns.AskAsync();
                     break;
                 }
 
-                using var patience = new StorePatience(store.Clock, MailRules.LoadTime, stopping);
-                var (loaded, refusal) = await PrepareAsync(turn, patience).ConfigureAwait(false);
+                using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, stopping);
+                var (loaded, refusal) = await PrepareAsync(turn, deadline).ConfigureAwait(false);
                 if (loaded is null)
                 {
                     return refusal;
@@ -57,7 +57,7 @@ internal sealed partial class DurableKeyHandler<TState>
 
                 var result = isReminder
                     ? await RunReminderAsync(loaded, run).ConfigureAwait(false)
-                    : await RunMessagesAsync(loaded, run, patience).ConfigureAwait(false);
+                    : await RunMessagesAsync(loaded, run, deadline).ConfigureAwait(false);
                 idle = result is null ? idle + 1 : 0;
                 isEmpty &= result is null;
                 if (result is { Outcome: not (CommitOutcome.Committed or CommitOutcome.Refused) } failed)
@@ -68,8 +68,8 @@ internal sealed partial class DurableKeyHandler<TState>
 
             if (isEmpty) // whoever has sent it here may know more of the key than this node
             {
-                using var patience = new StorePatience(store.Clock, MailRules.LoadTime, stopping);
-                await _key.RefreshAsync(patience.OrStopped).ConfigureAwait(false);
+                using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, stopping);
+                await _key.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
             }
 
             return Reply.Empty;
@@ -85,9 +85,9 @@ internal sealed partial class DurableKeyHandler<TState>
     }
 
     /// <summary>Runs some of the messages that wait; returns null if there are none, or if others have to come first.</summary>
-    private async Task<CommitResult?> RunMessagesAsync(LoadedState<TState> loaded, MailRun run, StorePatience patience)
+    private async Task<CommitResult?> RunMessagesAsync(LoadedState<TState> loaded, MailRun run, StoreDeadline deadline)
     {
-        var messages = await store.Store.TakeAsync(key, patience.OrStopped).ConfigureAwait(false);
+        var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
         var changes = loaded.Begin(service.Class, store);
         var (ran, isAlone, failed) = (0, false, new List<(StoredMessage Message, MailFault Fault)>(0));
         try
@@ -196,11 +196,11 @@ internal sealed partial class DurableKeyHandler<TState>
     private async Task<Reply> SetAllAsideAsync(IncompatibleStateException fault)
     {
         store.Log.Of($"{key.Service} unreadable").KeyUnreadable(key.Service, key.Key, fault.Message);
-        using var patience = new StorePatience(store.Clock, MailRules.StoreTime, stopping);
+        using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
         try
         {
-            await _key.PauseUnreadableAsync(store.Clock.GetUtcNow(), patience.OrStopped).ConfigureAwait(false);
-            foreach (var message in await store.Store.TakeAsync(key, patience.OrStopped).ConfigureAwait(false))
+            await _key.PauseUnreadableAsync(store.Clock.GetUtcNow(), deadline.OrStopped).ConfigureAwait(false);
+            foreach (var message in await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false))
             {
                 await SetAsideAsync(message, message.Tried with { UnknownEnds = 0 }, new(fault.Message, IsOfNewerVersion)).ConfigureAwait(false);
             }
@@ -233,8 +233,8 @@ internal sealed partial class DurableKeyHandler<TState>
 
     private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due)
     {
-        using var patience = new StorePatience(store.Clock, MailRules.StoreTime, stopping);
-        await store.Store.PostponeAsync(key, message, tries.Stored, due, patience.Token).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
+        await store.Store.PostponeAsync(key, message, tries.Stored, due, deadline.Token).ConfigureAwait(false);
     }
 
     /// <summary>Says of messages that this node leaves to the next owner that it has not ended with them.</summary>
@@ -259,7 +259,7 @@ internal sealed partial class DurableKeyHandler<TState>
         await Task.Delay(MailRules.SuspectPause, store.Clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!stopping.IsCancellationRequested)
         {
-            await _looks.AskAsync().ConfigureAwait(false);
+            await _mailboxTurns.AskAsync().ConfigureAwait(false);
         }
     }
 
@@ -269,11 +269,11 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <param name="ifFull">How it ends if too many messages wait for another key to which it sends. This one may be at work on its own.</param>
     private async Task<CommitResult> CommitMailAsync(LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome ifFull)
     {
-        using var patience = new StorePatience(store.Clock, MailRules.StoreTime, stopping);
+        using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
         var toOthers = changes.Sent.Where(message => message.To != key);
-        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MostWaitingForMail, patience.Token).ConfigureAwait(false) is not { } full)
+        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MostWaitingForMail, deadline.Token).ConfigureAwait(false) is not { } full)
         {
-            return await CommitAsync(before, changes, answer: null, patience.Token).ConfigureAwait(false);
+            return await CommitAsync(before, changes, answer: null, deadline.Token).ConfigureAwait(false);
         }
 
         if (ifFull == CommitOutcome.Unavailable)

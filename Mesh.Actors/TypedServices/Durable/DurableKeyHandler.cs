@@ -15,7 +15,7 @@ internal sealed partial class DurableKeyHandler<TState>(
     where TState : class, new()
 {
     private readonly StoredKey<TState> _key = new(store, key, served);
-    private readonly MailLooks _looks = new(key, served, store.Clock);
+    private readonly MailboxTurns _mailboxTurns = new(key, served, store.Clock);
     private volatile bool _runsMethod; // and not one of the steps before and after it, which all wait for the store
 
     /// <inheritdoc/>
@@ -26,7 +26,7 @@ internal sealed partial class DurableKeyHandler<TState>(
 
     /// <inheritdoc/>
     public bool IsReadOnly(ReadOnlySpan<byte> payload) =>
-        !MailLooks.IsTurn(payload) && (service.IsReadOnly(payload) || KeyCalls.IsMail(payload) || KeyCalls.IsRefresh(payload));
+        !MailboxTurns.IsTurn(payload) && (service.IsReadOnly(payload) || KeyCalls.IsMail(payload) || KeyCalls.IsRefresh(payload));
 
     /// <inheritdoc/>
     public bool AnswersFromMemory(ReadOnlySpan<byte> payload) => _key.Loaded is not null && !KeyCalls.IsMail(payload) && !KeyCalls.IsRefresh(payload);
@@ -43,7 +43,7 @@ internal sealed partial class DurableKeyHandler<TState>(
     public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
     {
         _runsMethod = false; // the last one may have thrown
-        return MailLooks.IsTurn(request.Payload.Span) ? RunMailAsync(request, cancellation) : ChangeAsync(request, cancellation);
+        return MailboxTurns.IsTurn(request.Payload.Span) ? RunMailAsync(request, cancellation) : ChangeAsync(request, cancellation);
     }
 
     /// <inheritdoc/>
@@ -59,8 +59,8 @@ internal sealed partial class DurableKeyHandler<TState>(
 
     private async ValueTask<Reply> ChangeAsync(Request request, CancellationToken cancellation)
     {
-        using var patience = new StorePatience(store.Clock, request.TimeLeft, stopping, store.Deadlines);
-        var (loaded, known) = await PrepareAsync(request, patience).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(store.Clock, request.TimeLeft, stopping, store.Deadlines);
+        var (loaded, known) = await PrepareAsync(request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
             return known;
@@ -69,16 +69,16 @@ internal sealed partial class DurableKeyHandler<TState>(
         var changes = loaded.Begin(service.Class, store);
         _runsMethod = true;
         var reply = await service.HandleAsync(
-            request with { TimeLeft = patience.TimeLeft, IsStored = true }, changes, cancellation).ConfigureAwait(false);
+            request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellation).ConfigureAwait(false);
         _runsMethod = false;
         var isChanged = changes.IsChangeOf(loaded);
         if (!isChanged && !(request.MayHaveRun && StoredAnswer.Fits(reply, store.MaxPayloadBytes)))
         {
-            return await AnswerUnchangedAsync(request, loaded, reply, patience).ConfigureAwait(false);
+            return await AnswerUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
         }
 
         if (changes.Sent.Count > 0
-            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MostWaiting, patience.Token).ConfigureAwait(false) is { } full)
+            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MostWaiting, deadline.Token).ConfigureAwait(false) is { } full)
         {
             return Reply.Rejected(Reason.Overloaded, full, RetryAfter);
         }
@@ -91,13 +91,13 @@ internal sealed partial class DurableKeyHandler<TState>(
             : null;
         if (!isChanged && answer is null)
         {
-            return await AnswerUnchangedAsync(request, loaded, reply, patience).ConfigureAwait(false);
+            return await AnswerUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
         }
 
-        var result = await CommitAsync(loaded, changes, answer, patience.Token, isBrief: true).ConfigureAwait(false);
+        var result = await CommitAsync(loaded, changes, answer, deadline.Token, isBrief: true).ConfigureAwait(false);
         if (changes.Reminders != loaded.Reminders && changes.Reminders.Wake <= store.Clock.GetUtcNow())
         {
-            _ = _looks.AskAsync();
+            _ = _mailboxTurns.AskAsync();
         }
 
         return AnswerOf(result, reply);
@@ -105,19 +105,19 @@ internal sealed partial class DurableKeyHandler<TState>(
 
     private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellation)
     {
-        using var patience = new StorePatience(store.Clock, request.TimeLeft, stopping);
-        var (loaded, known) = await PrepareAsync(request with { MayHaveRun = false }, patience, isReadOnly: true).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(store.Clock, request.TimeLeft, stopping);
+        var (loaded, known) = await PrepareAsync(request with { MayHaveRun = false }, deadline, isReadOnly: true).ConfigureAwait(false);
         return loaded is null
             ? known
-            : await service.HandleAsync(request with { TimeLeft = patience.TimeLeft }, ReaderOf(loaded), cancellation).ConfigureAwait(false);
+            : await service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, ReaderOf(loaded), cancellation).ConfigureAwait(false);
     }
 
     private async ValueTask<Reply> RefreshAsync(Request request)
     {
-        using var patience = new StorePatience(store.Clock, request.TimeLeft, stopping);
+        using var deadline = new StoreDeadline(store.Clock, request.TimeLeft, stopping);
         try
         {
-            await _key.RefreshAsync(patience.OrStopped).ConfigureAwait(false);
+            await _key.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
             return Reply.Empty;
         }
         catch (StoreUnavailableException failure)
@@ -131,7 +131,7 @@ internal sealed partial class DurableKeyHandler<TState>(
 
     /// <summary>Returns the state for a request, or the reply if it must not run: it has run before, or there is no state to be had.</summary>
     private async ValueTask<(LoadedState<TState>? Loaded, Reply Reply)> PrepareAsync(
-        Request request, StorePatience patience, bool isReadOnly = false)
+        Request request, StoreDeadline deadline, bool isReadOnly = false)
     {
         try
         {
@@ -141,18 +141,18 @@ internal sealed partial class DurableKeyHandler<TState>(
                 loaded = null;
             }
 
-            if (loaded is null && store.StrangerTo(key.Service) is { } stranger)
+            if (loaded is null && store.FindMemberWithoutStore(key.Service) is { } member)
             {
-                return (null, NotNow($"the state of '{key.Service}' is in an SQLite file, which {stranger} does not have."));
+                return (null, NotNow($"the state of '{key.Service}' is in an SQLite file, which {member} does not have."));
             }
 
-            loaded ??= await (isReadOnly ? _key.GlanceAsync(patience.OrStopped) : _key.LoadAsync(patience.OrStopped)).ConfigureAwait(false);
+            loaded ??= await (isReadOnly ? _key.ReadUnclaimedAsync(deadline.OrStopped) : _key.LoadAsync(deadline.OrStopped)).ConfigureAwait(false);
             if (loaded is null)
             {
                 return (null, Moved);
             }
 
-            return request.MayHaveRun && store.FindsReplies && await FindReplyAsync(request, patience).ConfigureAwait(false) is { } known
+            return request.MayHaveRun && store.FindsReplies && await FindReplyAsync(request, deadline).ConfigureAwait(false) is { } known
                 ? (null, known)
                 : (loaded, default);
         }
@@ -163,12 +163,12 @@ internal sealed partial class DurableKeyHandler<TState>(
     }
 
     /// <summary>Returns the reply to a request that has run; null if there is none.</summary>
-    private async Task<Reply?> FindReplyAsync(Request request, StorePatience patience)
+    private async Task<Reply?> FindReplyAsync(Request request, StoreDeadline deadline)
     {
         foreach (var isChange in request.AttemptsId is { } id && CallingRequest.CallOf(id) is not null ? [true, false] : new[] { true })
         {
             if (RequestMark.Of(key, request, isChange) is { } mark
-                && await store.Store.FindReplyAsync(mark.Id, patience.Token).ConfigureAwait(false) is { } known)
+                && await store.Store.FindReplyAsync(mark.Id, deadline.Token).ConfigureAwait(false) is { } known)
             {
                 return known.Digest == mark.Digest ? StoredAnswer.Read(known.Answer) : Reused;
             }

@@ -31,8 +31,8 @@ internal static class MailNames
 
         var id = IdOf(key, called, reminder);
         var mark = reminder.Id?.ToString() ?? JsonSerializer.Serialize(reminder.Due, ContractJson.Options);
-        using var patience = new StorePatience(store.Clock, MailRules.LoadTime, default);
-        await store.Store.NoteReminderAsync(id, key, mark, patience.Token).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, default);
+        await store.Store.NoteReminderAsync(id, key, mark, deadline.Token).ConfigureAwait(false);
         return CallingRequest.NameOf(called, new CallOrigin(null, id).ToString());
     }
 

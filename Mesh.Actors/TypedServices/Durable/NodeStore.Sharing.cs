@@ -38,7 +38,7 @@ internal sealed partial class NodeStore
     /// Returns a node that offers the service and does not have this SQLite file; null if there is none. Keys that move to such a node would lose
     /// their state.
     /// </summary>
-    public string? StrangerTo(string service)
+    public string? FindMemberWithoutStore(string service)
     {
         if (options.Kind != StateStoreKind.Sqlite || !view().Services.TryGetValue(service, out var known))
         {

@@ -17,10 +17,10 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
 
     private static readonly TimeSpan TroubleLasts = TimeSpan.FromSeconds(30); // without requests nobody would notice its end
 
-    private const int MostGlances = 2;
+    private const int MaxUnclaimedReads = 2;
 
     private SharedStore? _shared;
-    private int _glances;
+    private int _unclaimedReads;
     private volatile Tuple<string, TimeSpan>? _trouble; // why, and since when
 
     /// <summary>The clock of requests and their deadlines.</summary>
@@ -77,22 +77,22 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
             : null;
 
     /// <summary>
-    /// Whether a key may be read without a claim; <see cref="EndGlance"/> must follow. Not while others do: claims share their transactions, and
+    /// Whether a key may be read without a claim; <see cref="EndUnclaimedRead"/> must follow. Not while others do: claims share their transactions, and
     /// take less time when there are many.
     /// </summary>
-    public bool TryGlance()
+    public bool TryBeginUnclaimedRead()
     {
-        if (Interlocked.Increment(ref _glances) <= MostGlances)
+        if (Interlocked.Increment(ref _unclaimedReads) <= MaxUnclaimedReads)
         {
             return true;
         }
 
-        EndGlance();
+        EndUnclaimedRead();
         return false;
     }
 
     /// <summary>Called when it was read.</summary>
-    public void EndGlance() => Interlocked.Decrement(ref _glances);
+    public void EndUnclaimedRead() => Interlocked.Decrement(ref _unclaimedReads);
 
     /// <summary>Counts a commit, and logs what operators should know of it.</summary>
     public void OnCommitted(string service, in CommitResult result, TimeSpan took, int bytes)

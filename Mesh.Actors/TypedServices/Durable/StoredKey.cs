@@ -9,7 +9,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     where T : class, new()
 {
     /// <summary>A key that is read twice within this time is claimed, so that it need not be read again.</summary>
-    private static readonly TimeSpan GlanceMemory = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
     private readonly Turns _turn = store.Store.NewTurns(1); // one claim or commit at a time
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when nobody knows whether the last commit took place
@@ -17,7 +17,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private volatile bool _hasCommitted;
     private volatile KeyCommit? _underWay; // the commit that has the turn, if methods that only read must mind it
     private long _began; // when it did, in monotonic time
-    private long _glancedAt = -GlanceMemory.Ticks; // monotonic time
+    private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
     private long _looks; // how often the key was compared with the store; written by whoever has the turn
     private long _lastLook; // the last time that both had the same
 
@@ -101,7 +101,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// kept.
     /// </summary>
     /// <inheritdoc cref="LoadAsync"/>
-    public async Task<LoadedState<T>?> GlanceAsync(CancellationToken giveUp)
+    public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken giveUp)
     {
         if (_underWay is not null)
         {
@@ -109,11 +109,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
 
         var now = store.Clock.Monotonic();
-        var last = new TimeSpan(Interlocked.Exchange(ref _glancedAt, now.Ticks));
+        var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
         var look = Now;
 
         // Without an epoch others may answer from memory, or commit.
-        if (_loaded is not null || _hasCommitted || now - last < GlanceMemory || look.Epoch is null || key.Fault() is not null || !store.TryGlance())
+        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || look.Epoch is null || key.Fault() is not null
+            || !store.TryBeginUnclaimedRead())
         {
             return await LoadAsync(giveUp).ConfigureAwait(false);
         }
@@ -124,7 +125,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         finally
         {
-            store.EndGlance();
+            store.EndUnclaimedRead();
         }
     }
 

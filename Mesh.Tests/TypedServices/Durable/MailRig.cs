@@ -101,7 +101,7 @@ internal sealed record Account(string Key, DurableKeyHandler<Balance> Content)
     }
 
     /// <summary>Lets the key look at its mail.</summary>
-    public async Task<string> Look(CancellationToken cancellation = default) => Show(await Content.HandleAsync(RequestOf(MailLooks.Turn), cancellation));
+    public async Task<string> Look(CancellationToken cancellation = default) => Show(await Content.HandleAsync(RequestOf(MailboxTurns.Turn), cancellation));
 
     private Request RequestOf(ReadOnlyMemory<byte> payload) => new("account", Key, payload, TimeSpan.FromSeconds(60));
 

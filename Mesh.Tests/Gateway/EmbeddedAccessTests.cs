@@ -22,7 +22,7 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Tests.Gateway;
 
 /// <summary>Who may use the gateway in somebody's own application, beside callers with tokens.</summary>
-public sealed class GuestAccessTests
+public sealed class EmbeddedAccessTests
 {
     private const string Everybody = "mesh.gateway.anonymous = on";
 
@@ -32,7 +32,7 @@ public sealed class GuestAccessTests
     [InlineData("Production", Everybody, HttpStatusCode.OK)]
     public async Task WithoutTokensItIsOpenForDevelopmentOnly(string environment, string hocon, HttpStatusCode status)
     {
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh(), hocon, environment: environment);
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh(), hocon, environment: environment);
 
         Assert.Equal(status, (await host.GetAsync("/mesh/v1/members")).Status);
     }
@@ -56,7 +56,7 @@ public sealed class GuestAccessTests
         var gateway = TestGateway.Options(hocon: hocon) with { Host = "0.0.0.0" };
         var access = new GatewayAccess(gateway, new TokenStore(TestOptions.Of(hocon).Tokens));
 
-        GuestAccess.Judge(host, access, gateway, "/mesh", () => null);
+        EmbeddedAccess.Judge(host, access, gateway, "/mesh", () => null);
 
         Assert.Equal(isOpen, access.IsOpen);
         var lines = log.Last(10, LogFilter.None);
@@ -74,7 +74,7 @@ public sealed class GuestAccessTests
     public async Task ForDevelopmentItServesThisMachineOnlyWhereverItsServerListensLater()
     {
         var caller = IPAddress.Parse("192.0.2.1");
-        await using var host = await GuestHost.StartAsync(app =>
+        await using var host = await EmbeddingHost.StartAsync(app =>
         {
             app.Use((context, next) =>
             {
@@ -93,10 +93,10 @@ public sealed class GuestAccessTests
     public void ACallerWithoutAnAddressIsHereOnlyWithoutAConnection()
     {
         var context = new DefaultHttpContext();
-        Assert.Null(GuestGuard.FaultOfSender(context));
+        Assert.Null(EmbeddedGuard.FaultOfSender(context));
 
         context.Features.Set<IConnectionTransportFeature>(new DefaultConnectionContext("socket file"));
-        Assert.Equal("foreign-caller", GuestGuard.FaultOfSender(context)?.Reason);
+        Assert.Equal("foreign-caller", EmbeddedGuard.FaultOfSender(context)?.Reason);
     }
 
     [Theory]
@@ -108,7 +108,7 @@ public sealed class GuestAccessTests
     [InlineData("shop.example", "null", HttpStatusCode.Forbidden)]
     public async Task WhereNobodyNeedsATokenPagesOfOthersAreRefused(string name, string? origin, HttpStatusCode status)
     {
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh(), Everybody, environment: "Production");
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh(), Everybody, environment: "Production");
 
         (string, string)[] headers = origin is null ? [("Host", name)] : [("Host", name), ("Origin", origin)];
         Assert.Equal(status, (await host.GetAsync("/mesh/v1/members", headers)).Status);
@@ -117,7 +117,7 @@ public sealed class GuestAccessTests
     [Fact]
     public async Task StrangersBehindALocalProxyLearnNothingOfTheNode()
     {
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh(), DashboardGateway.Tokens, environment: "Production");
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh(), DashboardGateway.Tokens, environment: "Production");
 
         Assert.DoesNotContain("node1", (await host.GetAsync("/mesh/health/ready")).Body, StringComparison.Ordinal);
         Assert.Contains(
@@ -127,7 +127,7 @@ public sealed class GuestAccessTests
     [Fact]
     public async Task AUserOfTheApplicationIsNoCallerOfTheGateway()
     {
-        await using var host = await GuestHost.StartAsync(
+        await using var host = await EmbeddingHost.StartAsync(
             app =>
             {
                 app.UseAuthentication();
@@ -145,7 +145,7 @@ public sealed class GuestAccessTests
     [Fact]
     public async Task TheDashboardsFormsHaveTokensOfItsOwn()
     {
-        await using var host = await GuestHost.StartAsync(
+        await using var host = await EmbeddingHost.StartAsync(
             app =>
             {
                 app.Use((context, next) =>
@@ -174,7 +174,7 @@ public sealed class GuestAccessTests
             mesh.gateway { host = nowhere, port = 0, http2-port = -1, tls.certificate = "/nowhere/gateway.pem" }
             """;
 
-        await using var host = await GuestHost.StartAsync(app => app.MapMesh(), OfMeshNode);
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMesh(), OfMeshNode);
 
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/mesh/v1/members")).Status);
     }

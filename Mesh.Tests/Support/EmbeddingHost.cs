@@ -12,15 +12,15 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Tests.Support;
 
 /// <summary>Somebody's own application with a gateway in it, on a real server with a free loopback port. The node is a sample.</summary>
-internal sealed class GuestHost : IAsyncDisposable
+internal sealed class EmbeddingHost : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    private GuestHost(WebApplication app) => _app = app;
+    private EmbeddingHost(WebApplication app) => _app = app;
 
     public HttpClient Http { get; private init; } = null!;
 
-    public static async Task<GuestHost> StartAsync(
+    public static async Task<EmbeddingHost> StartAsync(
         Action<WebApplication> map, string hocon = "", Action<IServiceCollection>? configure = null, string environment = "Development")
     {
         var source = new SampleSnapshotSource(SampleSnapshots.Of(3));

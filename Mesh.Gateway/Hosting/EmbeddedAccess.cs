@@ -12,7 +12,7 @@ namespace Mesh.Gateway.Hosting;
 /// Decides who may use a gateway in somebody else's application, once that application's server listens. Callers must be authenticated,
 /// except in development: a proxy on this machine may forward requests of strangers, which look like local ones.
 /// </summary>
-internal static class GuestAccess
+internal static class EmbeddedAccess
 {
     private const string Loopback = "127.0.0.1";
     private const string Anywhere = "0.0.0.0";

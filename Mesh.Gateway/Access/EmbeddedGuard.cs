@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Connections.Features;
 namespace Mesh.Gateway.Access;
 
 /// <summary>Protects a gateway that asks nobody for a token, in somebody else's application.</summary>
-internal static class GuestGuard
+internal static class EmbeddedGuard
 {
     private const string Wanted =
         "and nobody is asked who they are; wanted callers with tokens (mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on, "

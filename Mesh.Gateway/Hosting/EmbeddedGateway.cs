@@ -8,12 +8,12 @@ namespace Mesh.Gateway.Hosting;
 /// the other's.
 /// </summary>
 /// <param name="gateway">The gateway's application.</param>
-internal sealed class GuestGateway(WebApplication gateway)
+internal sealed class EmbeddedGateway(WebApplication gateway)
 {
     /// <summary>The part of the route that the gateway reads.</summary>
     internal const string Rest = "meshPath";
 
-    private readonly RequestDelegate _pipeline = gateway.BuildGuest();
+    private readonly RequestDelegate _pipeline = gateway.BuildEmbedded();
     private readonly IServiceScopeFactory _scopes = gateway.Services.GetRequiredService<IServiceScopeFactory>();
 
     /// <summary>Answers a request whose route ends with <see cref="Rest"/>.</summary>

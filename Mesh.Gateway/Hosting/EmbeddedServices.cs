@@ -12,7 +12,7 @@ using OpenTelemetry.Resources;
 namespace Mesh.Gateway.Hosting;
 
 /// <summary>Builds the gateway's own application within that of somebody else.</summary>
-internal static class GuestServices
+internal static class EmbeddedServices
 {
     /// <summary>Builds the application; it is never started, because it has no server.</summary>
     /// <param name="host">The services of the application that it is in, with a node.</param>
@@ -26,7 +26,7 @@ internal static class GuestServices
         Share(builder.Services, host);
         builder.Services.AddMeshGateway(gateway);
         builder.Services.ConfigureOpenTelemetryMeterProvider(metrics => metrics.ConfigureResource(resource => resource.AddService(
-            "mesh", serviceVersion: typeof(GuestServices).Assembly.GetName().Version?.ToString(3), autoGenerateServiceInstanceId: false, serviceInstanceId: node)));
+            "mesh", serviceVersion: typeof(EmbeddedServices).Assembly.GetName().Version?.ToString(3), autoGenerateServiceInstanceId: false, serviceInstanceId: node)));
         return builder.Build();
     }
 

@@ -7,13 +7,13 @@ namespace Mesh.Transport;
 /// Waits for the bytes of all peers that have not said who they are: they share one thread, so that strangers can take no more.
 /// Thread-safe.
 /// </summary>
-internal static class Lobby
+internal static class UnidentifiedConnections
 {
     /// <summary>How long a connection that comes while others wait is overlooked at most.</summary>
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
 
     private static readonly Lock Gate = new();
-    private static readonly List<Visitor> Waiting = [];
+    private static readonly List<Connection> Waiting = [];
     private static bool _isWatched;
 
     /// <summary>Calls <see cref="SocketReader.Take"/> on the thread pool when there is something to receive.</summary>
@@ -21,7 +21,7 @@ internal static class Lobby
     {
         lock (Gate)
         {
-            Waiting.Add(new Visitor(turn));
+            Waiting.Add(new Connection(turn));
             if (_isWatched)
             {
                 return;
@@ -33,18 +33,18 @@ internal static class Lobby
         LinkThreads.Run(new Watch());
     }
 
-    private static Visitor[] TakeAll()
+    private static Connection[] TakeAll()
     {
         lock (Gate)
         {
-            Visitor[] all = [.. Waiting];
+            Connection[] all = [.. Waiting];
             Waiting.Clear();
             _isWatched = all.Length > 0;
             return all;
         }
     }
 
-    private static void PutBack(IEnumerable<Visitor> waiting)
+    private static void PutBack(IEnumerable<Connection> waiting)
     {
         lock (Gate)
         {
@@ -59,23 +59,23 @@ internal static class Lobby
             while (TakeAll() is { Length: > 0 } all)
             {
                 var ready = ReadyOf(all);
-                PutBack(all.Where(visitor => !ready.Contains(visitor.Reader.Socket)));
-                foreach (var visitor in all.Where(visitor => ready.Contains(visitor.Reader.Socket)))
+                PutBack(all.Where(connection => !ready.Contains(connection.Reader.Socket)));
+                foreach (var connection in all.Where(connection => ready.Contains(connection.Reader.Socket)))
                 {
-                    WorkPool.Queue(visitor, preferLocal: false);
+                    WorkPool.Queue(connection, preferLocal: false);
                 }
             }
         }
 
-        private static HashSet<Socket> ReadyOf(Visitor[] all)
+        private static HashSet<Socket> ReadyOf(Connection[] all)
         {
-            var closed = all.Select(visitor => visitor.Reader.Socket).Where(socket => socket.SafeHandle.IsClosed).ToHashSet();
+            var closed = all.Select(connection => connection.Reader.Socket).Where(socket => socket.SafeHandle.IsClosed).ToHashSet();
             if (closed.Count > 0)
             {
                 return closed;
             }
 
-            var ready = all.Select(visitor => visitor.Reader.Socket).ToList();
+            var ready = all.Select(connection => connection.Reader.Socket).ToList();
             try
             {
                 Socket.Select(ready, null, null, LookInterval);
@@ -88,7 +88,7 @@ internal static class Lobby
         }
     }
 
-    private sealed class Visitor(ReadingTurn turn) : IThreadPoolWorkItem
+    private sealed class Connection(ReadingTurn turn) : IThreadPoolWorkItem
     {
         public SocketReader Reader => turn.Reader;
 

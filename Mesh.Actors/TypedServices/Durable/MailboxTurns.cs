@@ -9,13 +9,13 @@ namespace Mesh.TypedServices;
 /// Gives a key turns in which it looks at its mail, between the turns of its callers. Whoever says that there is mail before a look has begun
 /// shares it. Thread-safe.
 /// </summary>
-internal sealed class MailLooks(DurableKey key, ServedKey served, TimeProvider clock)
+internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvider clock)
 {
     /// <summary>The payload of such a turn. It is known by its place in memory, so that no other node can ask for one.</summary>
     public static ReadOnlyMemory<byte> Turn { get; } = KeyCalls.Mail.ToArray();
 
     private readonly Lock _gate = new();
-    private MailLook? _next; // it waits for its turn
+    private MailboxTurn? _next; // it waits for its turn
 
     /// <summary>Whether a request is such a turn.</summary>
     public static bool IsTurn(ReadOnlySpan<byte> payload) => payload == Turn.Span;
@@ -23,7 +23,7 @@ internal sealed class MailLooks(DurableKey key, ServedKey served, TimeProvider c
     /// <summary>Lets the key look at its mail. Completes when it has, with a refusal if it can't.</summary>
     public Task<AttemptReply> AskAsync()
     {
-        MailLook look;
+        MailboxTurn turn;
         lock (_gate)
         {
             if (_next is { } waiting)
@@ -31,11 +31,11 @@ internal sealed class MailLooks(DurableKey key, ServedKey served, TimeProvider c
                 return waiting.End;
             }
 
-            _next = look = new MailLook(this, clock);
+            _next = turn = new MailboxTurn(this, clock);
         }
 
-        served.Accept(new IncomingRequest(0, look, key.Service, key.Key, Turn, clock.Monotonic() + MailRules.LookTime));
-        return look.End;
+        served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, clock.Monotonic() + MailRules.LookTime));
+        return turn.End;
     }
 
     /// <summary>Called when the turn begins: what is said from now on needs another.</summary>
@@ -49,16 +49,16 @@ internal sealed class MailLooks(DurableKey key, ServedKey served, TimeProvider c
     }
 
     /// <summary>Called when a look has ended, maybe before it began.</summary>
-    private void OnEnded(MailLook look)
+    private void OnEnded(MailboxTurn turn)
     {
         lock (_gate)
         {
-            _next = _next == look ? null : _next;
+            _next = _next == turn ? null : _next;
         }
     }
 
     /// <summary>One look, as who waits for the reply to a request.</summary>
-    private sealed class MailLook(MailLooks looks, TimeProvider clock) : IReplySink
+    private sealed class MailboxTurn(MailboxTurns turns, TimeProvider clock) : IReplySink
     {
         private readonly TaskCompletionSource<AttemptReply> _end = new(); // who waits for it only passes the answer on
         private long _began = -1; // monotonic time
@@ -73,7 +73,7 @@ internal sealed class MailLooks(DurableKey key, ServedKey served, TimeProvider c
 
         public void Reply(ulong id, in AttemptReply answer)
         {
-            looks.OnEnded(this);
+            turns.OnEnded(this);
             _end.TrySetResult(answer);
         }
     }

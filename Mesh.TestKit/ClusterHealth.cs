@@ -3,7 +3,7 @@ using Mesh.Services;
 
 namespace Mesh.TestKit;
 
-/// <summary>Says what the nodes of a cluster still wait for after a change. Decides by their own published states.</summary>
+/// <summary>Determines what the nodes of a cluster still wait for after a change. Decides by their own published states.</summary>
 internal static class ClusterHealth
 {
     /// <summary>What the cluster still waits for; null when every node accepts requests, and every key has its owner.</summary>

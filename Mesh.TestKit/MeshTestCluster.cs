@@ -20,7 +20,7 @@ namespace Mesh;
 /// <c>Advance</c> returns, up to where it waits for something else.
 /// </para>
 /// <para>
-/// Heartbeats, leases and elections follow a second clock. It stands still, except while a method of this class changes the cluster; then it
+/// Heartbeats, leases and elections follow a second clock. It is stopped, except while a method of this class changes the cluster; then it
 /// advances as fast as the nodes can follow. So a busy machine makes no node suspect another.
 /// </para>
 /// <para>
@@ -40,11 +40,13 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <summary>Enough for links to be suspect, and too little to remove a member.</summary>
     private static readonly TimeSpan NoticedAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long the clock waits, in real time, for what it has set off. A service may block its thread.</summary>
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// How long the clock waits, in real time, for the work that its timers have triggered. A service may block its thread.
+    /// </summary>
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>How long services may take, in real time, to finish when their node stops.</summary>
-    private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
 
     private readonly MeshTestOptions _options;
     private readonly ClusterLog _log;
@@ -145,10 +147,10 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Ends the node that owns a key as SIGKILL does, without a word to anybody: nothing is saved, nothing is disposed of, and its timers
-    /// never fire. Completes when the others have found out, and the key has a new owner.
+    /// Ends the node that owns a key as SIGKILL does, without notice to other nodes: nothing is saved, nothing is disposed of, and its
+    /// timers never fire. Completes when the others have found out, and the key has a new owner.
     /// </summary>
-    /// <remarks>Code of a service that awaits something at that moment goes on when that completes; its answer reaches nobody.</remarks>
+    /// <remarks>Service code that is awaiting something at that moment continues when that completes; its answer is lost.</remarks>
     /// <param name="service">The service's name.</param>
     /// <param name="key">The key.</param>
     /// <returns>The node that was killed.</returns>
@@ -219,7 +221,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return Pass(NoticedAfter);
     }
 
-    /// <summary>Mends the network between two nodes. Completes when both have noticed.</summary>
+    /// <summary>Restores the network between two nodes. Completes when both have noticed.</summary>
     /// <param name="name">The name of a node.</param>
     /// <param name="other">The name of the other one; null for all others, and for <see cref="Client"/>.</param>
     /// <exception cref="ArgumentException">No node of that name runs.</exception>
@@ -234,8 +236,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes when all that the test has begun waits: for a timer, or for what only the test can bring about. Await it between a call that
-    /// is to wait for the clock, and moving the clock: the call takes a moment to reach its service.
+    /// Completes when all work that the test has started is waiting: for a timer, or for something that only the test can cause. Await it
+    /// between a call that will wait for the clock, and moving the clock: the call takes a moment to reach its service.
     /// </summary>
     /// <exception cref="TimeoutException">A service still runs: it may block its thread.</exception>
     public async Task Settle()
@@ -293,7 +295,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private async Task StopAllAsync(params MeshTestNode[] nodes)
     {
         // First without the cluster's time, which would be over before a service has saved what it has.
-        await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainPatience)).ConfigureAwait(false);
+        await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainTimeout)).ConfigureAwait(false);
         var stopped = Task.WhenAll(nodes.Select(node => Task.Run(node.StopAsync)));
         await PassAsync(() => stopped.IsCompleted ? null : "Nodes did not stop.", "the end of nodes", LongestChange).ConfigureAwait(false);
         await stopped.ConfigureAwait(false);
@@ -310,12 +312,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Called when the test's clock has set something off.</summary>
+    /// <summary>Called when the test's clock has fired a timer.</summary>
     private void WaitForServices()
     {
-        if (!_work.WaitUntilQuiet(SettlePatience))
+        if (!_work.WaitUntilQuiet(SettleTimeout))
         {
-            _log.Add($"The clock goes on, although a service still runs after {SettlePatience.TotalSeconds} s.");
+            _log.Add($"The clock goes on, although a service still runs after {SettleTimeout.TotalSeconds} s.");
         }
     }
 

@@ -11,7 +11,7 @@ namespace Mesh.FailureDetection;
 /// Checks every peer with an active link on each tick: sends the pings that are due, publishes each change of suspicion on the
 /// event stream, and reroutes requests that wait for a suspect. <see cref="PeerMonitor"/> makes the decisions.
 /// </summary>
-/// <remarks>Ticks are rarer while this node has no requests and no peer owes it an answer.</remarks>
+/// <remarks>Ticks are rarer while this node has no requests and no ping is unanswered.</remarks>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "An actor ends in PostStop.")]
 internal sealed class DetectorActor : ReceiveActor
 {

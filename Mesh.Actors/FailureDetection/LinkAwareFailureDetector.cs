@@ -30,7 +30,7 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
 
     // Akka creates detectors by the type name in its configuration; the event stream is the only argument that identifies the
     // node.
-    private static readonly ConditionalWeakTable<EventStream, Witness> Witnesses = [];
+    private static readonly ConditionalWeakTable<EventStream, LinkEvidence> Evidence = [];
 
     private readonly EventStream _events;
     private readonly TimeSpan _acceptablePause;
@@ -61,10 +61,10 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
 
     private bool IsVouchedFor =>
         Address is { } address
-        && Witnesses.TryGetValue(_events, out var witness)
-        && (witness.IsInDispute(address)
+        && Evidence.TryGetValue(_events, out var evidence)
+        && (evidence.IsInDispute(address)
             || (TimeSpan.FromMilliseconds(_clock() - Volatile.Read(ref _lastHeartbeat)) <= _acceptablePause * PausesVouchedFor
-                && witness.SilenceOf(address) <= _acceptablePause));
+                && evidence.SilenceOf(address) <= _acceptablePause));
 
     /// <summary>Makes the detectors of an actor system take its links into account.</summary>
     /// <param name="events">The event stream of the actor system.</param>
@@ -75,7 +75,7 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
     /// Whether a refused certificate separates this node from a member, and the node at fault still has time to leave.
     /// </param>
     public static void UseLinks(EventStream events, Func<string, TimeSpan?> silenceOf, Func<string, bool>? isInDispute = null) =>
-        Witnesses.AddOrUpdate(events, new(silenceOf, isInDispute ?? (static _ => false)));
+        Evidence.AddOrUpdate(events, new(silenceOf, isInDispute ?? (static _ => false)));
 
     public override void HeartBeat()
     {
@@ -83,5 +83,5 @@ internal class LinkAwareFailureDetector : PhiAccrualFailureDetector
         base.HeartBeat();
     }
 
-    private sealed record Witness(Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute);
+    private sealed record LinkEvidence(Func<string, TimeSpan?> SilenceOf, Func<string, bool> IsInDispute);
 }

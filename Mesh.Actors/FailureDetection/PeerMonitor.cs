@@ -129,8 +129,8 @@ public sealed class PeerMonitor
 
     /// <inheritdoc cref="PingSent"/>
     /// <returns>
-    /// The time to send with it. It is later than <paramref name="now"/> if the peer was heard meanwhile: its answer would look like that to
-    /// an earlier ping.
+    /// The timestamp to send with it. It is later than <paramref name="now"/> if a message of the peer has arrived meanwhile: otherwise its
+    /// pong would look like the answer to an earlier ping.
     /// </returns>
     internal TimeSpan BeginPing(TimeSpan now)
     {

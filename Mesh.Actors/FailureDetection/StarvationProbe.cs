@@ -8,7 +8,7 @@ namespace Mesh.FailureDetection;
 /// </summary>
 internal sealed class StarvationProbe(TimeProvider clock, TimeSpan tick) : IThreadPoolWorkItem
 {
-    private TimeSpan _lookedAt;
+    private TimeSpan _measuredAt;
     private TimeSpan _paused;
     private long _queuedAt; // ticks; 0 while no item is in the pool
     private long _waited; // ticks that the last item waited
@@ -17,15 +17,15 @@ internal sealed class StarvationProbe(TimeProvider clock, TimeSpan tick) : IThre
     public event Action<Starvation>? Measured;
 
     /// <summary>Begins to measure: what delayed this node until now, such as its own start, does not count.</summary>
-    public void Start() => (_lookedAt, _paused) = (clock.Monotonic(), GC.GetTotalPauseDuration());
+    public void Start() => (_measuredAt, _paused) = (clock.Monotonic(), GC.GetTotalPauseDuration());
 
     /// <summary>Returns the delays of this node since the last call, or since <see cref="Start"/>.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="dueAt">When this call was due.</param>
     public Starvation Measure(TimeSpan now, TimeSpan dueAt)
     {
-        var late = now - (dueAt > _lookedAt ? dueAt : _lookedAt) - tick; // timers may be a little late, and several calls late together
-        _lookedAt = now;
+        var late = now - (dueAt > _measuredAt ? dueAt : _measuredAt) - tick; // timers may be a little late, and several calls late together
+        _measuredAt = now;
         var before = _paused;
         _paused = GC.GetTotalPauseDuration();
         var starvation = new Starvation(late > TimeSpan.Zero ? late : TimeSpan.Zero, Waited(now), _paused - before);

@@ -3,8 +3,8 @@ using Mesh.Configuration;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Finds out that no node can join. Akka's leader lets nodes in only while so many members have the role of a voter as were a majority when it started, and a
-/// node that got its vote while it ran has the role after its next start. Pure.
+/// Detects that no node can join. Akka's leader admits nodes only while the members with the voter role are at least the majority that
+/// applied when it started, and a node that became a voter while running gets the role only at its next start. Pure.
 /// </summary>
 internal static class JoinBlock
 {

@@ -61,7 +61,7 @@ internal sealed class MembershipActor : ReceiveActor
         _cluster.Unsubscribe(Self);
     }
 
-    /// <summary>Once the voters have changed, a member's role says only whether it was one when it started.</summary>
+    /// <summary>Once the voters have changed, a member's role shows only whether it was one when it started.</summary>
     private MeshMember WithVote(MeshMember member) =>
         _voters.List.Number == 0 ? member : member with { Voter = _voters.IndexOf(member.Address) != Quorum.None };
 

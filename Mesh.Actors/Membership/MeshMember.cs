@@ -38,29 +38,26 @@ public sealed record MeshMember(
     /// <summary>Whether its affinity for that service is strict.</summary>
     public bool IsStrictFor(string service) => Roles.Contains(NodeRoles.StrictPrefix + service);
 
-    /// <summary>Whether that service has methods there: a contract, not bytes.</summary>
+    /// <summary>Whether that service is typed on this member: it has a contract with methods, instead of taking bytes.</summary>
     internal bool HasMethodsOf(string service) => Roles.Contains(NodeRoles.TypedPrefix + service);
 
-    /// <summary>Whether the state of that service's keys is in a store there.</summary>
+    /// <summary>Whether this member keeps the state of that service's keys in a store.</summary>
     internal bool StoresStateOf(string service) => Roles.Contains(NodeRoles.DurablePrefix + service);
 
-    /// <summary>Whether messages and reminders of that service's keys are delivered there.</summary>
+    /// <summary>Whether this member delivers the messages and reminders of that service's keys.</summary>
     internal bool DeliversMailOf(string service) => Roles.Contains(NodeRoles.MailPrefix + service);
 
     /// <summary>The version of the store's tables that it knows: 2 if its release is 0.9.0 or earlier.</summary>
     internal int TablesVersion => MemberRoles.TablesVersionOf(Roles);
 
-    /// <summary>The version that the state of that service's keys has there; null if it has none, or the node is older than that role.</summary>
+    /// <summary>The version of that service's state on this member; null if it has none, or its release predates that role.</summary>
     internal string? StateVersionOf(string service) =>
         Roles.FirstOrDefault(role => role.StartsWith($"{NodeRoles.StatePrefix}{service}:", StringComparison.Ordinal))?.Split(':')[^1];
 
-    /// <summary>The same for all nodes that have one store; null if its state is in memory, or its version is 0.6.0.</summary>
+    /// <summary>Identifies its store: equal on nodes that share one. Null if its state is in memory, or its version is 0.6.0.</summary>
     internal string? Store => Roles.FirstOrDefault(role => role.StartsWith(NodeRoles.StorePrefix, StringComparison.Ordinal))?[NodeRoles.StorePrefix.Length..];
 
-    /// <summary>
-    /// How long it answers for durable keys from memory after a ping that a majority of voters has answered; null if it has none, or is older than
-    /// that rule.
-    /// </summary>
+    /// <summary>The duration of its <see cref="Membership.ReadLease"/>; null if it has none, or its release predates read leases.</summary>
     internal TimeSpan? ReadLease => MemberRoles.ReadLeaseOf(Roles);
 
     /// <summary>Differs for each start of the node.</summary>

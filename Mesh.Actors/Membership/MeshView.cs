@@ -23,7 +23,7 @@ public sealed record MeshView(
 
     /// <summary>
     /// Whether no member offers a service. One that is joining or leaving counts, though it is on no ring; and a node that is itself
-    /// leaving can't tell, because it no longer sees who comes.
+    /// leaving can't know, because it no longer sees nodes join.
     /// </summary>
     internal bool IsUnknown(string service) =>
         Self is { Status: MemberStatus.Up or MemberStatus.WeaklyUp } && !Members.Any(member => member.Services.Contains(service));

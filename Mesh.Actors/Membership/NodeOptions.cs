@@ -28,7 +28,7 @@ public sealed record NodeOptions(
     /// <summary>The node's zone; empty for none.</summary>
     public required string Zone { get; init; }
 
-    /// <summary>Where the node keeps what it alone must remember; null if it has no place that outlives it.</summary>
+    /// <summary>The directory for the node's own persistent files; null if it has no persistent storage.</summary>
     internal string? Directory { get; init; }
 
     /// <summary>The voters as the node has stored them; null while they are the seeds.</summary>

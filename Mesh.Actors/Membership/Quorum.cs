@@ -4,10 +4,10 @@ using Mesh.Configuration;
 
 namespace Mesh.Membership;
 
-/// <summary>The present voters with their indexes, and how many are a majority. Thread-safe.</summary>
+/// <summary>The current voters with their indexes, and how many are a majority. Thread-safe.</summary>
 /// <remarks>
 /// An address keeps its index for as long as the process runs, so that what was counted for one voter never counts for another. Read
-/// <see cref="Now"/> once for several values that must belong together.
+/// <see cref="Now"/> once to get several consistent values.
 /// </remarks>
 internal sealed class Quorum
 {
@@ -23,7 +23,7 @@ internal sealed class Quorum
         _now = VoterSet.Of(list, known: [], self, TimeSpan.MinValue);
     }
 
-    /// <summary>Raised when there are other voters, on the thread that changed them.</summary>
+    /// <summary>Raised when the voters have changed, on the thread that changed them.</summary>
     public event Action? Changed;
 
     /// <summary>The address of this node's control plane.</summary>
@@ -32,7 +32,7 @@ internal sealed class Quorum
     /// <summary>How many voters were a majority when this process started: see <see cref="JoinBlock"/>.</summary>
     public int MajorityAtStart { get; }
 
-    /// <summary>The present voters.</summary>
+    /// <summary>The current voters.</summary>
     public VoterSet Now => Volatile.Read(ref _now);
 
     /// <inheritdoc cref="VoterSet.List"/>
@@ -75,7 +75,7 @@ internal sealed class Quorum
 /// <summary>The voters at one moment. Immutable.</summary>
 /// <param name="List">Their list.</param>
 /// <param name="Known">All addresses that ever were a voter's, by their indexes.</param>
-/// <param name="Indexes">The indexes of the present voters, in the order of the list.</param>
+/// <param name="Indexes">The indexes of the current voters, in the order of the list.</param>
 /// <param name="Self">This node's index, or <see cref="Quorum.None"/>.</param>
 /// <param name="Since">Since when this node uses the list, on the monotonic clock; <see cref="TimeSpan.MinValue"/> for its first one.</param>
 internal sealed record VoterSet(VoterList List, ImmutableArray<HostPort> Known, ImmutableArray<int> Indexes, int Self, TimeSpan Since)
@@ -84,8 +84,8 @@ internal sealed record VoterSet(VoterList List, ImmutableArray<HostPort> Known, 
     public int Majority => Voters.Majority(Indexes.Length);
 
     /// <summary>
-    /// How many voters can rule out that a node has a lease: so many that no majority is left without them. Once voters change, it must be a
-    /// majority, since others may count by the list before or after this one.
+    /// How many voters it takes to rule out that a node has a lease: so many that the rest are no majority. Once the voters have changed,
+    /// this must itself be a majority, since other nodes may still use the previous list or already the next.
     /// </summary>
     public int Veto => List.Number == 0 ? Indexes.Length - Majority + 1 : Majority;
 
@@ -96,7 +96,7 @@ internal sealed record VoterSet(VoterList List, ImmutableArray<HostPort> Known, 
         return new(list, known, indexes, list.Addresses.Contains(self) ? known.IndexOf(self) : Quorum.None, since);
     }
 
-    /// <summary>Returns the index of the present voter with this address, or <see cref="Quorum.None"/>.</summary>
+    /// <summary>Returns the index of the current voter with this address, or <see cref="Quorum.None"/>.</summary>
     public int IndexOf(HostPort address)
     {
         foreach (var index in Indexes)

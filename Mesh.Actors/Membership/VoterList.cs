@@ -14,11 +14,11 @@ internal sealed record VoterList(long Number, ImmutableArray<HostPort> Addresses
     public const int Most = 7;
 
     /// <summary>
-    /// By how much a list that nobody could agree on is ahead of the one before: more than any changes that the lost voters may have made since.
+    /// How far the number of a forced list is ahead of the previous one: further than any changes that the lost voters may have made since.
     /// </summary>
     private const int RecoveredAhead = 1_000;
 
-    /// <summary>Whether a list that another program has written can be one.</summary>
+    /// <summary>Whether the list is well-formed; for lists read from a file or from another node.</summary>
     [JsonIgnore]
     public bool IsValid => Number >= 0
         && !Addresses.IsDefault && Addresses.Length is >= 1 and <= Most && Addresses.Distinct().Count() == Addresses.Length;
@@ -49,7 +49,7 @@ internal sealed record VoterList(long Number, ImmutableArray<HostPort> Addresses
     public bool IsNewerThan(VoterList other) =>
         Number != other.Number ? Number > other.Number : string.CompareOrdinal(ToString(), other.ToString()) > 0 && Number > 0;
 
-    /// <summary>Returns the list with which one node goes on alone when the majority is lost.</summary>
+    /// <summary>Returns the list with which one node continues alone when the majority is lost.</summary>
     public VoterList Recovered(HostPort voter) => new(Number + RecoveredAhead, [voter]);
 
     /// <summary>Returns the next list with these voters.</summary>

@@ -1,7 +1,7 @@
 namespace Mesh.Primitives;
 
 /// <summary>
-/// Whether a node has requests to look after. Timers that serve them run at their own pace only then, so that an idle node costs little.
+/// Whether a node has requests in progress. Timers that serve them run at their fast pace only then, so that an idle node costs little.
 /// Thread-safe.
 /// </summary>
 internal sealed class BusyState
@@ -24,7 +24,7 @@ internal sealed class BusyState
     }
 
     /// <summary>Called when no request has been found for a while.</summary>
-    /// <param name="hasRequests">Looks again, for those that came at this moment.</param>
+    /// <param name="hasRequests">Checks again, for requests that have just arrived.</param>
     public void TryEnd(Func<bool> hasRequests)
     {
         _isBusy = false;

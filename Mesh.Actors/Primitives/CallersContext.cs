@@ -1,9 +1,9 @@
 namespace Mesh.Primitives;
 
 /// <summary>
-/// Hides what a thread's caller has set (<see cref="AsyncLocal{T}"/> values, its culture, its <see cref="SynchronizationContext"/>) from
-/// code of a service that runs on this thread, until it is disposed of. So a service sees the same wherever its caller is, and changes
-/// nothing of its caller's. Allocates nothing.
+/// Hides the caller's ambient context (<see cref="AsyncLocal{T}"/> values, culture, <see cref="SynchronizationContext"/>) from service code
+/// that runs on the caller's thread, until disposed. So a service sees the same context for local and remote callers, and can't change its
+/// caller's. Allocates nothing.
 /// </summary>
 internal readonly ref struct CallersContext
 {

@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Mesh.Primitives;
 
-/// <summary>Reads texts as people save them.</summary>
+/// <summary>Decodes text files in any encoding that a byte order mark names.</summary>
 internal static class Encodings
 {
     /// <summary>Returns a text as UTF-8 without a byte order mark, whatever encoding its mark names.</summary>

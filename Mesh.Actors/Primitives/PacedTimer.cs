@@ -45,7 +45,7 @@ internal sealed class PacedTimer : IDisposable
         SetPace(_tick(dueAt) || _state.IsBusy);
         if (_state.IsBusy)
         {
-            SpeedUp(); // it may have become busy at this moment
+            SpeedUp(); // the node may have just become busy
         }
     }
 

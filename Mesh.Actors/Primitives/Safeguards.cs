@@ -20,7 +20,7 @@ internal sealed record Safeguards
     /// <summary>Strict work starts only while a majority of voters answers.</summary>
     public bool Lease { get; init; } = true;
 
-    /// <summary>Voters, and not its own clock, tell a node whether others may have served its stored keys.</summary>
+    /// <summary>A node learns from the voters, and not from its own clock, whether others may have served its stored keys.</summary>
     public bool ConfirmedReads { get; init; } = true;
 
     /// <summary>A node finishes its requests before it leaves.</summary>
@@ -42,6 +42,6 @@ internal sealed record Safeguards
     /// <summary>Methods that only read don't see a key as it was before a commit that others may have seen.</summary>
     public bool ReadsAwaitCommits { get; init; } = true;
 
-    /// <summary>Those of the store of typed services.</summary>
+    /// <summary>The safeguards of the store of typed services.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 }

@@ -21,7 +21,9 @@ internal sealed class SharedDeadlines(TimeProvider clock)
         }
 
         var left = (Step * number) - clock.Monotonic();
-        var source = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, clock); // its timer keeps it, and ends it
+
+        // Its timer keeps it alive, and cancels it.
+        var source = new CancellationTokenSource(left > TimeSpan.Zero ? left : TimeSpan.Zero, clock);
         var created = new Deadline(number, source.Token);
         Volatile.Write(ref place, created);
         return created.Token;

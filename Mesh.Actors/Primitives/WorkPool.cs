@@ -10,7 +10,7 @@ internal static class WorkPool
     [ThreadStatic]
     private static Action<IThreadPoolWorkItem>? _simulation;
 
-    /// <summary>That of a new thread: without any <see cref="AsyncLocal{T}"/> value.</summary>
+    /// <summary>The execution context of a new thread: without any <see cref="AsyncLocal{T}"/> value.</summary>
     public static ExecutionContext NoContext { get; } = CaptureEmptyContext();
 
     /// <summary>Whether a simulation decides when the work of this thread runs, so that it must start no threads.</summary>

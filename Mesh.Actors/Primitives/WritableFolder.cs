@@ -8,10 +8,10 @@ internal static class WritableFolder
     private static readonly Lock Gate = new(); // the nodes of a process would remove each other's folders
 
     /// <summary>
-    /// Why it can't, in the system's words; null if it can. Leaves nothing behind, since a check may run as another user.
+    /// Returns the system's error message if it can't; null if it can. Leaves nothing behind, since the check may run as another user.
     /// </summary>
     /// <param name="directory">The directory; it may be missing.</param>
-    /// <param name="check">Looks at what is in it; may throw an <see cref="IOException"/>.</param>
+    /// <param name="check">Inspects its contents; may throw an <see cref="IOException"/>.</param>
     public static string? FaultOf(string directory, Action? check = null)
     {
         for (var tries = 1; ; tries++)

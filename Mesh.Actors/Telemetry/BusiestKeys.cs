@@ -22,7 +22,7 @@ internal sealed class BusiestKeys(int capacity)
 
     /// <summary>Counts a key.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="weight">How many occurrences to count: a sampled key stands for several; 1 or more.</param>
+    /// <param name="weight">How many occurrences to count: a sampled key represents several; 1 or more.</param>
     public void Count(string key, int weight = 1)
     {
         Total += weight;

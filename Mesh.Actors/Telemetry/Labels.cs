@@ -24,14 +24,14 @@ internal static class Labels
     public const string Direction = "network.io.direction";
 
     /// <summary>Creates a measurement with one label.</summary>
-    public static Measurement<T> Of<T>(T value, string label, string its)
-        where T : struct => new(value, new KeyValuePair<string, object?>(label, its));
+    public static Measurement<T> Of<T>(T value, string label, string labelValue)
+        where T : struct => new(value, new KeyValuePair<string, object?>(label, labelValue));
 
     /// <summary>Creates a measurement with two labels.</summary>
-    public static Measurement<T> Of<T>(T value, string label, string its, string second, string seconds)
-        where T : struct => new(value, new(label, its), new(second, seconds));
+    public static Measurement<T> Of<T>(T value, string label, string labelValue, string second, string secondValue)
+        where T : struct => new(value, new(label, labelValue), new(second, secondValue));
 
     /// <summary>Creates a measurement with three labels.</summary>
-    public static Measurement<T> Of<T>(T value, string label, string its, string second, string seconds, string third, string thirds)
-        where T : struct => new(value, new(label, its), new(second, seconds), new(third, thirds));
+    public static Measurement<T> Of<T>(T value, string label, string labelValue, string second, string secondValue, string third, string thirdValue)
+        where T : struct => new(value, new(label, labelValue), new(second, secondValue), new(third, thirdValue));
 }

@@ -28,7 +28,7 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>The same log, for events that may recur in quick succession.</summary>
     public ThrottledLog ThrottledLog { get; } = new(log, clock);
 
-    /// <summary>Whether the node has requests to look after.</summary>
+    /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 
     public Safeguards Safeguards { get; } = safeguards ?? Safeguards.All;

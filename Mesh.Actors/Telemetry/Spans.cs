@@ -43,8 +43,8 @@ internal static class Spans
         trace is not null && Source.HasListeners() ? Begin("run ", service, node, ActivityKind.Server, trace.Context, isEntered: true) : null;
 
     /// <summary>
-    /// Starts the span of a message's delivery, which stays the thread's current activity; null without a listener. It is in the trace of the span
-    /// that has sent the message, and linked to it, as OpenTelemetry's conventions for messages have it.
+    /// Starts the span of a message's delivery, which stays the thread's current activity; null without a listener. It is in the trace of
+    /// the span that has sent the message, and linked to it, by OpenTelemetry's messaging conventions.
     /// </summary>
     /// <param name="sender">That span; it is recorded.</param>
     /// <param name="service">The receiver's service.</param>

@@ -6,8 +6,8 @@ using Akka.DistributedData;
 namespace Mesh.Upstreams;
 
 /// <summary>
-/// Writes entries to the distributed data. Who asks for a change gets its answer once this node routes by it. For one actor, which gets the
-/// replicator's answers.
+/// Writes entries to the distributed data. The sender of a change gets its reply once this node routes by it. For one actor, which receives
+/// the replicator's replies.
 /// </summary>
 /// <param name="node">This node's name.</param>
 /// <param name="cluster">The cluster as Akka sees it.</param>
@@ -31,7 +31,7 @@ internal sealed class EntryWriter(
 
     /// <summary>Begins all changes that were asked for, or none if one does not fit.</summary>
     /// <param name="change">The changes.</param>
-    /// <param name="sender">Who asked for them.</param>
+    /// <param name="sender">The actor that requested them.</param>
     /// <param name="nodes">The names of all nodes.</param>
     public void Begin(UpstreamsActor.Change change, IActorRef sender, ImmutableHashSet<string> nodes)
     {
@@ -90,7 +90,7 @@ internal sealed class EntryWriter(
     /// <inheritdoc cref="PendingChanges.AnswerConfirmed"/>
     public void AnswerConfirmed() => _changes.AnswerConfirmed();
 
-    /// <summary>Whether a node keeps upstreams. A program without a gateway doesn't, and would not answer.</summary>
+    /// <summary>Whether a node replicates upstreams. A program without a gateway doesn't, and would not answer.</summary>
     private bool IsKeeper(string name) => name == node || Known(EntryKey.Gateway(name)).ContainsKey(EntryKey.Gateway(name));
 
     /// <summary>The entries of a key's bucket.</summary>

@@ -15,7 +15,7 @@ internal sealed class PendingChanges
         && _instances.TryGetValue(change.Key, out var other) && other.Instance.Address != instance.Address);
 
     /// <summary>Adds changes that are made together.</summary>
-    /// <param name="sender">Who asked for them.</param>
+    /// <param name="sender">The actor that requested them.</param>
     /// <param name="changes">At least one.</param>
     /// <param name="isHeartbeat">Whether they change no route.</param>
     public PendingChange Begin(IActorRef sender, ImmutableArray<UpstreamChange> changes, bool isHeartbeat = false)

@@ -1,7 +1,7 @@
 namespace Mesh.Upstreams;
 
 /// <summary>
-/// What the node needs to forward to HTTP servers, from a gateway that was added when the host's services could not change any more.
+/// What the node needs to forward to HTTP servers. Set by a gateway that is added after the host's services have been built.
 /// </summary>
 internal sealed class UpstreamTools
 {

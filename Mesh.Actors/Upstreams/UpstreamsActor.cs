@@ -190,8 +190,8 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _registry.Table = _builder.Build(_registry.View);
         LogConflicts(_registry.View.Conflicts);
         _probes.Watch(_assignments.Assign(_registry.Table, _probers));
-        _names.Tell(DnsResolverActor.Look.Instance);
-        if (HasDuties(entries.Select(entry => entry.Value)) && !Timers.IsTimerActive("tick"))
+        _names.Tell(DnsResolverActor.UpstreamsChanged.Instance);
+        if (HasPeriodicWork(entries.Select(entry => entry.Value)) && !Timers.IsTimerActive("tick"))
         {
             Timers.StartPeriodicTimer("tick", Tick.Instance, InstanceMonitor.EvaluationInterval);
         }
@@ -200,13 +200,15 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _writer.AnswerConfirmed();
     }
 
-    /// <summary>Whether there is something to look after: a node without upstreams has only entries that nodes make of themselves.</summary>
-    private bool HasDuties(IEnumerable<UpstreamEntry> entries) =>
+    /// <summary>
+    /// Whether there is periodic work: a node without upstreams has only the entries that nodes publish about themselves.
+    /// </summary>
+    private bool HasPeriodicWork(IEnumerable<UpstreamEntry> entries) =>
         !_publishedSuspects.Instances.IsEmpty || entries.Any(entry => entry is not (GatewayEntry or SuspectsEntry));
 
     private void OnTick()
     {
-        if (!HasDuties(_buckets.Values.SelectMany(bucket => bucket.Values)))
+        if (!HasPeriodicWork(_buckets.Values.SelectMany(bucket => bucket.Values)))
         {
             Timers.Cancel("tick");
         }

@@ -44,7 +44,7 @@ internal static class AccessPipeline
             : next(context));
     }
 
-    /// <summary>Rejects requests that only look as if they were meant, while nobody is asked for a token in somebody else's application.</summary>
+    /// <summary>Rejects forged requests (CSRF, proxied callers) to an embedded gateway that requires no token.</summary>
     internal static void UseEmbeddedGuard(this WebApplication app)
     {
         var access = app.Services.GetRequiredService<GatewayAccess>();

@@ -4,20 +4,20 @@ using Microsoft.AspNetCore.Connections.Features;
 
 namespace Mesh.Gateway.Access;
 
-/// <summary>Protects a gateway that asks nobody for a token, in somebody else's application.</summary>
+/// <summary>Protects a gateway that is embedded in a user's application and requires no token.</summary>
 internal static class EmbeddedGuard
 {
     private const string Wanted =
         "and nobody is asked who they are; wanted callers with tokens (mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on, "
         + "which lets everybody do everything.";
 
-    /// <summary>The headers that the usual proxies add, and what ASP.NET Core makes of them.</summary>
+    /// <summary>The headers that the usual proxies add, and those that ASP.NET Core's middleware renames them to.</summary>
     private static readonly string[] Marks =
         ["Forwarded", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Original-For", "X-Original-Host", "X-Real-IP", "Via"];
 
     /// <summary>
-    /// Why a request is rejected, while everybody on this machine may do everything: it came from another one, which the application's
-    /// server may listen to since it started, or through a proxy, whose callers need not be here.
+    /// Why a request is rejected while all local callers are trusted: it came from another machine (the application's server may have
+    /// opened more addresses since it started), or through a proxy, whose callers may be remote.
     /// </summary>
     internal static GatewayFault? FaultOfSender(HttpContext context) =>
         Array.Find(Marks, context.Request.Headers.ContainsKey) is { } mark
@@ -26,8 +26,8 @@ internal static class EmbeddedGuard
         : null;
 
     /// <summary>
-    /// Why a request is rejected, while everybody may do everything: a page of somebody else sent it, with the cookies by which the
-    /// application knows its user.
+    /// Why a request is rejected while all callers are trusted: a page of another origin sent it, with the cookies of the application's
+    /// user.
     /// </summary>
     internal static GatewayFault? FaultOfOrigin(HttpRequest request)
     {

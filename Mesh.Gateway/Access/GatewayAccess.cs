@@ -27,7 +27,7 @@ internal sealed class GatewayAccess(GatewayOptions gateway, TokenStore tokens)
     /// <summary>Whether any caller has a token.</summary>
     internal bool HasTokens => !tokens.IsEmpty;
 
-    /// <summary>Called when it is known where the server listens, if that was not so from the beginning.</summary>
+    /// <summary>Called when the server's address becomes known, if it was not known at the start.</summary>
     /// <param name="host">The IP address.</param>
     internal void ListensOn(string host)
     {

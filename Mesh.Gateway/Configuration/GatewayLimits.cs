@@ -45,7 +45,7 @@ internal sealed record GatewayLimits(int? Rate, int Burst, int? Concurrency, int
     internal required int EventStreams { get; init; }
 
     /// <summary>The rate limit in effect.</summary>
-    /// <param name="isOpen">Whether callers are not authenticated. An address then usually stands for many callers, so
+    /// <param name="isOpen">Whether callers are not authenticated. An address then usually represents many callers, so
     /// <c>auto</c> sets no limit.</param>
     internal int RateWhen(bool isOpen) => Rate ?? (isOpen ? 0 : AutoRate);
 

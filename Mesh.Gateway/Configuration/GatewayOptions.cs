@@ -67,11 +67,11 @@ internal sealed record GatewayOptions(string Host, int Port, int Http2Port)
         return gateway with { Tls = TlsFiles.Read(settings) };
     }
 
-    /// <summary>Reads the settings of a gateway in somebody else's application, without those of its server, which are the application's.</summary>
+    /// <summary>Reads the settings of an embedded gateway, without the server's settings, which belong to the application.</summary>
     /// <param name="settings">The settings.</param>
-    /// <param name="port">The number that the names of the dashboard's cookies have.</param>
+    /// <param name="port">The port number in the names of the dashboard's cookies.</param>
     internal static GatewayOptions ReadEmbedded(SettingsReader settings, int port) =>
-        Read(settings, IPAddress.Any.ToString(), port, http2Port: 0); // reachable by all, until it is known better
+        Read(settings, IPAddress.Any.ToString(), port, http2Port: 0); // assumed public until the real address is known
 
     private static GatewayOptions Read(SettingsReader settings, string host, int port, int http2Port) => new(host, port, http2Port)
     {

@@ -4,7 +4,7 @@ namespace Mesh.Gateway.Connections;
 
 /// <summary>
 /// Asks callers of a draining node to use another connection, and so another node: with <c>Connection: close</c>, or GOAWAY in HTTP/2.
-/// Without it, a request on a kept connection is lost when the port closes.
+/// Without it, a request on a keep-alive connection is lost when the port closes.
 /// </summary>
 internal static class Farewell
 {

@@ -9,8 +9,8 @@ namespace Mesh.Gateway.Documentation;
 
 /// <summary>Describes the JSON of C# types. Each class gets a name in the document, by which clients name theirs.</summary>
 /// <remarks>
-/// What callers send may leave out more than what they get. A class that has different members in the two has two schemas, of which the one for
-/// arguments ends with <c>Input</c>. Results come first, so that it is known which classes they have.
+/// Arguments may omit more members than results. A class whose members differ between the two has two schemas, and the name of the one for
+/// arguments ends with <c>Input</c>. Results are described first, so that their classes are known.
 /// </remarks>
 /// <param name="document">The document.</param>
 /// <param name="options">How the types are written.</param>
@@ -29,7 +29,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     /// <summary>Returns the schema of an argument.</summary>
     /// <param name="method">The method.</param>
     /// <param name="parameter">Its parameter.</param>
-    /// <param name="isInQuery">Whether the query has it, which has no place for null.</param>
+    /// <param name="isInQuery">Whether it is passed in the query, which can't express null.</param>
     internal IOpenApiSchema OfArgument(ContractMethod method, ContractParameter parameter, bool isInQuery)
     {
         var place = new SchemaPlace(_nullability.Create(method.Info.GetParameters()[parameter.Position]), IsInput: true);
@@ -75,7 +75,9 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
             : new OpenApiSchema { Type = JsonSchemaType.Object, AdditionalProperties = element };
     }
 
-    /// <summary>Whether a collection is among its own elements, as in <c>class Tree : List&lt;Tree&gt;</c>: its schema ends only by a name.</summary>
+    /// <summary>
+    /// Whether a collection is among its own elements, as in <c>class Tree : List&lt;Tree&gt;</c>: its schema needs a name to be finite.
+    /// </summary>
     private bool HasItself(JsonTypeInfo collection)
     {
         var known = new HashSet<Type>();
@@ -142,7 +144,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
 
     private static bool Has(JsonPropertyInfo member, bool isInput) => isInput ? JsonMembers.IsRead(member) : member.Get is not null;
 
-    /// <summary>What is sent has all members, but for those that an attribute leaves out. Callers may leave out what has a default.</summary>
+    /// <summary>Results have all members, except those that an attribute omits. Callers may omit members that have a default.</summary>
     private static bool IsRequired(JsonPropertyInfo member, bool isInput) => !isInput ? !InitialValues.MayBeLeftOut(member)
         : member.IsRequired || member.AssociatedParameter is { HasDefaultValue: false, IsNullable: false };
 
@@ -165,8 +167,8 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     }
 
     /// <summary>
-    /// One of several classes, distinguished by the discriminator property. An object of the base itself does not have that, so the document can't name it
-    /// as the discriminator then.
+    /// One of several classes, distinguished by the discriminator property. An instance of the base class lacks that property, so the
+    /// document can't declare a discriminator if there may be one.
     /// </summary>
     private OpenApiSchema OneOf(JsonTypeInfo json, JsonPolymorphismOptions derived, bool isInput)
     {

@@ -4,9 +4,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.Gateway.Documentation;
 
-/// <summary>Where a value stands in the JSON of calls, as far as that changes its schema.</summary>
-/// <param name="Annotated">What the source says about null there; null if that isn't known.</param>
-/// <param name="IsInput">Whether callers send it, and don't get it.</param>
+/// <summary>The position of a value in the JSON of calls, as far as that changes its schema.</summary>
+/// <param name="Annotated">Its nullability annotation; null if that isn't known.</param>
+/// <param name="IsInput">Whether callers send it, as opposed to receiving it.</param>
 /// <param name="Numbers">How numbers are written there, if an attribute says so.</param>
 internal readonly record struct SchemaPlace(NullabilityInfo? Annotated, bool IsInput = false, JsonNumberHandling? Numbers = null)
 {

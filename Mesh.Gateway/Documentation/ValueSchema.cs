@@ -91,7 +91,7 @@ internal static class ValueSchema
             : new OpenApiSchema { Type = names.Length > 0 ? KindOf(names[0]) : JsonSchemaType.String, Enum = [.. names] };
     }
 
-    /// <summary>What a converter writes is known by what it writes for the type's default, if it has one.</summary>
+    /// <summary>Infers a converter's schema from what it writes for the type's default value, if there is one.</summary>
     private static OpenApiSchema OfSample(JsonTypeInfo json) => new() { Type = KindOf(Sample(json)) };
 
     private static JsonNode? Sample(JsonTypeInfo json)

@@ -6,7 +6,7 @@ namespace Mesh.Gateway.Forwarding;
 /// <summary>Determines the path and query that an instance is asked for: those of the request, byte for byte.</summary>
 /// <remarks>
 /// A proxy may not rewrite them (RFC 9112, 3.2.1), and the server's decoded path can't distinguish <c>%2F</c> from <c>%252F</c>. So the
-/// end of the request's target is taken that stands for that path. There is none if an application or a proxy has rewritten it, or if dot
+/// suffix of the raw target that decodes to that path is used. There is none if an application or a proxy has rewritten it, or if dot
 /// segments lead out of the part behind the upstream's name: then the path is forwarded as it is now.
 /// </remarks>
 internal static class ForwardTarget

@@ -58,10 +58,10 @@ internal sealed class ForwardedRequest : IDisposable
     /// <summary>Number of retries after failures.</summary>
     internal int Retries { get; private set; }
 
-    /// <summary>The instance that closed a connection that was kept, as servers may at any time; null for none.</summary>
+    /// <summary>The instance that closed a pooled connection, as servers may at any time; null for none.</summary>
     internal string? GivenUpBy { get; set; }
 
-    /// <summary>Whether it goes again to an instance that gave up a connection, and so needs another.</summary>
+    /// <summary>Whether it is resent to an instance that closed a pooled connection, and so needs a new one.</summary>
     internal bool NeedsFreshConnection { get; private set; }
 
     /// <summary>The result, if it ended without a response of an instance; otherwise null.</summary>
@@ -99,7 +99,7 @@ internal sealed class ForwardedRequest : IDisposable
             return null;
         }
 
-        NeedsFreshConnection = true; // once: there is no other instance, and this one may be well
+        NeedsFreshConnection = true; // once: there is no other instance, and this one may be healthy
         _tried.Remove(name);
         return Begin(clock);
     }
@@ -111,9 +111,9 @@ internal sealed class ForwardedRequest : IDisposable
     internal bool IsFull { get; private set; }
 
     /// <summary>Decides what follows an attempt that ended this way.</summary>
-    internal NextStep Judge(AttemptOutcome fate, Outcome outcome = default, Reason reason = default)
+    internal NextStep Judge(AttemptOutcome result, Outcome outcome = default, Reason reason = default)
     {
-        var end = new AttemptEnd(fate, outcome, reason, Idempotent, Spills: Routes.Spills(Key), Losses: Losses, Retries: Retries);
+        var end = new AttemptEnd(result, outcome, reason, Idempotent, Spills: Routes.Spills(Key), Losses: Losses, Retries: Retries);
         return RetryPolicy.Judge(end, _retry);
     }
 

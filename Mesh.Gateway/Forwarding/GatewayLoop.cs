@@ -44,8 +44,8 @@ internal static class GatewayLoop
 
         try
         {
-            using var patience = new CancellationTokenSource(ResolveTimeout);
-            return await Dns.GetHostAddressesAsync(host, patience.Token);
+            using var timeout = new CancellationTokenSource(ResolveTimeout);
+            return await Dns.GetHostAddressesAsync(host, timeout.Token);
         }
         catch (Exception unknown) when (unknown is SocketException or OperationCanceledException or ArgumentException)
         {

@@ -37,7 +37,7 @@ internal sealed class InstanceConnection : NetworkStream
     /// <summary>Forgets which connection a message had, before it is sent again.</summary>
     internal static void Forget(HttpRequestMessage message) => message.Options.Set(IsFresh, false);
 
-    /// <summary>Whether a connection was opened for a message. Otherwise it had one that was kept, which the server may have given up.</summary>
+    /// <summary>Whether a connection was opened for a message. Otherwise it used a pooled one, which the server may have closed.</summary>
     internal static bool WasOpenedFor(HttpRequestMessage message) => message.Options.TryGetValue(IsFresh, out var isFresh) && isFresh;
 
     /// <inheritdoc/>
@@ -60,7 +60,8 @@ internal sealed class InstanceConnection : NetworkStream
         }
         catch (IOException) when (StreamedBody.TryStopCurrent())
         {
-            // Whether there is an answer shows when it is read. .NET's client may have begun that before the request, on a connection that was kept.
+            // Reading shows whether there is a response. On a pooled connection, .NET's client may have started that read before the
+            // request.
             _isGivenUp = true;
         }
     }

@@ -10,7 +10,7 @@ internal sealed class StreamedBody(HttpContent body) : HttpContent
     private static readonly AsyncLocal<StreamedBody?> Current = new();
     private static readonly byte[] Nothing = new byte[64 << 10];
 
-    /// <summary>More than that would keep a processor busy for the sake of a length that somebody has announced.</summary>
+    /// <summary>Dropping more would keep a processor busy just because a caller has announced that length.</summary>
     private const long MostDropped = 64L << 30;
 
     private volatile bool _hasStopped;

@@ -22,7 +22,7 @@ internal sealed class UpstreamHandler(InstanceTransport transport, TimeProvider 
         message.Content = ForwardedBody.Of(request, message);
         var began = clock.GetTimestamp();
         var left = request.Deadline;
-        FailedResponse? last = null; // the caller's, unless another attempt does better
+        FailedResponse? last = null; // returned to the caller, unless another attempt does better
         try
         {
             while (left > TimeSpan.Zero && request.Begin(clock) is { } attempt)
@@ -86,18 +86,18 @@ internal sealed class UpstreamHandler(InstanceTransport transport, TimeProvider 
         var maySwitch = CanSendAgain(request) && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Losses)
             && !attempt.Instance.IsSuspect;
         var untilSuspect = maySwitch ? attempt.Instance.UntilSuspect : CancellationToken.None;
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(caller, untilSuspect);
-        patience.CancelAfter(left);
+        using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(caller, untilSuspect);
+        attemptLimit.CancelAfter(left);
         try
         {
-            var response = await SendOnceAsync(request, message, attempt, patience.Token).ConfigureAwait(false);
+            var response = await SendOnceAsync(request, message, attempt, attemptLimit.Token).ConfigureAwait(false);
             return (response, JudgeResponse(request, attempt, response));
         }
         catch (OperationCanceledException) when (untilSuspect.IsCancellationRequested && !caller.IsCancellationRequested)
         {
             return (null, NextStep.Reroute);
         }
-        catch (OperationCanceledException late) when (!patience.IsCancellationRequested) // only connecting has a time limit of its own
+        catch (OperationCanceledException late) when (!attemptLimit.IsCancellationRequested) // only connecting has a time limit of its own
         {
             return (null, JudgeFault(request, message, attempt, late));
         }
@@ -227,7 +227,7 @@ internal sealed class UpstreamHandler(InstanceTransport transport, TimeProvider 
     }
 }
 
-/// <summary>A response that says that an attempt failed, kept while another attempt is made.</summary>
+/// <summary>The response of a failed attempt, kept while another attempt is made.</summary>
 /// <param name="Response">The response; its body has not been read.</param>
 /// <param name="Attempt">The attempt, which lasts as long as its response.</param>
 internal sealed record FailedResponse(HttpResponseMessage Response, Attempt Attempt)

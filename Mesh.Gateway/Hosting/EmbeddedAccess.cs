@@ -9,8 +9,8 @@ using Microsoft.AspNetCore.Hosting.Server.Features;
 namespace Mesh.Gateway.Hosting;
 
 /// <summary>
-/// Decides who may use a gateway in somebody else's application, once that application's server listens. Callers must be authenticated,
-/// except in development: a proxy on this machine may forward requests of strangers, which look like local ones.
+/// Decides who may use an embedded gateway, once the application's server listens. Callers must be authenticated, except in development: a
+/// proxy on this machine may forward remote requests, which then look like local ones.
 /// </summary>
 internal static class EmbeddedAccess
 {
@@ -19,7 +19,7 @@ internal static class EmbeddedAccess
 
     /// <summary>Called when the application has started.</summary>
     /// <param name="host">The application's services.</param>
-    /// <param name="access">The gateway's judgement.</param>
+    /// <param name="access">The gateway's access rules.</param>
     /// <param name="gateway">The gateway's options.</param>
     /// <param name="prefix">Where the gateway is.</param>
     /// <param name="route">Finds the gateway's endpoint in the application.</param>

@@ -4,8 +4,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Mesh.Gateway.Hosting;
 
 /// <summary>
-/// Passes requests of somebody else's application to the gateway, which has services, policies and errors of its own: neither side sees
-/// the other's.
+/// Passes requests from a user's application to the gateway embedded in it. The gateway has its own services, policies and error handling:
+/// neither side sees the other's.
 /// </summary>
 /// <param name="gateway">The gateway's application.</param>
 internal sealed class EmbeddedGateway(WebApplication gateway)
@@ -47,7 +47,7 @@ internal sealed class EmbeddedGateway(WebApplication gateway)
         }
     }
 
-    /// <summary>Returns the same request without what the application has found out about it: its route, its caller, its services.</summary>
+    /// <summary>Returns the same request without the application's own features: its route, its caller, its services.</summary>
     private DefaultHttpContext ContextOf(HttpContext host)
     {
         var features = ServerFeatures.Of(host.Features);

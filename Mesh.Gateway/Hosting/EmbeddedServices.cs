@@ -11,7 +11,7 @@ using OpenTelemetry.Resources;
 
 namespace Mesh.Gateway.Hosting;
 
-/// <summary>Builds the gateway's own application within that of somebody else.</summary>
+/// <summary>Builds the gateway's own application inside a user's application.</summary>
 internal static class EmbeddedServices
 {
     /// <summary>Builds the application; it is never started, because it has no server.</summary>
@@ -39,7 +39,8 @@ internal static class EmbeddedServices
         services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         services.AddSingleton(host.GetRequiredService<TokenStore>());
 
-        // These begin the node's own parts, which is too early while the host is being built. What of them is disposable may be disposed of twice.
+        // Resolving these starts the node's own parts, which is too early while the host is being built. The disposable ones tolerate being
+        // disposed of twice.
         Defer<MeshOptions>();
         Defer<MeshClient>();
         Defer<IMeshState>();

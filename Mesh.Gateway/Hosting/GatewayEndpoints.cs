@@ -89,7 +89,7 @@ internal static class GatewayEndpoints
         app.UseHostGuard();
         UseRoutes(app);
         app.UseMeshAccess();
-        MapRoutes(app, trustsLoopback: false); // who comes through a proxy on this machine looks as if they were here
+        MapRoutes(app, trustsLoopback: false); // callers behind a proxy on this machine would look local
         app.UseEndpoints(_ => { }); // nothing starts this application, which would add them
         return ((IApplicationBuilder)app).Build();
     }

@@ -18,11 +18,14 @@ public static class MeshEndpoints
     /// </summary>
     /// <param name="endpoints">The application, whose host has a node: see <see cref="MeshHostBuilderExtensions.AddMesh"/>.</param>
     /// <param name="prefix">The path.</param>
-    /// <returns>The one endpoint that all of it is for the application. Policies that are added to it hold besides the gateway's own.</returns>
+    /// <returns>
+    /// The single endpoint under which the application sees all these routes. Policies added to it apply in addition to the gateway's own.
+    /// </returns>
     /// <remarks>
-    /// The settings are those of <c>mesh.gateway</c>, without host, ports and TLS, which are the application's. As long as nobody has a token
-    /// (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), only callers on this machine are served, and only in the environment Development
-    /// while the application listens on loopback addresses alone; <c>mesh.gateway.anonymous = on</c> lets everybody do everything.
+    /// The settings are those of <c>mesh.gateway</c>, without host, ports and TLS, which are the application's. As long as no tokens are
+    /// configured (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), only callers on this machine are served, and only in the
+    /// environment Development while the application listens on loopback addresses alone; <c>mesh.gateway.anonymous = on</c> lets everybody
+    /// do everything.
     /// </remarks>
     /// <exception cref="ArgumentException">The prefix is empty, or has parameters.</exception>
     /// <exception cref="InvalidOperationException">The host has no node.</exception>

@@ -5,7 +5,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core.Features;
 
 namespace Mesh.Gateway.Hosting;
 
-/// <summary>What a request is for the server, without what an application has found out about it: its caller, its route, its forms' tokens.</summary>
+/// <summary>
+/// The server's features of a request, without those that an application adds: its caller, its route, its antiforgery tokens.
+/// </summary>
 internal static class ServerFeatures
 {
     /// <summary>Listed, because an application and its libraries can add any others.</summary>

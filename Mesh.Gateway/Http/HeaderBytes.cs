@@ -14,14 +14,14 @@ internal static class HeaderBytes
     /// <summary>The encoding of a header's values on the way to an instance and back.</summary>
     internal static Encoding EncodingOf(string header) => IsOwn(header) ? Encoding.UTF8 : Encoding.Latin1;
 
-    /// <summary>Makes a server read and write headers so. By default it refuses what is no UTF-8.</summary>
+    /// <summary>Makes a server read and write headers this way. By default it refuses invalid UTF-8.</summary>
     internal static void Apply(KestrelServerOptions server)
     {
         server.RequestHeaderEncodingSelector = static header => IsOwn(header) ? null : Encoding.Latin1;
         server.ResponseHeaderEncodingSelector = static header => IsOwn(header) ? null : Encoding.Latin1;
     }
 
-    /// <summary>Returns what a value of a caller's header says: UTF-8 if its bytes are that.</summary>
+    /// <summary>Decodes the value of a caller's header: as UTF-8 if its bytes are valid UTF-8.</summary>
     internal static string TextOf(string value)
     {
         if (!value.Any(letter => letter > '\u007F') || value.Any(letter => letter > '\u00FF'))

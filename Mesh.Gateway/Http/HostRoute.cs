@@ -21,7 +21,7 @@ internal static class HostRoute
         return table.ByHost.TryGetValue(host, out var routes) ? routes.Definition.Name : ServiceOf(host);
     }
 
-    /// <summary>Returns the name of the upstream that a host name stands for.</summary>
+    /// <summary>Returns the name of the upstream that a host name refers to.</summary>
     internal static string ServiceOf(string host)
     {
         var name = HostName.WithoutDot(host);

@@ -25,7 +25,7 @@ internal static class JsonText
         }
         catch (DecoderFallbackException)
         {
-            return body; // whoever reads it says that it is no JSON
+            return body; // the JSON reader reports the error
         }
     }
 }

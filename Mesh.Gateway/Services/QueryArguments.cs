@@ -95,7 +95,7 @@ internal static class QueryArguments
 
     private static bool IsNamed(ContractParameter parameter, string name) => string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Numbers can be read from texts; truth values can't, nor can numbers in options of F#.</summary>
+    /// <summary>Numbers can be read from texts; booleans can't, nor can numbers in options of F#.</summary>
     private static void WriteValue(Utf8JsonWriter json, Type type, string? value)
     {
         var plain = JsonMembers.WithoutNull(type) ?? type;

@@ -64,7 +64,7 @@ internal sealed class ServiceRequests(SendRequest send, RequestLimits limits)
         }
     }
 
-    /// <summary>Says in headers who answered a request, and after how many attempts.</summary>
+    /// <summary>Writes the headers that show which node answered a request, and after how many attempts.</summary>
     internal static void WriteHeaders(HttpResponse response, in RequestResult result)
     {
         response.Headers[GatewayHeaders.Attempts] = result.Attempts.ToString(CultureInfo.InvariantCulture);

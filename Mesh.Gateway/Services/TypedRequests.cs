@@ -80,7 +80,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
     private static (string Service, string Method) Target(HttpContext context) =>
         ((string)context.Request.RouteValues["service"]!, (string)context.Request.RouteValues["method"]!);
 
-    /// <summary>Whether a service is typed. One that nobody offers may be: its request says so.</summary>
+    /// <summary>Whether a service is typed. An unknown one counts as typed: the request then reports that no node offers it.</summary>
     private bool HasMethods(string service) =>
         own.Find(service) is not null
         || !state.View.Services.TryGetValue(service, out var offered)

@@ -8,7 +8,7 @@ using Mesh.Primitives;
 namespace Mesh.Gateway.State;
 
 /// <summary><c>/health/live</c> and <c>/health/ready</c>.</summary>
-/// <remarks>They respond to everybody; strangers get only the status.</remarks>
+/// <remarks>They respond to all callers; untrusted ones get only the status.</remarks>
 internal static class HealthEndpoints
 {
     private static readonly string[] Methods = [HttpMethods.Get, HttpMethods.Head];
@@ -17,7 +17,7 @@ internal static class HealthEndpoints
     /// <param name="app">The gateway.</param>
     /// <param name="state">Returns the node's state.</param>
     /// <param name="access">Whether callers are authenticated.</param>
-    /// <param name="trustsLoopback">Whether anonymous callers from this machine are no strangers.</param>
+    /// <param name="trustsLoopback">Whether anonymous callers from this machine are trusted with the details.</param>
     internal static void Map(IEndpointRouteBuilder app, Func<IMeshState> state, GatewayAccess access, bool trustsLoopback)
     {
         app.MapMethods("/health/live", Methods, context => LiveAsync(context, state(), MayKnow(context)))

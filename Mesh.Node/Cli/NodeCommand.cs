@@ -74,7 +74,7 @@ internal static class NodeCommand
 
             if (faults.IsEmpty && PortCheck.MayPass(taken))
             {
-                return ExitCode.Removed; // another start may find the ports free; standard error has said what holds them
+                return ExitCode.Removed; // another start may find the ports free; standard error shows what holds them
             }
 
             faults = [.. faults, .. taken.Select(fault => fault.Text)];

@@ -14,11 +14,11 @@ internal sealed record StateTransferArguments(bool IsImport, string File);
 /// <summary>Copies all that the configured store holds to a file, or from one into an empty store, while no node runs.</summary>
 internal sealed class StateTransfer(StateOptions store, CommandEnvironment around)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
 
     private string Name => store.Kind == StateStoreKind.Sqlite ? store.Location : "PostgreSQL";
 
-    /// <summary>Returns 0, or 1 if nothing was done, which is said.</summary>
+    /// <summary>Returns 0; or prints why nothing was done, and returns 1.</summary>
     public async Task<int> RunAsync(StateTransferArguments arguments)
     {
         try
@@ -107,8 +107,8 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
             throw new StoreRefusedException($"nodes use {store.Location}. Stop them first, or changes would be lost.");
         }
 
-        using var patience = new CancellationTokenSource(Patience);
-        var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, patience.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(JoinTimeout);
+        var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, timeout.Token).ConfigureAwait(false);
         try
         {
             await use(shared.Store.Archive).ConfigureAwait(false);

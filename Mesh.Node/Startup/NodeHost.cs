@@ -143,11 +143,11 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>
     /// Waits a limited time for a task that may never end, because an actor holds its thread: the process has to end anyway.
     /// </summary>
-    private static async Task FinishAsync(Task last, TimeSpan patience)
+    private static async Task FinishAsync(Task last, TimeSpan timeout)
     {
         try
         {
-            await last.WaitAsync(patience).ConfigureAwait(false);
+            await last.WaitAsync(timeout).ConfigureAwait(false);
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
@@ -170,8 +170,8 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         await _app.Services.GetRequiredService<DashboardHost>().StopAsync().ConfigureAwait(false); // its connections never end by themselves
         _app.Services.GetRequiredService<EventStreams>().End(); // neither do event streams
-        using var patience = new CancellationTokenSource(GatewayTimeout);
-        await _app.Services.GetRequiredService<IServer>().StopAsync(patience.Token).ConfigureAwait(false);
+        using var timeout = new CancellationTokenSource(GatewayTimeout);
+        await _app.Services.GetRequiredService<IServer>().StopAsync(timeout.Token).ConfigureAwait(false);
         return Done.Instance;
     }
 

@@ -7,7 +7,7 @@ using Mesh.Primitives;
 namespace Mesh.TestKit.Actors;
 
 /// <summary>
-/// Akka's scheduler of a node. Whose timer it is decides the clock: the test's for the actors of services, the cluster's for all others.
+/// Akka's scheduler of a node. A timer's receiver decides the clock: the test's for the actors of services, the cluster's for all others.
 /// Created by Akka.
 /// </summary>
 internal sealed class NodeScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)

@@ -6,7 +6,7 @@ using Microsoft.AspNetCore.Connections;
 namespace Mesh.TestKit.Network;
 
 /// <summary>The connections between the nodes of one cluster, in memory. They can be cut. Thread-safe.</summary>
-/// <param name="work">Counts the bytes that are under way.</param>
+/// <param name="work">Counts the bytes that are in transit.</param>
 internal sealed class MemoryNetwork(PendingWork work)
 {
     private readonly Lock _gate = new();

@@ -1,6 +1,6 @@
 namespace Mesh.TestKit.Time;
 
-/// <summary>Lets the cluster's time pass, as fast as the nodes have done what falls due. Thread-safe.</summary>
+/// <summary>Advances the cluster's time as fast as the nodes complete the work that falls due. Thread-safe.</summary>
 internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposable
 {
     /// <summary>What falls due within a step happens at once: below the shortest interval that nodes measure each other by.</summary>
@@ -12,17 +12,17 @@ internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposab
     /// How long a step waits, in real time, for what still runs: some of it blocks its thread until time goes on. Longer than the step, so that
     /// time never passes faster than a busy machine works.
     /// </summary>
-    private static readonly TimeSpan StepPatience = 2 * Step;
+    private static readonly TimeSpan StepTimeout = 2 * Step;
 
     /// <summary>Lets time pass until nothing is missing.</summary>
-    /// <param name="missing">Says what is missing; null when nothing is.</param>
+    /// <param name="missing">Returns what is missing; null when nothing is.</param>
     /// <param name="most">
     /// How much of the cluster's time is enough, and passes at once. After that it passes as fast as real time: something takes long that is not
     /// counted, for example a service that closes its files.
     /// </param>
-    /// <param name="patience">How much real time may pass.</param>
+    /// <param name="timeout">How much real time may pass.</param>
     /// <returns>What is still missing; null when nothing is.</returns>
-    public async Task<string?> RunUntilAsync(Func<string?> missing, TimeSpan most, TimeSpan patience)
+    public async Task<string?> RunUntilAsync(Func<string?> missing, TimeSpan most, TimeSpan timeout)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
         var began = TimeProvider.System.GetTimestamp();
@@ -49,7 +49,7 @@ internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposab
             TaskCreationOptions.LongRunning,
             TaskScheduler.Default);
 
-        bool IsOver() => TimeProvider.System.GetElapsedTime(began) >= patience;
+        bool IsOver() => TimeProvider.System.GetElapsedTime(began) >= timeout;
     }
 
     public void Dispose() => _turn.Dispose();
@@ -58,7 +58,7 @@ internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposab
     {
         while (true)
         {
-            work.WaitUntilQuiet(StepPatience);
+            work.WaitUntilQuiet(StepTimeout);
             if (missing() is not { } left)
             {
                 return null;

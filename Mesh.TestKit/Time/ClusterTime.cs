@@ -1,8 +1,8 @@
 namespace Mesh.TestKit.Time;
 
 /// <summary>
-/// The clock of heartbeats, leases and elections. It stands still unless <see cref="Advance"/> is
-/// called, so a busy machine can't make nodes suspect each other. Thread-safe.
+/// The clock of heartbeats, leases and elections. It advances only when <see cref="Advance"/> is called, so a busy machine can't make nodes
+/// suspect each other. Thread-safe.
 /// </summary>
 /// <param name="start">The date at the start.</param>
 internal sealed class ClusterTime(DateTimeOffset start) : TimeProvider

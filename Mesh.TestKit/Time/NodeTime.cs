@@ -4,9 +4,10 @@ namespace Mesh.TestKit.Time;
 /// A clock as one node has it. Its timers never fire once the node was killed. Thread-safe.
 /// </summary>
 /// <param name="clock">The clock.</param>
-/// <param name="node">Says whether the node lives.</param>
+/// <param name="node">Shows whether the node lives.</param>
 /// <param name="settle">
-/// Called when the test has moved the clock, after each timer that was due: waits until what it set off has run. Null for other clocks.
+/// Called when the test has moved the clock, after each timer that was due: waits until the work that it triggered has run. Null for other
+/// clocks.
 /// </param>
 internal sealed class NodeTime(TimeProvider clock, NodeLife node, Action? settle = null) : TimeProvider
 {

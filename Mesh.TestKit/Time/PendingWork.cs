@@ -15,13 +15,13 @@ internal sealed class PendingWork
     private const int QuietRounds = 2;
 
     /// <summary>
-    /// The same while something is expected, since .NET last compiled a method. The thread that brings it may get no time from the machine, or run its code
-    /// for the first time, while others do these rounds.
+    /// The number of rounds while more work is expected, counted from when .NET last compiled a method. The thread that brings the work may
+    /// get no processor time, or run its code for the first time, while others do these rounds.
     /// </summary>
-    private const int PatientRounds = 500;
+    private const int ExpectingRounds = 500;
 
-    /// <summary>And for at least as long, in real time: on a busy machine other threads wait for that long until they go on.</summary>
-    private static readonly TimeSpan PatientTime = TimeSpan.FromMilliseconds(50);
+    /// <summary>The minimum real time for those rounds: on a busy machine, other threads may wait this long to be scheduled.</summary>
+    private static readonly TimeSpan MinExpectingTime = TimeSpan.FromMilliseconds(50);
 
     /// <summary>How long to wait at most, in real time, for what is expected: a message may wait for the test's clock, as its service does.</summary>
     private static readonly TimeSpan MostExpected = TimeSpan.FromSeconds(1);
@@ -32,7 +32,7 @@ internal sealed class PendingWork
     private long _begun;
     private long _ended;
 
-    /// <summary>Whether there is more to come by itself, as far as anybody knows.</summary>
+    /// <summary>Whether more work is known to come without the test's help.</summary>
     public Func<bool> IsMoreExpected { get; set; } = static () => false;
 
     /// <summary>Runs an item on the thread pool, and counts it until it has ended.</summary>
@@ -42,21 +42,21 @@ internal sealed class PendingWork
         ThreadPool.UnsafeQueueUserWorkItem(new Counted(this, item), preferLocal: false);
     }
 
-    /// <summary>Waits until nothing is left to do but to wait: for a timer, or for what only the test can bring about.</summary>
-    /// <param name="patience">How long it waits at most, in real time.</param>
+    /// <summary>Waits until nothing is left to do but to wait: for a timer, or for something that only the test can cause.</summary>
+    /// <param name="timeout">How long it waits at most, in real time.</param>
     /// <returns>False if there was still work to do.</returns>
-    public bool WaitUntilQuiet(TimeSpan patience)
+    public bool WaitUntilQuiet(TimeSpan timeout)
     {
         if (!_isCounted)
         {
-            return WaitUntilAllEnded(patience);
+            return WaitUntilAllEnded(timeout);
         }
 
         // The caller continues on a thread that brought it a reply, and its own work can't end before this method does.
         Interlocked.Increment(ref _ended);
         try
         {
-            return WaitUntilAllEnded(patience);
+            return WaitUntilAllEnded(timeout);
         }
         finally
         {
@@ -64,14 +64,14 @@ internal sealed class PendingWork
         }
     }
 
-    private bool WaitUntilAllEnded(TimeSpan patience)
+    private bool WaitUntilAllEnded(TimeSpan timeout)
     {
         var began = TimeProvider.System.GetTimestamp();
         var spin = default(SpinWait);
         var compiled = 0L;
         var quietSince = TimeSpan.Zero;
         for (var (rounds, before) = (0, -1L);
-            rounds < QuietRounds || ((rounds < PatientRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < PatientTime) && IsMoreExpected());)
+            rounds < QuietRounds || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < MinExpectingTime) && IsMoreExpected());)
         {
             var waited = TimeProvider.System.GetElapsedTime(began);
             if (rounds >= QuietRounds && waited > MostExpected)
@@ -79,7 +79,7 @@ internal sealed class PendingWork
                 return true;
             }
 
-            if (waited > patience)
+            if (waited > timeout)
             {
                 return false;
             }
@@ -96,22 +96,22 @@ internal sealed class PendingWork
             quietSince = ended != before || methods != compiled ? waited : quietSince;
             rounds = ended != before ? 0 : methods != compiled ? Math.Min(rounds + 1, QuietRounds) : rounds + 1;
             (before, compiled) = (ended, methods);
-            PassThreadPool(patience);
+            PassThreadPool(timeout);
         }
 
         return true;
     }
 
     /// <summary>
-    /// Waits until the thread pool has begun with all that is queued now. Each thread has a queue of its own, too, which others look into last: if this
-    /// is such a thread, it can't do what it has queued before, and others take that in its order.
+    /// Waits until the thread pool has started all work that is queued now. Each pool thread also has a local queue, from which others
+    /// steal last: if this is such a thread, it can't run what it has queued, and others take that in order.
     /// </summary>
-    private static void PassThreadPool(TimeSpan patience)
+    private static void PassThreadPool(TimeSpan timeout)
     {
         using var passed = new CountdownEvent(2);
         ThreadPool.UnsafeQueueUserWorkItem(Signal, passed, preferLocal: true);
         ThreadPool.UnsafeQueueUserWorkItem(Signal, passed, preferLocal: false);
-        passed.Wait(patience);
+        passed.Wait(timeout);
     }
 
     private static void Signal(CountdownEvent passed)

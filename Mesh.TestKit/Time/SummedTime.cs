@@ -50,7 +50,7 @@ internal sealed class SummedTime : TimeProvider
             _timers =
             [
                 .. time._parts.Select(part =>
-                    part.Clock.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan)),
+                    part.Clock.CreateTimer(_ => CheckDue(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan)),
             ];
         }
 
@@ -84,7 +84,7 @@ internal sealed class SummedTime : TimeProvider
             return ValueTask.CompletedTask;
         }
 
-        private void Look()
+        private void CheckDue()
         {
             lock (_gate)
             {

@@ -155,7 +155,7 @@ public sealed class JoinPolicyTests
     public void AMemberWithoutAMajorityOfVotersInSightDownsNobody()
     {
         var lost = MemberAt("b", 'b') with { Reachable = false };
-        var gate = Member() with { Members = [MemberAt("a", 'a'), lost], Standing = Well with { HasQuorum = false } };
+        var gate = Member() with { Members = [MemberAt("a", 'a'), lost], Status = Well with { HasQuorum = false } };
 
         var (answer, down) = gate.Answer(Newcomer with { Name = "b" });
 

@@ -53,9 +53,9 @@ public sealed class EntryPropertyTests
     [Fact]
     public void WhatAPingAndItsAnswerTellOfGrants()
     {
-        var (news, grant) = (new PingNews(4, 250), new GrantAnswer(0, TimeSpan.FromSeconds(7)));
+        var (news, grant) = (new PingReport(4, 250), new GrantAnswer(0, TimeSpan.FromSeconds(7)));
         Assert.Equal(news, Again((7UL, false, 0L, news), PingEntry.FullSize, PingEntry.WriteFull, static (ref entry) =>
-            entry.ReadUInt64() == 7 && !PingEntry.AsksForSilent(ref entry) && PingEntry.ReadList(ref entry) == 0 ? PingEntry.ReadNews(ref entry) : default));
+            entry.ReadUInt64() == 7 && !PingEntry.AsksForSilent(ref entry) && PingEntry.ReadList(ref entry) == 0 ? PingEntry.ReadReport(ref entry) : default));
         Assert.Equal<GrantAnswer?>(grant, Again(
             (7UL, grant, ImmutableArray<Silence>.Empty),
             PingEntry.SizeOf([]) + PingEntry.GrantSize,

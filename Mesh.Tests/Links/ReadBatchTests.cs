@@ -92,7 +92,7 @@ public sealed class ReadBatchTests
         });
         var reading = Task.Run(async () =>
         {
-            var more = await reader.ReadBeside(batch);
+            var more = await reader.ReadWhileRunning(batch);
             wasRead.Set();
             return more;
         });
@@ -113,7 +113,7 @@ public sealed class ReadBatchTests
         using var isBack = new ManualResetEventSlim();
         var ran = new TaskCompletionSource<bool>();
 
-        var read = reader.ReadBeside(BatchOf(1, _ => ran.SetResult(isBack.Wait(Patience)))); // on this thread it would wait for ever
+        var read = reader.ReadWhileRunning(BatchOf(1, _ => ran.SetResult(isBack.Wait(Patience)))); // on this thread it would wait for ever
         isBack.Set();
 
         Assert.True(read.IsCompleted);

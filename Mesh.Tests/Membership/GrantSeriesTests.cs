@@ -29,14 +29,14 @@ public sealed class GrantSeriesTests
         var first = SeriesAt(1);
         Assert.Equal(first, SeriesAt(3)); // nobody knows of the two seconds
 
-        Assert.Equal(At(2), Assert.Single(_grantor.TellSilentAt(At(5))).For);
+        Assert.Equal(At(2), Assert.Single(_grantor.ReportSilentAt(At(5))).For);
         Assert.Null(_grantor.SeriesOf(X));
         Assert.Equal(first + 1, SeriesAt(5));
 
-        _grantor.TellSilenceOf(X, ReadLeaseDuration, At(6)); // too short to prove anything
+        _grantor.ReportSilenceOf(X, ReadLeaseDuration, At(6)); // too short to prove anything
         Assert.Equal(first + 1, SeriesAt(6));
 
-        _grantor.TellSilenceOf(X, ReadLeaseDuration, At(8));
+        _grantor.ReportSilenceOf(X, ReadLeaseDuration, At(8));
         Assert.Equal(first + 2, SeriesAt(8));
     }
 

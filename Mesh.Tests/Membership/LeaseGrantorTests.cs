@@ -117,7 +117,7 @@ public sealed class LeaseGrantorTests
         _grantor.TryGrant(nodes[2], At(7.5));
         _grantor.ApplyView(View(MemberStatus.Up, Member(X, MemberStatus.Down), Member(nodes[1], MemberStatus.Up, reachable: false)), At(8));
 
-        Assert.Equal([new Silence(nodes[1], At(5)), new Silence(X, At(6))], _grantor.TellSilentAt(At(8)).AsEnumerable());
+        Assert.Equal([new Silence(nodes[1], At(5)), new Silence(X, At(6))], _grantor.ReportSilentAt(At(8)).AsEnumerable());
         Assert.Equal(At(6), _grantor.SilenceOf(X, At(8)));
     }
 

@@ -66,7 +66,7 @@ public sealed class ReadConfirmationsTests
         var confirmations = Of(voters: 3);
         confirmations.BeginSoon = () => { };
         var request = confirmations.ConfirmAsync().AsTask();
-        _clock.Advance(ReadConfirmations.Patience * 2);
+        _clock.Advance(ReadConfirmations.RoundTimeout * 2);
         confirmations.EndOverdue(_clock.Monotonic());
 
         Assert.False(await request);
@@ -99,7 +99,7 @@ public sealed class ReadConfirmationsTests
     {
         var confirmations = Of(voters: 3);
         var (first, second) = (confirmations.ConfirmAsync().AsTask(), confirmations.ConfirmAsync().AsTask());
-        _clock.Advance(ReadConfirmations.Patience * 2);
+        _clock.Advance(ReadConfirmations.RoundTimeout * 2);
         confirmations.EndOverdue(_clock.Monotonic());
         Assert.False(await first);
         Assert.False(await second);

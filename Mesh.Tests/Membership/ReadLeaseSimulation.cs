@@ -128,7 +128,7 @@ internal sealed class ReadLeaseSimulation
         var answered = arrives + Delay();
         At(arrives, () =>
         {
-            var silent = grantor.TellSilentAt(clock.At(arrives));
+            var silent = grantor.ReportSilentAt(clock.At(arrives));
             At(answered, () => _silences.Add(place, silent, _asker.At(sentAt), _asker.At(answered)));
         });
     }

@@ -6,16 +6,16 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <content>Whom it asks, at which address, whose majority counts, and what members tell it.</content>
+/// <content>The contact points and their addresses, the current voters, and the handling of members' replies.</content>
 internal sealed partial class BootstrapActor
 {
     private readonly VoterRegister _register;
     private readonly ImmutableArray<HostPort> _seeds;
     private readonly Dictionary<HostPort, HostPort> _asWritten = []; // see AddressOf
-    private Address? _databaseJudge; // see AskForDatabase
+    private Address? _databaseChecker; // see AskForDatabase
     private bool _isDatabaseKnown;
 
-    /// <summary>Whom to ask for a cluster: the seeds, too, since this node's voters may be out of date.</summary>
+    /// <summary>The nodes to query for a cluster. Includes the seeds, since this node's list of voters may be out of date.</summary>
     private IEnumerable<HostPort> Contacts => _rules.Voters.Union(_seeds);
 
     /// <summary>
@@ -32,27 +32,27 @@ internal sealed partial class BootstrapActor
     }
 
     /// <summary>
-    /// Lets an older member that has a database, too, compare them: the voters that have let this node in may have none. Once one has agreed, nobody is
-    /// asked again.
+    /// Asks an older member that also has a database to compare the two: the voters that admitted this node may have none. Stops asking
+    /// once a member has confirmed a match.
     /// </summary>
     private void AskForDatabase(MeshMember self)
     {
         if (_self.Database is not null && !_isDatabaseKnown)
         {
             var older = _cluster.State.Members.Where(member => member.IsOlderThan(_cluster.SelfMember)).Select(member => member.Address).ToHashSet();
-            _databaseJudge = Members.FirstOrDefault(member => member is { Status: MemberStatus.Up, Reachable: true }
+            _databaseChecker = Members.FirstOrDefault(member => member is { Status: MemberStatus.Up, Reachable: true }
                 && member.Store == self.Store && member.TablesVersion >= self.TablesVersion && older.Contains(member.Address))?.Address;
-            if (_databaseJudge is { } judge)
+            if (_databaseChecker is { } checker)
             {
-                Send(Voters.AddressOf(judge), new ClusterQuery(_self));
+                Send(Voters.AddressOf(checker), new ClusterQuery(_self));
             }
         }
     }
 
-    /// <summary>Takes the answer of that member: this node ends if it has another database.</summary>
+    /// <summary>Handles that member's reply: this node exits if its database is a different one.</summary>
     private void LearnDatabase(BootstrapMessage answer)
     {
-        if (Sender.Path.Address != _databaseJudge)
+        if (Sender.Path.Address != _databaseChecker)
         {
             return;
         }
@@ -64,7 +64,7 @@ internal sealed partial class BootstrapActor
         }
     }
 
-    /// <summary>Takes over the voters if they have changed.</summary>
+    /// <summary>Adopts the current voters if they have changed.</summary>
     private void FollowVoters()
     {
         var voters = _register.Voters;
@@ -88,8 +88,8 @@ internal sealed partial class BootstrapActor
         Context.ActorSelection($"{ControlPlaneAddress.Of(AddressOf(node), _isSecure)}/user/mesh/{Name}").Tell(message);
 
     /// <summary>
-    /// Returns a node's address as the node itself writes it: Akka drops messages to another, even if only letter case differs. Until the
-    /// node is heard, tries it as it is configured here, and in lower case.
+    /// Returns a node's address as that node spells it: Akka drops messages to any other spelling, even if only letter case differs. Until
+    /// the node has replied, alternates between the configured spelling and lower case.
     /// </summary>
     private HostPort AddressOf(HostPort node) =>
         _asWritten.TryGetValue(node, out var known) ? known

@@ -40,7 +40,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
     /// <param name="host">The node that needs a cluster.</param>
     /// <param name="node">Its clock and log.</param>
     /// <param name="self">What it sends about itself in a query; its seeds are those that are configured.</param>
-    /// <param name="register">Has the voters, which may be others.</param>
+    /// <param name="register">Holds the current voters, which may differ from the seeds.</param>
     /// <param name="options">How long it listens and waits.</param>
     /// <param name="isSecure">Whether its control plane uses TLS.</param>
     public BootstrapActor(
@@ -54,8 +54,8 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
 
         Receive<Tick>(_ => OnTick());
         Receive<ClusterQuery>(query => OnQuery(query.Asker));
-        Receive<ClusterAnnouncement>(announcement => OnClusterStatus(announcement, announcement.Incarnation, announcement.Standing));
-        Receive<InCluster>(answer => OnClusterStatus(answer, answer.Incarnation, answer.Standing));
+        Receive<ClusterAnnouncement>(announcement => OnClusterStatus(announcement, announcement.Incarnation, announcement.Status));
+        Receive<InCluster>(answer => OnClusterStatus(answer, answer.Incarnation, answer.Status));
         Receive<BootstrapMessage>(OnAnswer);
     }
 
@@ -268,10 +268,10 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
 
     private ClusterStatus CurrentStatus()
     {
-        var inSight = _rules.Voters.Count(voter => voter == _self.Address || Members.Any(member =>
+        var reachableVoters = _rules.Voters.Count(voter => voter == _self.Address || Members.Any(member =>
             Voters.AddressOf(member.Address) == voter && member.Reachable && IsJoiningOrUp(member) && !_host.IsSuspect(member)));
         var isForming = !Members.Any(member => member.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.Exiting);
-        return new ClusterStatus(_host.ClusterId ?? default, inSight >= _rules.Majority, inSight, isForming);
+        return new ClusterStatus(_host.ClusterId ?? default, reachableVoters >= _rules.Majority, reachableVoters, isForming);
     }
 
     private Address? Oldest()

@@ -31,19 +31,19 @@ internal static class BootstrapFormat
     {
         switch (message)
         {
-            case ClusterQuery question:
-                Write(writer, question.Asker);
-                writer.Write(question.Asker.List ?? -1);
-                writer.Write((question.Asker.Database?.Id ?? default).ToByteArray());
-                writer.Write(question.Asker.Database?.Name ?? "");
+            case ClusterQuery query:
+                Write(writer, query.Asker);
+                writer.Write(query.Asker.List ?? -1);
+                writer.Write((query.Asker.Database?.Id ?? default).ToByteArray());
+                writer.Write(query.Asker.Database?.Name ?? "");
                 break;
             case InCluster answer:
-                Write(writer, answer.Incarnation, answer.Standing);
+                Write(writer, answer.Incarnation, answer.Status);
                 Write(writer, answer.Voters);
                 break;
-            case ClusterAnnouncement call:
-                Write(writer, call.Incarnation, call.Standing);
-                Write(writer, call.Voters);
+            case ClusterAnnouncement announcement:
+                Write(writer, announcement.Incarnation, announcement.Status);
+                Write(writer, announcement.Voters);
                 break;
             case InNone answer:
                 Write(writer, answer.Seeds);
@@ -133,7 +133,7 @@ internal static class BootstrapFormat
         writer.Write(incarnation);
         writer.Write(status.Id.Value);
         writer.Write(status.HasQuorum);
-        writer.Write((byte)status.VotersInSight);
+        writer.Write((byte)status.ReachableVoters);
         writer.Write(status.IsForming);
     }
 

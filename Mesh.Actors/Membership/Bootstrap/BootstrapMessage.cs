@@ -13,10 +13,10 @@ internal sealed record ClusterQuery(JoiningNode Asker) : BootstrapMessage;
 
 /// <summary>The reply of a member, about its cluster.</summary>
 /// <param name="Incarnation">The member's incarnation.</param>
-/// <param name="Standing">The status of its cluster.</param>
-internal sealed record InCluster(int Incarnation, ClusterStatus Standing) : BootstrapMessage
+/// <param name="Status">The status of its cluster.</param>
+internal sealed record InCluster(int Incarnation, ClusterStatus Status) : BootstrapMessage
 {
-    /// <summary>The voters, if they are others than those that were configured.</summary>
+    /// <summary>The voters, if they differ from the configured seeds.</summary>
     public VoterList? Voters { get; init; }
 }
 
@@ -39,7 +39,7 @@ internal sealed record Wait(string Reason) : BootstrapMessage;
 
 /// <summary>Sent by a member, without being asked, to each voter that is not a healthy member of its cluster.</summary>
 /// <inheritdoc cref="InCluster"/>
-internal sealed record ClusterAnnouncement(int Incarnation, ClusterStatus Standing) : BootstrapMessage
+internal sealed record ClusterAnnouncement(int Incarnation, ClusterStatus Status) : BootstrapMessage
 {
     /// <inheritdoc cref="InCluster.Voters"/>
     public VoterList? Voters { get; init; }
@@ -68,7 +68,7 @@ internal sealed record JoiningNode(
     /// <summary>The database that the state of its typed services is in; null if there is none, or it is not known.</summary>
     public DatabaseId? Database { get; init; }
 
-    /// <summary>Its voters, if they are others than those that were configured.</summary>
+    /// <summary>Its voters, if they differ from the configured seeds.</summary>
     public VoterList? ChangedVoters => List is > 0 and var number ? new(number, Seeds) : null;
 
     public override string ToString() => $"{Name} at {Address}";
@@ -76,7 +76,7 @@ internal sealed record JoiningNode(
 
 /// <summary>The status of a cluster, as one of its members sees it.</summary>
 /// <param name="Id">The cluster's id.</param>
-/// <param name="HasQuorum">Whether that member has a majority of the voters in sight.</param>
-/// <param name="VotersInSight">How many voters it has in sight.</param>
+/// <param name="HasQuorum">Whether that member can reach a majority of the voters.</param>
+/// <param name="ReachableVoters">How many voters it can reach, including itself.</param>
 /// <param name="IsForming">Whether no member is Up yet: a majority voted for the cluster, and may join it.</param>
-internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int VotersInSight, bool IsForming = false);
+internal sealed record ClusterStatus(ClusterId Id, bool HasQuorum, int ReachableVoters, bool IsForming = false);

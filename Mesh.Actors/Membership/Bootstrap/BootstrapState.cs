@@ -18,7 +18,7 @@ internal sealed record BootstrapState
     /// <summary>How long a reply counts: some rounds of queries may be lost.</summary>
     public static readonly TimeSpan Fresh = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long a majority waits for voters that do not reply: one that comes first in the order may be about to.</summary>
+    /// <summary>How long a majority waits for voters that do not reply: one that comes first in the order may still reply.</summary>
     public static readonly TimeSpan Settle = TimeSpan.FromSeconds(2);
 
     /// <summary>
@@ -27,7 +27,7 @@ internal sealed record BootstrapState
     public static readonly TimeSpan VoteFor = 2 * Fresh;
 
     /// <summary>The most nodes whose messages are kept. Beyond that, only those of voters are: others add nothing.</summary>
-    private const int MaxHeard = 64;
+    private const int MaxSenders = 64;
 
     private readonly TimeSpan _began;
 
@@ -41,7 +41,7 @@ internal sealed record BootstrapState
     public BootstrapRules Rules { get; init; }
 
     /// <summary>The last message of each node; <c>Since</c> is the first of an unbroken series of its type.</summary>
-    private ImmutableDictionary<HostPort, (BootstrapMessage Word, TimeSpan At, TimeSpan Since)> Heard { get; init; } =
+    private ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> LastMessages { get; init; } =
         ImmutableDictionary<HostPort, (BootstrapMessage, TimeSpan, TimeSpan)>.Empty;
 
     /// <summary>The node that this one votes for to form a cluster, and until when.</summary>
@@ -57,17 +57,17 @@ internal sealed record BootstrapState
     public bool IsCommitted { get; private init; }
 
     /// <summary>Applies a reply or an announcement.</summary>
-    public BootstrapState Receive(HostPort from, BootstrapMessage word, TimeSpan now)
+    public BootstrapState Receive(HostPort from, BootstrapMessage message, TimeSpan now)
     {
-        if (Heard.Count >= MaxHeard && !Heard.ContainsKey(from) && !Rules.Voters.Contains(from))
+        if (LastMessages.Count >= MaxSenders && !LastMessages.ContainsKey(from) && !Rules.Voters.Contains(from))
         {
             return this;
         }
 
-        var since = Heard.TryGetValue(from, out var last) && last.Word.GetType() == word.GetType() && now - last.At <= Fresh
+        var since = LastMessages.TryGetValue(from, out var last) && last.Message.GetType() == message.GetType() && now - last.At <= Fresh
             ? last.Since
             : now;
-        return (this with { Heard = Heard.SetItem(from, (word, now, since)) }).WithVote(now);
+        return (this with { LastMessages = LastMessages.SetItem(from, (message, now, since)) }).WithVote(now);
     }
 
     /// <summary>Sets when a member of a cluster last dialled this node as one of its members; null for never.</summary>
@@ -76,10 +76,10 @@ internal sealed record BootstrapState
     /// <summary>Casts this node's vote, if it is free: for the first of a majority of voters that could form a cluster.</summary>
     public BootstrapState WithVote(TimeSpan now)
     {
-        var willing = Willing(FreshAt(now));
-        return VoteAt(now) is not null || !Rules.IsVoter || willing.Length < Rules.Majority
+        var candidates = Candidates(FreshAt(now));
+        return VoteAt(now) is not null || !Rules.IsVoter || candidates.Length < Rules.Majority
             ? this
-            : this with { Vote = (willing[0].Voter, now + VoteFor) };
+            : this with { Vote = (candidates[0].Voter, now + VoteFor) };
     }
 
     /// <summary>Returns the node that this one votes for; null for none.</summary>
@@ -92,7 +92,7 @@ internal sealed record BootstrapState
         Attempt = Attempt is { } attempt && attempt.Cluster == cluster ? attempt : (cluster, now, forms),
     };
 
-    /// <summary>Records that the cluster has fallen silent. Akka keeps trying to join it, so its time limit still runs.</summary>
+    /// <summary>Records that the cluster has stopped replying. Akka keeps trying to join it, so its time limit still runs.</summary>
     public BootstrapState Withdraw() => this with { IsCommitted = false };
 
     /// <summary>Returns what to do next.</summary>
@@ -100,7 +100,7 @@ internal sealed record BootstrapState
     {
         var fresh = FreshAt(now);
         var messages = fresh.ToImmutableSortedDictionary(
-            heard => heard.Key, heard => heard.Value.Word, Comparer<HostPort>.Create(InOrder));
+            last => last.Key, last => last.Value.Message, Comparer<HostPort>.Create(InOrder));
         return Overdue(now)
             ?? Refusal(messages)
             ?? (messages.Values.OfType<Wait>().FirstOrDefault() is { } wait ? new BootstrapDecision.Waits(wait.Reason) : null)
@@ -137,18 +137,18 @@ internal sealed record BootstrapState
     {
         var own = Rules.IsVoter ? 1 : 0;
         var best = messages
-            .Select(message => (Member: message.Key, Standing: StandingOf(message.Value)))
-            .Where(offer => offer.Standing is { } standing
-                && (standing.HasQuorum || standing.IsForming || standing.VotersInSight + own >= Rules.Majority))
-            .OrderByDescending(offer => offer.Standing!.HasQuorum)
-            .ThenByDescending(offer => offer.Standing!.VotersInSight)
-            .ThenBy(offer => offer.Standing!.Id.Value)
+            .Select(message => (Member: message.Key, Status: StatusOf(message.Value)))
+            .Where(offer => offer.Status is { } status
+                && (status.HasQuorum || status.IsForming || status.ReachableVoters + own >= Rules.Majority))
+            .OrderByDescending(offer => offer.Status!.HasQuorum)
+            .ThenByDescending(offer => offer.Status!.ReachableVoters)
+            .ThenBy(offer => offer.Status!.Id.Value)
             .FirstOrDefault();
-        return best.Standing is { } chosen ? new BootstrapDecision.Joins(best.Member, chosen.Id) : null;
+        return best.Status is { } chosen ? new BootstrapDecision.Joins(best.Member, chosen.Id) : null;
     }
 
     private BootstrapDecision Forming(
-        ImmutableDictionary<HostPort, (BootstrapMessage Word, TimeSpan At, TimeSpan Since)> fresh, TimeSpan now)
+        ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> fresh, TimeSpan now)
     {
         if (!Rules.IsVoter)
         {
@@ -165,17 +165,17 @@ internal sealed record BootstrapState
             return FormingAlone(now);
         }
 
-        var willing = Willing(fresh);
-        if (willing.Length < Rules.Majority)
+        var candidates = Candidates(fresh);
+        if (candidates.Length < Rules.Majority)
         {
             return new BootstrapDecision.Waits(
-                $"{willing.Length} of {Rules.Voters.Length} voters are there to form a cluster; {Rules.Majority} are wanted. "
-                + $"Missing: {string.Join(", ", Rules.Voters.Except(willing.Select(one => one.Voter)))}");
+                $"{candidates.Length} of {Rules.Voters.Length} voters are there to form a cluster; {Rules.Majority} are wanted. "
+                + $"Missing: {string.Join(", ", Rules.Voters.Except(candidates.Select(one => one.Voter)))}");
         }
 
-        var votes = willing.Count(one => one.Voter == Rules.Self
+        var votes = candidates.Count(one => one.Voter == Rules.Self
             ? VoteAt(now) == Rules.Self
-            : fresh[one.Voter].Word is InNone answer && answer.Vote == Rules.Self);
+            : fresh[one.Voter].Message is InNone answer && answer.Vote == Rules.Self);
         if (votes < Rules.Majority)
         {
             return new BootstrapDecision.Waits(VoteAt(now) is { } other && other != Rules.Self
@@ -183,7 +183,7 @@ internal sealed record BootstrapState
                 : "a majority of voters is there, and has not agreed yet who of them forms a cluster");
         }
 
-        var majoritySince = willing.Select(one => one.Since).Order().ElementAt(Rules.Majority - 1);
+        var majoritySince = candidates.Select(one => one.Since).Order().ElementAt(Rules.Majority - 1);
         var allAnswered = Rules.Voters.All(voter => voter == Rules.Self || fresh.ContainsKey(voter));
         return allAnswered || now - majoritySince >= Settle
             ? new BootstrapDecision.Forms()
@@ -205,24 +205,24 @@ internal sealed record BootstrapState
             : new BootstrapDecision.Waits("the only seed listens for a cluster that it was in");
     }
 
-    private ImmutableDictionary<HostPort, (BootstrapMessage Word, TimeSpan At, TimeSpan Since)> FreshAt(TimeSpan now) =>
-        Heard.Where(heard => now - heard.Value.At <= Fresh).ToImmutableDictionary();
+    private ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> FreshAt(TimeSpan now) =>
+        LastMessages.Where(last => now - last.Value.At <= Fresh).ToImmutableDictionary();
 
     /// <summary>Returns the voters that could form a cluster together, in order, each with the time since when.</summary>
-    private (HostPort Voter, TimeSpan Since)[] Willing(
-        ImmutableDictionary<HostPort, (BootstrapMessage Word, TimeSpan At, TimeSpan Since)> fresh) =>
+    private (HostPort Voter, TimeSpan Since)[] Candidates(
+        ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> fresh) =>
     [
         .. Rules.Voters
-            .Where(voter => voter == Rules.Self || (fresh.TryGetValue(voter, out var heard) && IsWilling(heard.Word)))
+            .Where(voter => voter == Rules.Self || (fresh.TryGetValue(voter, out var last) && IsCandidate(last.Message)))
             .Select(voter => (voter, voter == Rules.Self ? _began : fresh[voter].Since)),
     ];
 
-    private bool IsWilling(BootstrapMessage message) => message is InNone none && none.Seeds.SequenceEqual(Rules.Voters);
+    private bool IsCandidate(BootstrapMessage message) => message is InNone none && none.Seeds.SequenceEqual(Rules.Voters);
 
-    private static ClusterStatus? StandingOf(BootstrapMessage message) => message switch
+    private static ClusterStatus? StatusOf(BootstrapMessage message) => message switch
     {
-        InCluster answer => answer.Standing,
-        ClusterAnnouncement call => call.Standing,
+        InCluster answer => answer.Status,
+        ClusterAnnouncement announcement => announcement.Status,
         _ => null,
     };
 

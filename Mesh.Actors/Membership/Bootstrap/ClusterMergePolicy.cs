@@ -18,6 +18,6 @@ internal static class ClusterMergePolicy
             : null;
     }
 
-    private static string Show(ClusterStatus standing) =>
-        $"{standing.VotersInSight} voters in sight, {(standing.HasQuorum ? "a" : "no")} majority";
+    private static string Show(ClusterStatus status) =>
+        $"{status.ReachableVoters} voters in sight, {(status.HasQuorum ? "a" : "no")} majority";
 }

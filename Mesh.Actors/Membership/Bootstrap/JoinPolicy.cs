@@ -8,14 +8,14 @@ namespace Mesh.Membership;
 /// <summary>Decides how a node replies to one that looks for a cluster. Pure.</summary>
 /// <param name="Self">The node that was asked.</param>
 /// <param name="Members">The members of its cluster; empty while it is in none.</param>
-/// <param name="Standing">The status of its cluster; null while it is in none.</param>
+/// <param name="Status">The status of its cluster; null while it is in none.</param>
 /// <param name="Vote">The node that it votes for to form a cluster; null for none.</param>
 /// <param name="IsCommitted">Whether it is joining or forming a cluster.</param>
 /// <param name="IsSuspect">Whether it suspects a member.</param>
 internal sealed record JoinPolicy(
     JoiningNode Self,
     ImmutableArray<MeshMember> Members,
-    ClusterStatus? Standing,
+    ClusterStatus? Status,
     HostPort? Vote,
     bool IsCommitted,
     Func<MeshMember, bool> IsSuspect)
@@ -32,20 +32,20 @@ internal sealed record JoinPolicy(
 
         if (!reasons.IsEmpty)
         {
-            return (new Refused(Standing is not null, reasons), null);
+            return (new Refused(Status is not null, reasons), null);
         }
 
         if (holder is not null)
         {
-            // A suspicion may pass; a member that the cluster itself can't reach stays away for seconds at least. Without a
-            // majority of voters in sight, this side may be the one that is cut off.
-            var isLost = Standing is { HasQuorum: true } && !holder.Reachable && holder.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
+            // A suspicion may pass; a member that the cluster itself can't reach stays away for seconds at least. Without a reachable
+            // majority of voters, this side may be the one that is partitioned off.
+            var isLost = Status is { HasQuorum: true } && !holder.Reachable && holder.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
             var wait = new Wait($"the name {asker.Name} is held by a node at {Voters.AddressOf(holder.Address)} that is not well");
             return (wait, isLost ? holder.Address : null);
         }
 
         return (
-            Standing is not null ? new InCluster(Self.Incarnation, Standing) { Voters = Self.ChangedVoters }
+            Status is not null ? new InCluster(Self.Incarnation, Status) { Voters = Self.ChangedVoters }
             : IsCommitted ? null
             : new InNone(Self.Seeds, Vote) { Voters = Self.ChangedVoters },
             null);

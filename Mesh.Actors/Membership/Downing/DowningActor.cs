@@ -5,7 +5,9 @@ using Akka.Configuration;
 
 namespace Mesh.Membership;
 
-/// <summary>Runs Akka's resolver with the strategy that the voters need: by role until they change, and by their list from then on.</summary>
+/// <summary>
+/// Runs Akka's split brain resolver with the right strategy: majority by role until the voters first change, then majority by their list.
+/// </summary>
 internal sealed class DowningActor : ReceiveActor
 {
     /// <summary>Has an effect only where the deployment names no strategy of its own.</summary>
@@ -38,7 +40,7 @@ internal sealed class DowningActor : ReceiveActor
         var isByList = _voters.List.Number > 0;
         if (_resolver is not null && isByList == _isByList)
         {
-            return; // with the list, it reads the voters when it decides
+            return; // the list strategy reads the current voters for each decision
         }
 
         _isByList = isByList;

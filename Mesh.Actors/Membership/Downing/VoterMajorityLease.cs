@@ -5,8 +5,8 @@ using Akka.Coordination;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Lets the side of a cut cluster stay that has a majority of the voters. Akka's resolver asks for this lease before it downs the other side, and downs its own
-/// side if it does not get it. Created by Akka.
+/// Keeps the side of a partition that has a majority of the voters. Akka's resolver acquires this lease before it downs the other side, and
+/// downs its own side if that fails. Created by Akka.
 /// </summary>
 internal sealed class VoterMajorityLease(LeaseSettings settings, ExtendedActorSystem system) : Akka.Coordination.Lease(settings)
 {
@@ -17,7 +17,7 @@ internal sealed class VoterMajorityLease(LeaseSettings settings, ExtendedActorSy
             && HasMajority(setup.Value.Voters.List, state.Members.Select(member => (
                 member.Address,
                 member.Status,
-                // A member that some can't reach has seen the latest gossip if others can: it is on this side.
+                // A member that only some nodes can't reach has still seen the latest gossip, so it is on this side.
                 !state.Unreachable.Contains(member) || state.SeenBy.Contains(member.Address))));
     }
 

@@ -2,7 +2,7 @@ using Akka.Actor.Setup;
 
 namespace Mesh.Membership;
 
-/// <summary>The voters of a node, as Akka's parts find them that decide who stays after a cut.</summary>
+/// <summary>Passes a node's voters to the downing provider and its lease, which Akka creates.</summary>
 internal sealed class VoterSetup(Quorum voters) : Setup
 {
     public Quorum Voters => voters;

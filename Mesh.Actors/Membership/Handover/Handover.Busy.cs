@@ -2,22 +2,22 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <content>Keys at which a former owner is still at work. They wait for it, and no others do.</content>
+/// <content>Partial handover: only the keys for which a former owner still runs calls wait for it.</content>
 internal sealed partial record Handover
 {
     private BusyKeys? _withheld; // while not settled: the gained keys that former owners have not released; null if they may be any
-    private NodeIdentity? _silent; // a partner that has not said which keys it withholds, when all were last checked
+    private NodeIdentity? _silent; // a partner that had not reported its withheld keys at the last full check
 
-    /// <summary>Whether this node may serve keys that it might not serve before.</summary>
+    /// <summary>Whether this node may serve keys that it was not allowed to serve before.</summary>
     public bool ServesMoreThan(Handover before) =>
         (IsSettled && (!before.IsSettled || before.Rings != Rings)) || (!IsSettled && _withheld is not null && _withheld != before._withheld);
 
-    /// <summary>Whether this node has released all keys but a few that it can name.</summary>
+    /// <summary>Whether this node has released all keys except a few that it can list.</summary>
     private bool IsPartlyReleased => _busy is not null && !_hasLeft && _departed.IsEmpty;
 
     /// <summary>
-    /// Updates which keys are withheld, once each partner has released all but a few. For every other key that is the same as a settlement, and it
-    /// stays so: see <see cref="Evaluated"/>.
+    /// Updates the withheld keys once each partner has released all but a few. For every other key this equals a settlement, and is as
+    /// permanent: see <see cref="Evaluated"/>.
     /// </summary>
     private Handover PartlyEvaluated()
     {

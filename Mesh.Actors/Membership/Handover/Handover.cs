@@ -25,7 +25,7 @@ internal sealed partial record Handover
     private bool _hasSettled;
     private NodeIdentity? _missing; // a partner that did not agree when all were last checked; null if all did, or none was checked
     private bool _hasLeft; // this node will never be on a ring again
-    private BusyKeys? _busy; // the keys of others on the current ring at which this node is at work; null if they are not known, or too many
+    private BusyKeys? _busy; // keys that others own now and that still run calls here; null if unknown or too many
 
     private Handover(string service, NodeIdentity self, long firstTerm, bool releaseBeforeGain)
     {
@@ -66,8 +66,8 @@ internal sealed partial record Handover
         : _departed.IsEmpty);
 
     /// <summary>
-    /// The nodes that must have applied the current ring. Before the first settlement, these are all members in sight: nodes that
-    /// start at the same time may see each other join in any order.
+    /// The nodes that must have applied the current ring. Before the first settlement, these are all known members: nodes that start at the
+    /// same time may see each other join in any order.
     /// </summary>
     private IEnumerable<NodeIdentity> Partners => _hasSettled
         ? _ring.Incarnations.Where(node => node != _self)
@@ -97,8 +97,8 @@ internal sealed partial record Handover
     /// Returns the other nodes that may serve the key at a position at this moment; null if that is not known.
     /// </summary>
     /// <remarks>
-    /// While this node is on the rings and has its lease, no other one gains a key without its report. So all such nodes owned the key on a ring that
-    /// it has reported since it was last settled. Before it was on a ring, others needed no report of it.
+    /// While this node is on the rings and holds its lease, no other node gains a key without its report. So each such node owned the key
+    /// on a ring that this node has reported since it last settled. Before it was on a ring, others did not need its report.
     /// </remarks>
     public IReadOnlyCollection<NodeIdentity>? RivalsAt(ulong position)
     {
@@ -169,14 +169,14 @@ internal sealed partial record Handover
     }
 
     /// <summary>
-    /// Records at which keys this node is still at work that other nodes own on the ring with this number; see <see cref="Rings"/>. They only become
-    /// fewer.
+    /// Records the keys that still run calls here although other nodes own them on the ring with this number; see <see cref="Rings"/>. The
+    /// set only shrinks.
     /// </summary>
     public Handover WithWorkStopped(int rings, BusyKeys busy) =>
         rings == Rings && !busy.Equals(_busy) ? (this with { _busy = busy }).Evaluated() : this;
 
     /// <summary>
-    /// Applies a peer's ring state. A state that arrives before the peer is in sight must be applied again afterwards.
+    /// Applies a peer's ring state. A state that arrives before the peer is a known member must be applied again afterwards.
     /// </summary>
     public Handover WithPeerState(NodeIdentity peer, RingState state)
     {

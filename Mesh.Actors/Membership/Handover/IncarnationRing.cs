@@ -46,7 +46,7 @@ internal sealed class IncarnationRing
     /// <summary>Whether this node owns a position.</summary>
     public bool Owns(ulong position) => _own >= 0 && _ring.OwnerAt(position) == _own;
 
-    /// <summary>Returns the owner of a position; null if nobody is on the ring.</summary>
+    /// <summary>Returns the owner of a position; null if the ring is empty.</summary>
     public NodeIdentity? OwnerAt(ulong position) => Incarnations.IsEmpty ? null : Incarnations[_ring.OwnerAt(position)];
 
     private static ImmutableArray<NodeIdentity> IncarnationsOf(ServiceView service) =>

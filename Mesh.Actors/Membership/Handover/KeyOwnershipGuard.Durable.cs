@@ -4,12 +4,14 @@ using Mesh.Primitives;
 namespace Mesh.Membership;
 
 /// <content>
-/// Keys whose state is in a store. Only the node that has claimed a key there can write it, whoever serves it. So only answers from memory need a
-/// rule: see <c>docs/decisions/0024-takeover.md</c>.
+/// Keys whose state is in a store. Only the node that has claimed a key in the store can write it, no matter which node serves it. So only
+/// reads from memory need a rule: see <c>docs/decisions/0024-takeover.md</c>.
 /// </content>
 internal sealed partial class KeyOwnershipGuard
 {
-    /// <summary>A silence that ended longer ago does not let a node claim keys: their owner may be back.</summary>
+    /// <summary>
+    /// How recent the evidence of an owner's silence must be for another node to claim its keys: after that, the owner may be back.
+    /// </summary>
     private static readonly TimeSpan Recent = TimeSpan.FromSeconds(1);
 
     /// <summary>How long a node that has claimed a key waits for the proof that its owner has lost it.</summary>
@@ -19,23 +21,23 @@ internal sealed partial class KeyOwnershipGuard
 
     private FrozenDictionary<NodeIdentity, TimeSpan> _readLeases = FrozenDictionary<NodeIdentity, TimeSpan>.Empty;
 
-    /// <summary>This node's leases, and what it knows of those of others; null unless the service's state is in a store.</summary>
+    /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
     public NodeLeases? Leases { get; init; }
 
     /// <summary>Whether this node may answer for keys that it owns from memory now.</summary>
     public bool MayReadFromMemory => Leases is null || Leases.Own.Reads.EpochAt(_clock.Monotonic()) is not null;
 
     /// <summary>
-    /// The epoch in which this node may answer for a key from memory, if it has compared the key with the store in the same one; null if it must ask
-    /// the store for each request.
+    /// Returns the epoch in which this node may answer for a key from memory, provided that it validated the key against the store in the
+    /// same epoch; null if it must read the store for each request.
     /// </summary>
     public long? ReadEpochAt(ulong position) => OwnershipAt(position) != KeyOwnership.Serve ? null
         : Leases is null ? 0
         : Leases.Own.Reads.EpochAt(_clock.Monotonic());
 
     /// <summary>
-    /// Whether this node may claim a key in the store. An owner that voters don't answer leaves it to those that stand in for it: otherwise both would
-    /// take it from each other with each request.
+    /// Whether this node may claim a key in the store. An owner without a read lease leaves the key to its stand-ins: otherwise they would
+    /// take the claim from each other with every request.
     /// </summary>
     public bool MayClaimAt(ulong position) =>
         OwnershipAt(position) == KeyOwnership.Serve ? ReadEpochAt(position) is not null : MayStandInAt(position);
@@ -58,8 +60,10 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>
     /// Called after a key was claimed. Completes when no other node answers for it from memory any more; false if that can't be proved.
     /// </summary>
-    /// <remarks>The cluster may have removed this node while its machine was paused. Then it must store nothing with its claim, since the key's new owner
-    /// does not look for that.</remarks>
+    /// <remarks>
+    /// The cluster may have removed this node while its machine was paused. It must then write nothing under its claim, since the key's new
+    /// owner does not check for such writes.
+    /// </remarks>
     public async ValueTask<bool> IsTakenAsync(ulong position, CancellationToken giveUp)
     {
         var claimedAt = _clock.Monotonic();
@@ -76,7 +80,7 @@ internal sealed partial class KeyOwnershipGuard
         return HasLease && await ConfirmAsync().ConfigureAwait(false);
     }
 
-    /// <summary>Whether each node that may serve a key had no right to answer from memory at some moment since a monotonic time.</summary>
+    /// <summary>Whether each node that may serve a key was without a read lease at some moment since a monotonic time.</summary>
     private bool AreRivalsSilentSince(TimeSpan since, ulong position)
     {
         if (Leases is not { } leases || State.RivalsAt(position) is not { } rivals)
@@ -90,7 +94,7 @@ internal sealed partial class KeyOwnershipGuard
             || (_readLeases.TryGetValue(node, out var readLease) && leases.Silences.LastGapOf(node, readLease, now) >= since));
     }
 
-    /// <summary>Notes the read leases of the nodes that have the same store as this one: it can't stand in for others.</summary>
+    /// <summary>Records the read lease durations of the nodes that share this node's store: it can stand in only for those.</summary>
     private void ApplyReadLeases(IEnumerable<MeshMember> offering, MeshMember? self)
     {
         if (Leases is not null)

@@ -118,9 +118,9 @@ internal sealed partial class KeyOwnershipGuard
         }
     }
 
-    /// <summary>Applies the peer's latest state, which may have arrived before the peer was in sight.</summary>
+    /// <summary>Applies the peer's latest state, which may have arrived before the peer was a known member.</summary>
     private Handover WithStateOf(Handover handover, NodeIdentity peer) =>
-        _states.RingOf(peer, handover.Service) is { } heard ? handover.WithPeerState(peer, heard.State) : handover;
+        _states.RingOf(peer, handover.Service) is { } received ? handover.WithPeerState(peer, received.State) : handover;
 
     private static bool HasLeft(MeshMember member) => member.Status
         is Akka.Cluster.MemberStatus.Leaving or Akka.Cluster.MemberStatus.Exiting or Akka.Cluster.MemberStatus.Down;

@@ -76,7 +76,9 @@ internal sealed class FenceTable(Quorum voters)
         }
     }
 
-    /// <summary>Called before the voters change: an incarnation that enough of the present ones have fenced stays so, whoever votes next.</summary>
+    /// <summary>
+    /// Called before the voters change: an incarnation that enough current voters have fenced stays fenced under any later list.
+    /// </summary>
     public void Decide()
     {
         lock (_gate)
@@ -105,7 +107,7 @@ internal sealed class FenceTable(Quorum voters)
     {
         private TimeSpan[] _lapses = []; // by a voter's index, when its grants expire; MaxValue: not fenced by it
 
-        /// <summary>When enough of the voters of an earlier list had no grant left; <see cref="TimeSpan.MaxValue"/> for never.</summary>
+        /// <summary>When the grants of enough voters of an earlier list had expired; <see cref="TimeSpan.MaxValue"/> for never.</summary>
         public TimeSpan Decided { get; set; } = TimeSpan.MaxValue;
 
         public TimeSpan LapseOf(int voter) => voter < _lapses.Length ? _lapses[voter] : TimeSpan.MaxValue;
@@ -122,7 +124,7 @@ internal sealed class FenceTable(Quorum voters)
             _lapses[voter] = lapse;
         }
 
-        /// <summary>Returns when so many voters have no grant left that no majority is.</summary>
+        /// <summary>Returns when the grants of so many voters have expired that the rest are no majority.</summary>
         public TimeSpan LapseBy(VoterSet voters)
         {
             Span<TimeSpan> sorted = stackalloc TimeSpan[voters.Indexes.Length];

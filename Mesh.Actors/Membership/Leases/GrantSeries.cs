@@ -3,25 +3,25 @@ using Mesh.Primitives;
 namespace Mesh.Membership;
 
 /// <summary>
-/// A voter's grants to one node between two silences. Whoever stands in for a silent node relies on what voters have said of its silence. So a voter
-/// that has said so begins a new series with its next grant, and the node learns from the number that others may have served its keys. No clock takes
-/// part in that. Thread-safe.
+/// An unbroken run of a voter's grants to one node. A stand-in for a silent node relies on the voters' reports of that silence. So a voter
+/// that has reported one starts a new series with its next grant, and the new number shows the node that others may have served its keys.
+/// This does not depend on any clock. Thread-safe.
 /// </summary>
-/// <param name="number">Its number, of all series of the voter's process; 1 upward.</param>
+/// <param name="number">Its number among all series of the voter's process; 1 upward.</param>
 internal sealed class GrantSeries(uint number)
 {
     private volatile bool _hasEnded;
 
     public uint Number => number;
 
-    /// <summary>Whether somebody may rely on the node's silence since the last grant.</summary>
+    /// <summary>Whether a stand-in may be relying on the node's silence since the last grant.</summary>
     public bool HasEnded => _hasEnded;
 
     public void End() => _hasEnded = true;
 }
 
-/// <summary>A series as the node knows it that gets the grants.</summary>
-/// <param name="Voter">The incarnation that makes them.</param>
+/// <summary>Identifies a series on the node that receives the grants.</summary>
+/// <param name="Voter">The incarnation of the voter that issues them.</param>
 /// <param name="Number">See <see cref="GrantSeries.Number"/>.</param>
 internal sealed record SeriesOfVoter(NodeIdentity Voter, uint Number);
 

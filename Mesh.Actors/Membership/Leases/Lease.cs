@@ -22,7 +22,7 @@ internal sealed partial class Lease
     private TimeSpan _receivedAt = TimeSpan.MinValue; // when the latest grant was received
     private bool _wasHeld; // at the last check
     private bool _everHeld;
-    private bool _isFenced; // this node does not count its own vote any more: it may be the only one that does not know of its removal
+    private bool _isFenced; // this node no longer counts its own vote: it may be the last to learn of its removal
 
     /// <param name="voters">The voters that grant the lease.</param>
     /// <param name="options">How long a grant lasts.</param>
@@ -33,7 +33,7 @@ internal sealed partial class Lease
         _options = options;
         _isOn = isOn;
         _end = isOn ? EndOf(MajoritySentAt(), options.Duration).Ticks : long.MaxValue;
-        _reads = new ReadLease(new TimeSpan(_end), Epoch: 0); // there is no grant yet: held for ever, or not at all
+        _reads = new ReadLease(new TimeSpan(_end), Epoch: 0); // no grant yet: the lease is held forever or not at all
     }
 
     /// <summary>
@@ -65,14 +65,16 @@ internal sealed partial class Lease
     /// <param name="voter">The voter's index.</param>
     /// <param name="sentAt">When the ping was sent, on the monotonic clock.</param>
     /// <param name="now">When the reply was received.</param>
-    /// <param name="series">The series of grants that it belongs to; null if the voter does not say it.</param>
+    /// <param name="series">The series that the grant belongs to; null if the voter sends none.</param>
     public void Granted(int voter, TimeSpan sentAt, TimeSpan now, SeriesOfVoter? series = null)
     {
         lock (_gate)
         {
             ContinueLocked(voter, series);
-            _receivedAt = now > _receivedAt ? now : _receivedAt; // threads may come here in another order than they have received replies
-            MakeRoomFor(voter);
+
+            // Threads may take the lock in a different order than they received replies.
+            _receivedAt = now > _receivedAt ? now : _receivedAt;
+            EnsureCapacity(voter);
             if (sentAt > _granted[voter])
             {
                 _granted[voter] = sentAt;
@@ -84,8 +86,8 @@ internal sealed partial class Lease
     }
 
     /// <summary>
-    /// Called when there are other voters: from now on their grants count. Until those have come, a lease that is held lasts as long as it would have
-    /// without the change.
+    /// Called when the voters have changed: from now on, the grants of the new ones count. Until those arrive, a held lease lasts as long
+    /// as it would have without the change.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="isFenced">Whether others have fenced this node.</param>
@@ -94,7 +96,7 @@ internal sealed partial class Lease
         lock (_gate)
         {
             _isFenced |= isFenced;
-            _standing++;
+            _grantsVersion++;
             if (!_isOn)
             {
                 return;
@@ -125,7 +127,7 @@ internal sealed partial class Lease
     {
         if (End == TimeSpan.MaxValue)
         {
-            return []; // nobody's answer matters
+            return []; // the lease does not depend on any other voter
         }
 
         lock (_gate)
@@ -159,7 +161,7 @@ internal sealed partial class Lease
         return holds ? null : _everHeld ? now - end : now - since;
     }
 
-    /// <summary>Returns the time since when a majority of voters has been sent a ping that it granted.</summary>
+    /// <summary>Returns the latest time such that a majority of voters has granted a ping sent then or later.</summary>
     private TimeSpan MajoritySentAt()
     {
         var voters = _voters.Now;
@@ -174,17 +176,17 @@ internal sealed partial class Lease
     }
 
     /// <summary>
-    /// Returns when the ping was sent by which a voter's grant counts. A voter always has its own grant. That alone is a majority only for a single
-    /// voter, which waits before it forms a cluster.
+    /// Returns the send time of the last ping that a voter granted. A voter always has its own grant. That alone is a majority only for a
+    /// single voter, which waits before it forms a cluster.
     /// </summary>
     private TimeSpan GrantedAt(VoterSet voters, int voter) =>
         voter == voters.Self ? (_isFenced ? TimeSpan.MinValue : TimeSpan.MaxValue)
         : LastGrantOf(voter) is var sentAt && sentAt >= voters.Since ? sentAt
-        : TimeSpan.MinValue; // it was granted by an earlier list
+        : TimeSpan.MinValue; // granted under an earlier list
 
     private TimeSpan LastGrantOf(int voter) => voter < _granted.Length ? _granted[voter] : TimeSpan.MinValue;
 
-    private void MakeRoomFor(int voter)
+    private void EnsureCapacity(int voter)
     {
         var length = _granted.Length;
         if (voter >= length)

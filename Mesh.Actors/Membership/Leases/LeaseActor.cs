@@ -18,7 +18,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan PublishInterval = TimeSpan.FromSeconds(1);
 
-    /// <summary>By how much a voter's new incarnation may be seen before the former one has ended.</summary>
+    /// <summary>How long a voter's former incarnation may still run after its new one has been seen.</summary>
     private static readonly TimeSpan RestartOverlap = TimeSpan.FromSeconds(1);
 
     private readonly Cluster _cluster = Cluster.Get(Context.System);
@@ -49,8 +49,8 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         _lapsesIn = LeaseGrantor.WindowOf(leases.Options) + RestartOverlap;
         _onStateReceived = OnStateReceived;
 
-        Receive<Look>(_ => OnLook());
-        Receive<TellFences>(_ =>
+        Receive<CheckLease>(_ => OnCheckLease());
+        Receive<PublishTick>(_ =>
         {
             PublishFences();
             ReportMissingVoters();
@@ -69,8 +69,8 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         _cluster.Subscribe(
             Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberRemoved));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-        Timers.StartSingleTimer("look", Look.Instance, CheckInterval);
-        Timers.StartPeriodicTimer("tell", TellFences.Instance, PublishInterval);
+        Timers.StartSingleTimer("check", CheckLease.Instance, CheckInterval);
+        Timers.StartPeriodicTimer("publish", PublishTick.Instance, PublishInterval);
     }
 
     protected override void PostStop()
@@ -90,10 +90,10 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void OnLook()
+    private void OnCheckLease()
     {
         var (now, exitAfter) = (_node.Clock.Monotonic(), _leases.Options.ExitAfter);
-        Timers.StartSingleTimer("look", Look.Instance, _leases.Own.NextCheckIn(now, CheckInterval));
+        Timers.StartSingleTimer("check", CheckLease.Instance, _leases.Own.NextCheckIn(now, CheckInterval));
         if (_leases.Own.Check(now, _upSince) is { } lost && lost >= exitAfter)
         {
             _end(
@@ -171,7 +171,7 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         _upSince ??= view.Self?.Status == MemberStatus.Up ? now : null;
         foreach (var (voter, index) in indexes.Where(voter => !before.ContainsKey(voter.Key)))
         {
-            if (!known.Contains(voter)) // or it is an old member with a new vote
+            if (!known.Contains(voter)) // otherwise an existing member has become a voter
             {
                 _leases.Fences.ResetVoter(index, _leases.Removed.All, view.Members.Select(member => member.Identity), _lapsesIn, now);
             }
@@ -221,8 +221,8 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         .Where(index => index != Quorum.None);
 
     /// <summary>
-    /// Publishes the incarnations that this voter will never grant a lease again, and applies the fences to this node itself. Once voters change, all
-    /// nodes publish their fences: whoever learns the voters from them takes these over.
+    /// Publishes the incarnations that this voter will never grant a lease again, and applies the fences to this node itself. Once the
+    /// voters have changed, all nodes publish their fences: a node that learns the new list from a peer also adopts that peer's fences.
     /// </summary>
     private void PublishFences()
     {
@@ -255,13 +255,13 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         }
     }
 
-    private sealed class Look : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class CheckLease : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static Look Instance { get; } = new();
+        public static CheckLease Instance { get; } = new();
     }
 
-    private sealed class TellFences : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class PublishTick : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static TellFences Instance { get; } = new();
+        public static PublishTick Instance { get; } = new();
     }
 }

@@ -8,19 +8,18 @@ namespace Mesh.Membership;
 
 /// <summary>The voter's side of leases: decides which nodes get a grant, and which never will again. Thread-safe.</summary>
 /// <remarks>
-/// Grants go to members that are reachable and not Down in the voter's own view, and only while the voter itself is Up or
-/// leaving there. A member becomes Up only when all agree. By then, a restarted voter sees members that are about to be
-/// removed as Down, and does not see those that were removed before it joined. It never fences the latter, since it does not
-/// know them; other nodes do not need that fence: see <see cref="FenceTable.ResetVoter"/>. A restarted voter grants nothing
-/// until all grants of its former incarnation have expired: if all voters died at once, the new cluster that they form does
-/// not know a node that still lives on such grants.
+/// Grants go to members that are reachable and not Down in the voter's own view, and only while the voter itself is Up or leaving there. A
+/// member becomes Up only when all agree. By then, a restarted voter sees members that are about to be removed as Down, and does not see
+/// those that were removed before it joined. It never fences the latter, since it does not know them; other nodes do not need that fence:
+/// see <see cref="FenceTable.ResetVoter"/>. A restarted voter grants nothing until all grants of its former incarnation have expired: if
+/// all voters died at once, the new cluster that they form does not know a node that still holds such grants.
 /// </remarks>
 internal sealed class LeaseGrantor
 {
     /// <summary>How long a fence is published.</summary>
     public static readonly TimeSpan PublishedFor = TimeSpan.FromSeconds(60);
 
-    /// <summary>The most silent nodes that one answer names.</summary>
+    /// <summary>The most silent nodes that one reply lists.</summary>
     public const int MaxSilent = 100;
 
     // Three clocks are involved: the holder's, this one, and that of the node that waits. Each may drift by
@@ -36,7 +35,7 @@ internal sealed class LeaseGrantor
     private readonly Dictionary<NodeIdentity, (TimeSpan At, TimeSpan Lapse)> _fenced = [];
     private uint _seriesBegun;
     private FrozenSet<NodeIdentity> _entitled = [];
-    private long _list; // the number of the list by which this node votes
+    private long _list; // the number of the list under which this node votes
     private bool _isVoter = true;
     private ImmutableArray<NodeIdentity> _others = []; // all other members: a voter always grants itself a lease, and never pings itself
 
@@ -56,12 +55,14 @@ internal sealed class LeaseGrantor
     /// <summary>Returns how long other nodes wait until a lease of this duration has certainly ended.</summary>
     public static TimeSpan WindowOf(TimeSpan duration) => (duration * (1 + MaxDrift)) + TimeSpan.FromMilliseconds(1);
 
-    /// <summary>Returns how much of a time that another node has measured has passed at least.</summary>
+    /// <summary>Returns a lower bound, allowing for clock drift, of a duration that another node has measured.</summary>
     public static TimeSpan AtLeast(TimeSpan measured) => measured * (1 - MaxDrift);
 
     /// <summary>Sets the list of voters that this node uses: only nodes with the same one get grants from now on.</summary>
     /// <param name="list">Its number.</param>
-    /// <param name="isVoter">Whether this node is one of them. If not, it grants nothing, but remembers its fences for the time when it is.</param>
+    /// <param name="isVoter">
+    /// Whether this node is on the list. If not, it grants nothing, but keeps its fences in case it becomes a voter.
+    /// </param>
     public void UseList(long list, bool isVoter)
     {
         lock (_gate)
@@ -69,7 +70,7 @@ internal sealed class LeaseGrantor
             (_list, _isVoter) = (list, isVoter);
             foreach (var series in _series.Values)
             {
-                series.End(); // it was granted by another list
+                series.End(); // granted under another list
             }
         }
     }
@@ -77,7 +78,7 @@ internal sealed class LeaseGrantor
     /// <summary>Handles a ping, and returns whether its sender is granted a lease.</summary>
     /// <param name="node">The sender.</param>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="list">The number of the list by which the sender counts grants.</param>
+    /// <param name="list">The number of the voter list that the sender uses.</param>
     public bool TryGrant(NodeIdentity node, TimeSpan now, long list = 0) => Answer(node, now, list).Series > 0;
 
     /// <summary>Handles a ping, and returns what to answer.</summary>
@@ -101,7 +102,7 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Returns the series of grants that a node has now; null if it has ended, or there never was one.</summary>
+    /// <summary>Returns a node's current series of grants; null if it has ended, or there never was one.</summary>
     public GrantSeries? SeriesOf(NodeIdentity node)
     {
         lock (_gate)
@@ -110,7 +111,7 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Returns how long a member has got no grant.</summary>
+    /// <summary>Returns the time since the last grant to a member.</summary>
     public TimeSpan SilenceOf(NodeIdentity node, TimeSpan now)
     {
         lock (_gate)
@@ -119,11 +120,13 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Returns how long a member has got no grant, for a decision to stand in for it.</summary>
+    /// <summary>
+    /// Returns the time since the last grant to a member, for a decision to stand in for it. Ends its series if that is long enough.
+    /// </summary>
     /// <param name="node">The member.</param>
     /// <param name="readLease">How long its <see cref="ReadLease"/> lasts: a shorter silence proves nothing.</param>
     /// <param name="now">The current monotonic time.</param>
-    public TimeSpan TellSilenceOf(NodeIdentity node, TimeSpan readLease, TimeSpan now)
+    public TimeSpan ReportSilenceOf(NodeIdentity node, TimeSpan readLease, TimeSpan now)
     {
         lock (_gate)
         {
@@ -137,8 +140,8 @@ internal sealed class LeaseGrantor
         }
     }
 
-    /// <summary>Tells which other members have got no grant for a while, the last ones to become silent first.</summary>
-    public ImmutableArray<Silence> TellSilentAt(TimeSpan now)
+    /// <summary>Returns the other members that have had no grant for a while, shortest silence first, and ends their series.</summary>
+    public ImmutableArray<Silence> ReportSilentAt(TimeSpan now)
     {
         lock (_gate)
         {
@@ -159,8 +162,8 @@ internal sealed class LeaseGrantor
     }
 
     /// <summary>
-    /// Applies a membership change, and fences members that are Down; but not this voter itself. Its own grant ends with its process only, so nobody
-    /// may count that as one that has lapsed.
+    /// Applies a membership change, and fences members that are Down, except this voter itself: its grant to itself ends only with its
+    /// process, so no node may count it as expired.
     /// </summary>
     public void ApplyView(MeshView view, TimeSpan now)
     {
@@ -224,7 +227,9 @@ internal sealed class LeaseGrantor
 
     private void EndSeries(NodeIdentity node) => _series.GetValueOrDefault(node)?.End();
 
-    /// <summary>Returns when the last grant was made: if not by this incarnation, an earlier one may have made it until this one started.</summary>
+    /// <summary>
+    /// Returns the time of the last grant. If this incarnation made none, that is its start: an earlier one may have granted until then.
+    /// </summary>
     private TimeSpan LastGrantTo(NodeIdentity node) =>
         _fenced.TryGetValue(node, out var fence) ? fence.Lapse - _window : _grantedAt.GetValueOrDefault(node, _startedAt);
 

@@ -5,9 +5,9 @@ namespace Mesh.Configuration;
 /// <param name="ExitAfter">How long a node that lost its lease waits for another before its process ends.</param>
 public sealed record LeaseOptions(TimeSpan Duration, TimeSpan ExitAfter)
 {
-    /// <summary>How long a node answers for durable keys from memory after the ping that a majority of voters has answered.</summary>
+    /// <summary>The duration of the read lease, from when the ping was sent that a majority of voters answered.</summary>
     internal TimeSpan ReadDuration { get; init; } = TimeSpan.FromSeconds(1.5);
 
-    /// <summary>Whether a majority of voters confirms that, since a request began, before the node answers it from memory.</summary>
+    /// <summary>Whether a read from memory waits until a majority of voters has confirmed the lease after the request arrived.</summary>
     internal bool ConfirmReads { get; init; } = true;
 }

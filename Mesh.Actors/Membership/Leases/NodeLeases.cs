@@ -17,7 +17,7 @@ internal sealed class NodeLeases
     /// <param name="clock">The node's clock.</param>
     /// <param name="formsAlone">Whether the node forms a cluster at once, if it is its own only voter.</param>
     /// <param name="isGuarded">False only in tests: the lease is then always held.</param>
-    /// <param name="trustsClock">True only in tests: the node's clock then decides alone whether it may answer from memory.</param>
+    /// <param name="trustsClock">True only in tests: the node's clock alone then decides whether it may answer from memory.</param>
     public NodeLeases(
         NodeOptions node, LeaseOptions options, TimeProvider clock, bool formsAlone = false, bool isGuarded = true, bool trustsClock = false)
     {
@@ -44,7 +44,7 @@ internal sealed class NodeLeases
     /// <summary>Asks the voters whether this node may answer from memory.</summary>
     public ReadConfirmations Confirmations { get; }
 
-    /// <summary>Whether what voters say of their silence is ignored; only in tests.</summary>
+    /// <summary>Whether voters' reports of this node's silence are ignored; only in tests.</summary>
     public bool TrustsClock { get; }
 
     /// <summary>Grants leases to members while this node is a voter, and remembers fences in any case.</summary>
@@ -56,7 +56,7 @@ internal sealed class NodeLeases
     /// <summary>The incarnations that a majority of voters has fenced.</summary>
     public FenceTable Fences { get; }
 
-    /// <summary>For how long nodes have got no grants.</summary>
+    /// <summary>The time since each voter's last grant to silent nodes.</summary>
     public SilenceTable Silences { get; }
 
     /// <summary>The incarnations that the cluster has removed.</summary>
@@ -64,8 +64,8 @@ internal sealed class NodeLeases
 
     /// <summary>Replaces the voters. One caller at a time.</summary>
     /// <param name="list">The new list.</param>
-    /// <param name="fenced">The other incarnations that the node has fenced from which this one has the list.</param>
-    /// <param name="isFenced">Whether it has fenced this one, too.</param>
+    /// <param name="fenced">The other incarnations fenced by the node that supplied the list.</param>
+    /// <param name="isFenced">Whether that node has fenced this one, too.</param>
     public void Adopt(VoterList list, ImmutableArray<NodeIdentity> fenced, bool isFenced)
     {
         var now = _clock.Monotonic();

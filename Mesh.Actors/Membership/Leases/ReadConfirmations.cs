@@ -3,43 +3,43 @@ using Mesh.Primitives;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Asks the voters whether this node may answer from memory, after a request for that has come. One round is under way at a time; requests that come
-/// before the next one begins share it. Thread-safe.
+/// Has the voters confirm, after a read has arrived, that this node may answer it from memory (like Raft's ReadIndex). One round runs at a
+/// time; reads that arrive before the next round starts share it. Thread-safe.
 /// </summary>
-/// <param name="lease">Says which voters are a majority.</param>
+/// <param name="lease">Decides which voters are a majority.</param>
 /// <param name="voters">The voters.</param>
 /// <param name="clock">The node's clock.</param>
 /// <param name="isOn">False if the node trusts its own clock.</param>
 internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider clock, bool isOn)
 {
     /// <summary>How long a request waits for the voters before it asks the store.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
+    public static readonly TimeSpan RoundTimeout = TimeSpan.FromMilliseconds(250);
 
     private readonly Lock _gate = new();
     private readonly HashSet<int> _granted = []; // the voters that have granted the lease in this round
     private readonly HashSet<int> _refused = [];
-    private List<IThreadPoolWorkItem> _running = []; // waits for the round that is under way
+    private List<IThreadPoolWorkItem> _running = []; // waits for the current round
     private List<IThreadPoolWorkItem> _next = [];
     private volatile Phase _phase;
     private long _round;
     private long _list; // the number of the list of voters when the round began
     private TimeSpan _since; // when the phase began
-    private bool _isFailing; // the last round got no majority: nobody waits for this one
+    private bool _isFailing; // the last round got no majority, so no request waits for this one
 
     private enum Phase
     {
         Idle,
-        Due, // a round is to begin
-        UnderWay,
+        Due, // a round is about to start
+        Running,
     }
 
-    /// <summary>Sends the number of a round to all voters, and returns how many were there.</summary>
+    /// <summary>Sends the number of a round to all voters, and returns how many it could be sent to.</summary>
     public Func<long, int> Ask { get; set; } = static _ => 0;
 
     /// <summary>Calls <see cref="Begin"/> soon. The later, the more requests share the round.</summary>
     public Action BeginSoon { get; set; } = static () => { };
 
-    /// <summary>Whether the voters have to be asked: not by one that is a majority by itself.</summary>
+    /// <summary>Whether the voters must be asked: not if this node is a majority by itself.</summary>
     public bool IsNeeded => isOn && lease.End != TimeSpan.MaxValue;
 
     /// <summary>Whether a majority of voters has granted this node its lease since this call. Completes soon; false if too few answer.</summary>
@@ -54,8 +54,8 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
         return TryAwait(request) ? new(request.Task) : new(false);
     }
 
-    /// <summary>Runs work once a majority of voters has granted this node its lease since this call, or too few have answered for long.</summary>
-    /// <returns>False if the last round has failed: then nobody waits, and the work is not run.</returns>
+    /// <summary>Runs work once a majority of voters has granted this node its lease since this call, or the round has failed.</summary>
+    /// <returns>False if the last round has failed: the work is then neither queued nor run.</returns>
     public bool TryAwait(IConfirmedWork work)
     {
         bool waits, isFirst;
@@ -81,7 +81,7 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
         return waits;
     }
 
-    /// <summary>Begins a round, if one is due. It counts for all that waits by now.</summary>
+    /// <summary>Starts a round, if one is due. It covers all work that is waiting at this point.</summary>
     public void Begin()
     {
         long round;
@@ -103,12 +103,12 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
     /// <param name="voter">Its index.</param>
     /// <param name="round">The number of the round that it was asked in.</param>
     /// <param name="isGranted">Whether it grants the lease.</param>
-    /// <returns>What has waited for that, to be run in this order, each on a thread that it may block; null for nothing.</returns>
+    /// <returns>The work that waited for this answer, to be run in this order, each on a thread that it may block; null for none.</returns>
     public List<IThreadPoolWorkItem>? OnAnswer(int voter, long round, bool isGranted)
     {
         lock (_gate)
         {
-            if (round != _round || _phase != Phase.UnderWay)
+            if (round != _round || _phase != Phase.Running)
             {
                 return null;
             }
@@ -121,7 +121,7 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
                     : null;
             }
 
-            round = BeginLocked(); // those who have answered may not vote any more
+            round = BeginLocked(); // the list has changed: those that answered may no longer be voters
         }
 
         Send(round);
@@ -139,7 +139,7 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
         List<IThreadPoolWorkItem> ended;
         lock (_gate)
         {
-            if (_phase == Phase.Idle || now - _since < Patience)
+            if (_phase == Phase.Idle || now - _since < RoundTimeout)
             {
                 return;
             }
@@ -160,7 +160,7 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
         _granted.Clear();
         _refused.Clear();
         _list = voters.List.Number;
-        Enter(Phase.UnderWay);
+        Enter(Phase.Running);
         return ++_round;
     }
 
@@ -178,13 +178,13 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
         if (_next.Count > 0)
         {
             Enter(Phase.Due);
-            ended.Insert(0, new NextRound(this)); // not at once: what these and their callers ask for next can share the round
+            ended.Insert(0, new NextRound(this)); // deferred, so that the next reads of this work and its callers can share the round
         }
 
         return ended;
     }
 
-    /// <summary>Ends the round, and with it the next one: those who wait for that would wait as long.</summary>
+    /// <summary>Fails the current round and the next one, whose requests would only wait as long again.</summary>
     private List<IThreadPoolWorkItem> FailLocked()
     {
         List<IThreadPoolWorkItem> ended = [.. _running, .. _next];

@@ -1,14 +1,17 @@
 namespace Mesh.Membership;
 
 /// <summary>
-/// A node's right to answer for its durable keys from memory: the <see cref="Lease"/> for a shorter time. While it lasts, no other node can have
-/// taken over a key that this one has compared with the store in the same epoch. Immutable. See <c>docs/decisions/0024-takeover.md</c>.
+/// A node's right to answer for its durable keys from memory: a shorter form of the <see cref="Lease"/>. While it lasts, no other node can
+/// have taken over a key that this one validated against the store in the same epoch. Immutable. See
+/// <c>docs/decisions/0024-takeover.md</c>.
 /// </summary>
 /// <param name="End">When it ends, on the monotonic clock, unless it is renewed.</param>
-/// <param name="Epoch">One more after each moment without it: by this node's clock, or because a voter's <see cref="GrantSeries"/> has ended.</param>
+/// <param name="Epoch">
+/// Incremented after each gap in the lease, whether this node's clock shows the gap or a voter's <see cref="GrantSeries"/> has ended.
+/// </param>
 internal sealed record ReadLease(TimeSpan End, long Epoch)
 {
-    private const int Pings = 3; // so many are sent in its duration: one that is lost does not end it
+    private const int Pings = 3; // pings per duration, so that a single lost ping does not end it
 
     private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1.5);
 
@@ -21,16 +24,17 @@ internal sealed record ReadLease(TimeSpan End, long Epoch)
         return duration < lease ? duration : lease;
     }
 
-    /// <summary>Returns the lease after others may have served the node's keys, whatever its clock says.</summary>
+    /// <summary>Returns the lease in a new epoch: others may have served the node's keys, even if its clock shows no gap.</summary>
     public ReadLease InNextEpoch() => this with { Epoch = Epoch + 1 };
 
     /// <summary>The epoch in which the node may answer from memory at a monotonic time; null if it must ask the store.</summary>
     public long? EpochAt(TimeSpan now) => now < End ? Epoch : null;
 
     /// <summary>Returns the lease after a voter's grant.</summary>
-    /// <param name="end">When it ends by all grants so far.</param>
+    /// <param name="end">When it ends, given all grants so far.</param>
     /// <param name="now">
-    /// When the last of them was received. Not when its ping was sent: that may have been on its way for long, while the voter granted nothing.
+    /// When the last grant was received. Not when its ping was sent: the ping may have been delayed for long, while the voter granted
+    /// nothing.
     /// </param>
     public ReadLease Renewed(TimeSpan end, TimeSpan now) => end <= End ? this : new(end, now < End ? Epoch : Epoch + 1);
 }

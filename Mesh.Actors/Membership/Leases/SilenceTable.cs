@@ -8,7 +8,7 @@ namespace Mesh.Membership;
 /// <param name="own">Makes the grants of this node while it is a voter; null if it never is.</param>
 internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
 {
-    /// <summary>How long the voters are asked with each ping once somebody wants to know.</summary>
+    /// <summary>How long pings keep requesting reports after a call of <see cref="Ask"/>.</summary>
     private static readonly TimeSpan AskedFor = TimeSpan.FromSeconds(1);
 
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(1);
@@ -17,15 +17,15 @@ internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
     private readonly Dictionary<NodeIdentity, VoterSilence?[]> _silences = []; // by a voter's index
     private long _askedUntil = long.MinValue;
 
-    /// <summary>Lets the next pings ask the voters.</summary>
+    /// <summary>Makes the next pings request reports from the voters.</summary>
     public void Ask(TimeSpan now) => Volatile.Write(ref _askedUntil, (now + AskedFor).Ticks);
 
-    /// <summary>Whether pings ask the voters at this monotonic time.</summary>
+    /// <summary>Whether pings request reports at this monotonic time.</summary>
     public bool IsAsking(TimeSpan now) => now.Ticks < Volatile.Read(ref _askedUntil);
 
     /// <summary>Records the answer of another voter.</summary>
     /// <param name="voter">The voter's index.</param>
-    /// <param name="silent">The nodes that it has granted nothing lately.</param>
+    /// <param name="silent">The nodes that have had no grant from it recently.</param>
     /// <param name="askedAt">When the ping was sent.</param>
     /// <param name="now">When the answer was received.</param>
     public void Add(int voter, ImmutableArray<Silence> silent, TimeSpan askedAt, TimeSpan now)
@@ -60,10 +60,10 @@ internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
     /// <param name="now">The current monotonic time.</param>
     public TimeSpan? LastGapOf(NodeIdentity node, TimeSpan readLease, TimeSpan now)
     {
-        var present = voters.Now;
-        Span<VoterSilence> reports = stackalloc VoterSilence[present.Indexes.Length];
+        var current = voters.Now;
+        Span<VoterSilence> reports = stackalloc VoterSilence[current.Indexes.Length];
         var count = 0;
-        if (present.Self != Quorum.None && own?.TellSilenceOf(node, readLease, now) is { } silence)
+        if (current.Self != Quorum.None && own?.ReportSilenceOf(node, readLease, now) is { } silence)
         {
             reports[count++] = new VoterSilence(now - silence, now);
         }
@@ -71,16 +71,16 @@ internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)
         lock (_gate)
         {
             var known = _silences.GetValueOrDefault(node, []);
-            foreach (var voter in present.Indexes)
+            foreach (var voter in current.Indexes)
             {
-                if (voter != present.Self && voter < known.Length && known[voter] is { } other)
+                if (voter != current.Self && voter < known.Length && known[voter] is { } other)
                 {
                     reports[count++] = other;
                 }
             }
         }
 
-        return StandIn.LastGap(reports[..count], present.Veto, readLease);
+        return StandIn.LastGap(reports[..count], current.Veto, readLease);
     }
 
     private void RemoveOld(TimeSpan now)

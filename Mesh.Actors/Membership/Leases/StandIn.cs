@@ -26,7 +26,7 @@ internal static class StandIn
     }
 }
 
-/// <summary>A voter's answer to the question when it last granted a lease to a node; in times of the node that asked.</summary>
-/// <param name="GrantedBefore">It has granted none since then.</param>
-/// <param name="AskedAt">It answered after this.</param>
+/// <summary>A voter's report of its last grant to a node, on the clock of the node that asked.</summary>
+/// <param name="GrantedBefore">The voter has granted none since this time.</param>
+/// <param name="AskedAt">When the request was sent; the voter answered later.</param>
 internal readonly record struct VoterSilence(TimeSpan GrantedBefore, TimeSpan AskedAt);

@@ -3,7 +3,7 @@ using Mesh.Telemetry;
 
 namespace Mesh.Membership;
 
-/// <summary>Says which voters are missing, since when, and what to do. Pure.</summary>
+/// <summary>Formats which voters are missing, since when, and what to do. Pure.</summary>
 internal static class VoterText
 {
     /// <summary>Lists silent voters: <c>node2:4053 since 2026-11-23 02:35 UTC</c>; empty for none.</summary>

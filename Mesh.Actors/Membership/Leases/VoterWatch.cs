@@ -4,13 +4,13 @@ using Mesh.Configuration;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Finds voters that stay silent, so that people hear of them before another one fails. Not thread-safe; the caller supplies the time.
+/// Finds voters that stay silent, so that operators are warned before another one fails. Not thread-safe; the caller supplies the time.
 /// </summary>
 /// <param name="voters">The voters.</param>
 internal sealed class VoterWatch(Quorum voters)
 {
-    /// <summary>How long a voter may be silent, for example while it restarts, until it is missing.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    /// <summary>How long a voter may be silent, for example while it restarts, before it counts as missing.</summary>
+    public static readonly TimeSpan MissingAfter = TimeSpan.FromMinutes(1);
 
     private readonly Dictionary<HostPort, string> _names = []; // of the nodes last seen at the voters' addresses
     private readonly HashSet<HostPort> _reported = [];
@@ -32,12 +32,12 @@ internal sealed class VoterWatch(Quorum voters)
             .. silent
                 .Select(voter => new MissingVoter(
                     voter, _names.GetValueOrDefault(voter.Address), AddressOfNode(voter.Address, view), !_reported.Contains(voter.Address)))
-                .Where(voter => voter.MovedTo is not null || voter.Silent.For >= Patience),
+                .Where(voter => voter.MovedTo is not null || voter.Silent.For >= MissingAfter),
         ];
         returned = [.. _reported.Where(address => missing.All(voter => voter.Silent.Address != address))];
         _reported.ExceptWith(returned);
         _reported.UnionWith(missing.Select(voter => voter.Silent.Address));
-        returned = [.. returned.Where(address => voters.IndexOf(address) != Quorum.None)]; // the others are no voters any more
+        returned = [.. returned.Where(address => voters.IndexOf(address) != Quorum.None)]; // the others are no longer voters
         return missing;
     }
 

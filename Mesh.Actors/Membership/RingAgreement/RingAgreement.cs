@@ -9,18 +9,18 @@ namespace Mesh.Membership;
 internal sealed class RingAgreement
 {
     /// <summary>How long reports must be unchanged to count.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(3);
 
     private Dictionary<(string Service, string Node), (ulong Digest, TimeSpan Since)> _reports = [];
 
     /// <summary>Returns all current disagreements, by service.</summary>
-    /// <param name="words">The current report of every node that has one.</param>
+    /// <param name="reports">The current report of every node that has one.</param>
     /// <param name="now">The monotonic time; not before that of the last call.</param>
-    public ImmutableArray<Disagreement> Judge(IEnumerable<RingReport> words, TimeSpan now)
+    public ImmutableArray<Disagreement> Judge(IEnumerable<RingReport> reports, TimeSpan now)
     {
         var before = _reports;
         _reports = [];
-        foreach (var report in words)
+        foreach (var report in reports)
         {
             var key = (report.Service, report.Node);
             var isUnchanged = before.TryGetValue(key, out var known) && known.Digest == report.Digest;
@@ -29,7 +29,7 @@ internal sealed class RingAgreement
 
         return
         [
-            .. _reports.Where(report => now - report.Value.Since > Patience)
+            .. _reports.Where(report => now - report.Value.Since > StableAfter)
                 .GroupBy(report => report.Key.Service, report => (report.Key.Node, report.Value.Digest), StringComparer.Ordinal)
                 .Where(service => service.DistinctBy(report => report.Digest).Count() > 1)
                 .OrderBy(service => service.Key, StringComparer.Ordinal)

@@ -69,7 +69,7 @@ internal sealed class RingAgreementActor : ReceiveActor, IWithTimers
 
     private static string TextOf(Disagreement disagreement) =>
         $"{string.Join(", ", disagreement.Odd)} {(disagreement.Odd.Length == 1 ? "goes" : "go")} by another ring of "
-        + $"{disagreement.Service} than others, for more than {RingAgreement.Patience.TotalSeconds:0} s.";
+        + $"{disagreement.Service} than others, for more than {RingAgreement.StableAfter.TotalSeconds:0} s.";
 
     private sealed class Compare : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {

@@ -39,9 +39,9 @@ internal readonly record struct RingReport(string Service, string Node, ulong Di
         yield return new RingReport(service.Name, self.Name, DigestOf(service));
         foreach (var (peer, report) in states.DirectPeers)
         {
-            if (report.RingOf(service.Name) is { } heard && (IsFresh(heard.At) || IsFresh(report.ConfirmedAt)))
+            if (report.RingOf(service.Name) is { } received && (IsFresh(received.At) || IsFresh(report.ConfirmedAt)))
             {
-                yield return new RingReport(service.Name, peer.Name, heard.State.Digest);
+                yield return new RingReport(service.Name, peer.Name, received.State.Digest);
             }
         }
 

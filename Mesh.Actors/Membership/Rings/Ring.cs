@@ -86,7 +86,7 @@ public sealed class Ring
     /// <exception cref="InvalidOperationException">The ring is empty.</exception>
     public int OwnerAt(ulong position)
     {
-        var points = _points ?? throw NobodyFault();
+        var points = _points ?? throw EmptyRingFault();
         return points.MemberOf(points.FirstAt(position));
     }
 
@@ -97,7 +97,7 @@ public sealed class Ring
     /// <exception cref="InvalidOperationException">The ring is empty.</exception>
     public int PreferenceListAt(ulong position, Span<int> list)
     {
-        var points = _points ?? throw NobodyFault();
+        var points = _points ?? throw EmptyRingFault();
         var wanted = list[..Math.Min(list.Length, Members.Length)];
         return RingWalk.Collect(points, points.FirstAt(position), Members.Length, wanted);
     }
@@ -124,6 +124,6 @@ public sealed class Ring
         return new Ring(sorted, RingHash.DigestOf(sorted, 1), new RingPoints(given));
     }
 
-    private static InvalidOperationException NobodyFault() =>
+    private static InvalidOperationException EmptyRingFault() =>
         new("The ring is empty: no member offers the service, so nobody owns the key.");
 }

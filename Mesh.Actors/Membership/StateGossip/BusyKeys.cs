@@ -2,10 +2,12 @@ using System.Collections.Immutable;
 
 namespace Mesh.Membership;
 
-/// <summary>Keys at which a node is still at work although another one owns them: their positions on the ring. Immutable, and compared by value.</summary>
+/// <summary>
+/// Keys that still run calls on a node although another node owns them, as ring positions. Immutable, and compared by value.
+/// </summary>
 internal sealed class BusyKeys : IEquatable<BusyKeys>
 {
-    /// <summary>The most that a node names. If there are more, all its former keys wait.</summary>
+    /// <summary>The most keys that a node lists. If there are more, all its former keys wait.</summary>
     public const int Most = 64;
 
     private BusyKeys(ImmutableArray<ulong> positions) => Positions = positions;
@@ -16,16 +18,16 @@ internal sealed class BusyKeys : IEquatable<BusyKeys>
     /// <summary>Their positions, in ascending order and each once.</summary>
     public ImmutableArray<ulong> Positions { get; }
 
-    /// <summary>Returns the keys; null if there are too many to name.</summary>
+    /// <summary>Returns the keys; null if there are too many to list.</summary>
     public static BusyKeys? Of(IEnumerable<ulong> positions)
     {
         ImmutableArray<ulong> some = [.. positions.Distinct().Order()];
         return some.IsEmpty ? None : some.Length <= Most ? new(some) : null;
     }
 
-    /// <summary>Returns the keys of all, however many.</summary>
-    /// <param name="all">Some for each node.</param>
-    /// <param name="within">Only those that are among these; null for any.</param>
+    /// <summary>Returns the union of several sets, without a limit on its size.</summary>
+    /// <param name="all">One set for each node.</param>
+    /// <param name="within">Restricts the result to these keys; null for no restriction.</param>
     public static BusyKeys Union(IEnumerable<BusyKeys> all, BusyKeys? within) =>
         new([.. all.SelectMany(some => some.Positions).Where(position => within?.Contains(position) != false).Distinct().Order()]);
 

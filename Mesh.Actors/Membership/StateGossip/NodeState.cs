@@ -16,7 +16,7 @@ internal sealed record NodeState(bool Draining, int Doubt, ImmutableArray<Fence>
     /// </summary>
     public const int MaxFences = 1_024;
 
-    /// <summary>The voters by which the node counts; null while they are the configured seeds and nobody changes them.</summary>
+    /// <summary>The voters that the node uses; null while they are the configured seeds and no change is proposed.</summary>
     public VoterReport? Voters { get; init; }
 
     /// <summary>The state of a healthy node that takes work.</summary>

@@ -35,13 +35,13 @@ internal sealed class PeerReport
     public bool WasMember { get; set; }
 
     /// <summary>The peer's state about itself; null if none was received.</summary>
-    public Received<NodeState>? Node => Volatile.Read(ref _node)?.Heard;
+    public Received<NodeState>? Node => Volatile.Read(ref _node)?.Value;
 
     /// <summary>The states of the peer's rings.</summary>
     public IEnumerable<Received<RingState>> Rings => _rings.Values;
 
     /// <summary>Returns the state of a service's ring; null if none was received.</summary>
-    public Received<RingState>? RingOf(string service) => _rings.TryGetValue(service, out var heard) ? heard : null;
+    public Received<RingState>? RingOf(string service) => _rings.TryGetValue(service, out var received) ? received : null;
 
     /// <summary>
     /// Stores a received state, unless a newer one is known. A state with a known version
@@ -111,5 +111,5 @@ internal sealed class PeerReport
     private static TimeSpan? MomentOf(long ticks) => ticks == Never ? null : new TimeSpan(ticks);
 
     // A struct of this size can't be replaced atomically.
-    private sealed record Box(Received<NodeState> Heard);
+    private sealed record Box(Received<NodeState> Value);
 }

@@ -15,8 +15,8 @@ namespace Mesh.Membership;
 internal readonly record struct RingState(string Service, ulong Digest, long Term, bool Released)
 {
     /// <summary>
-    /// If the node has not released all keys of others: those at which it is still at work, when it has released the rest. Null if it has not, or if
-    /// there are too many. Nodes up to 0.9.0 neither send nor read it, and wait.
+    /// The keys of other owners that still run calls on the node, once it has released all the rest. Null if it has released all keys or
+    /// not yet the rest, or if there are too many. Nodes up to 0.9.0 neither send nor read it, and wait.
     /// </summary>
     public BusyKeys? Busy { get; init; }
 

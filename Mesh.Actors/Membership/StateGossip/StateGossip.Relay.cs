@@ -64,10 +64,10 @@ internal sealed partial class StateGossip
                 }
             }
 
-            return _directPeers.Where(teller => _members.Contains(teller.Key))
-                .OrderBy(teller => teller.Key.Name, StringComparer.Ordinal)
-                .ThenBy(teller => teller.Key.Incarnation)
-                .Select(teller => (teller.Key, teller.Value));
+            return _directPeers.Where(peer => _members.Contains(peer.Key))
+                .OrderBy(peer => peer.Key.Name, StringComparer.Ordinal)
+                .ThenBy(peer => peer.Key.Incarnation)
+                .Select(peer => (peer.Key, peer.Value));
         }
     }
 
@@ -157,13 +157,13 @@ internal sealed partial class StateGossip
 
     /// <summary>Returns the current state of a key, to be relayed; null if it is unknown.</summary>
     public RelayedState<RingState>? RelayedRing(in StateKey key) =>
-        RingOf(key.Origin, key.Service) is { State.IsRelayed: true } heard
-            ? new(key.Origin, new(heard.State, heard.Number))
+        RingOf(key.Origin, key.Service) is { State.IsRelayed: true } received
+            ? new(key.Origin, new(received.State, received.Number))
             : null;
 
     /// <inheritdoc cref="RelayedRing"/>
-    public RelayedState<NodeState>? RelayedNode(in StateKey key) => NodeOf(key.Origin) is { } heard
-        ? new(key.Origin, new(heard.State.Aged(clock.Monotonic() - heard.At), heard.Number))
+    public RelayedState<NodeState>? RelayedNode(in StateKey key) => NodeOf(key.Origin) is { } received
+        ? new(key.Origin, new(received.State.Aged(clock.Monotonic() - received.At), received.Number))
         : null;
 
     /// <summary>Whether a sender may report about a node: about itself always, about others only if it is a member.</summary>
@@ -248,7 +248,7 @@ internal sealed partial class StateGossip
     {
         _members = members;
         _digest.Clear();
-        var met = new List<NodeIdentity>();
+        var newMembers = new List<NodeIdentity>();
         foreach (var (peer, states) in _peers.Where(peer => members.Contains(peer.Key)))
         {
             foreach (var (key, number) in StateKey.WithVersions(peer, states))
@@ -263,11 +263,11 @@ internal sealed partial class StateGossip
             if (!states.WasMember)
             {
                 states.WasMember = true;
-                met.Add(peer);
+                newMembers.Add(peer);
             }
         }
 
-        return [.. met];
+        return [.. newMembers];
     }
 
     private void RaiseReceived(NodeIdentity peer)

@@ -67,13 +67,13 @@ internal sealed partial class StateGossip(TimeProvider clock)
 
     /// <summary>Returns a peer's latest state of a service's ring; null if none was received.</summary>
     public Received<RingState>? RingOf(NodeIdentity peer, string service) =>
-        _peers.TryGetValue(peer, out var heard) ? heard.RingOf(service) : null;
+        _peers.TryGetValue(peer, out var report) ? report.RingOf(service) : null;
 
     /// <summary>Returns a peer's latest state about itself; null if none was received.</summary>
-    public Received<NodeState>? NodeOf(NodeIdentity peer) => _peers.TryGetValue(peer, out var heard) ? heard.Node : null;
+    public Received<NodeState>? NodeOf(NodeIdentity peer) => _peers.TryGetValue(peer, out var report) ? report.Node : null;
 
     /// <summary>Returns when a peer itself last sent anything, not relayed by others; null if it never did.</summary>
-    public TimeSpan? LastReceivedAt(NodeIdentity peer) => _peers.TryGetValue(peer, out var heard) ? heard.DirectAt : null;
+    public TimeSpan? LastReceivedAt(NodeIdentity peer) => _peers.TryGetValue(peer, out var report) ? report.DirectAt : null;
 
     /// <summary>Receives a state from the peer's own connection.</summary>
     /// <exception cref="WireProtocolException">The peer reported more services than a node can offer.</exception>
@@ -86,23 +86,23 @@ internal sealed partial class StateGossip(TimeProvider clock)
     /// <param name="members">All current members.</param>
     public void RetainMembers(FrozenSet<NodeIdentity> members)
     {
-        NodeIdentity[] met;
+        NodeIdentity[] newMembers;
         lock (_gate)
         {
             TrackRemoved(members);
             var oldest = clock.Monotonic() - KeptFor;
-            foreach (var (peer, heard) in _peers)
+            foreach (var (peer, report) in _peers)
             {
-                if (!members.Contains(peer) && heard.LastReceivedAt < oldest)
+                if (!members.Contains(peer) && report.LastReceivedAt < oldest)
                 {
                     Forget(peer);
                 }
             }
 
-            met = RebuildDigest(members);
+            newMembers = RebuildDigest(members);
         }
 
-        Array.ForEach(met, RaiseReceived);
+        Array.ForEach(newMembers, RaiseReceived);
         SignalPendingRelays();
     }
 

@@ -12,10 +12,10 @@ internal readonly record struct StateKey(NodeIdentity Origin, string Service)
 
     /// <summary>Returns the keys of all relayed states of one node.</summary>
     public static IEnumerable<StateKey> Of(NodeIdentity origin, PeerReport states) =>
-        WithVersions(origin, states).Select(numbered => numbered.Matter);
+        WithVersions(origin, states).Select(numbered => numbered.Key);
 
     /// <summary>Returns the same keys, each with the state's version.</summary>
-    public static IEnumerable<(StateKey Matter, ulong Number)> WithVersions(NodeIdentity origin, PeerReport states)
+    public static IEnumerable<(StateKey Key, ulong Number)> WithVersions(NodeIdentity origin, PeerReport states)
     {
         if (!origin.CanBeRelayed)
         {

@@ -1,7 +1,7 @@
 namespace Mesh.Membership;
 
-/// <summary>The rank of a proposal: voters listen to none that is lower than one that they have promised to listen to.</summary>
-/// <param name="Round">One more than any that its proposer has heard of.</param>
+/// <summary>A Paxos ballot: a voter rejects any that is lower than the one it has promised.</summary>
+/// <param name="Round">One more than any that its proposer has seen.</param>
 /// <param name="Proposer">Unique to each change: the node, its incarnation, and a number. Breaks ties between equal rounds.</param>
 internal readonly record struct Ballot(long Round, string Proposer) : IComparable<Ballot>
 {
@@ -20,5 +20,5 @@ internal readonly record struct Ballot(long Round, string Proposer) : IComparabl
         Round != other.Round ? Round.CompareTo(other.Round) : string.CompareOrdinal(Proposer, other.Proposer);
 }
 
-/// <summary>A list of voters that somebody has proposed.</summary>
+/// <summary>A proposed list of voters, with its ballot.</summary>
 internal sealed record VoterProposal(Ballot Ballot, VoterList Next);

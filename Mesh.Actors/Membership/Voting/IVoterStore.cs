@@ -3,7 +3,7 @@ namespace Mesh.Membership;
 /// <summary>Where a node keeps its <see cref="VoterRecord"/>.</summary>
 internal interface IVoterStore
 {
-    /// <summary>Why this node can't keep anything, as a sentence; null if it can.</summary>
+    /// <summary>Why this node can't store a record, as a sentence; null if it can.</summary>
     string? Fault { get; }
 
     /// <summary>Returns what is stored; null for nothing.</summary>

@@ -4,11 +4,11 @@ using Mesh.Primitives;
 namespace Mesh.Membership;
 
 /// <summary>A node's answer about its voters.</summary>
-/// <param name="Verdict">What it says to the question; <see cref="VoterVerdict.Refused"/> has a <paramref name="Fault"/>.</param>
+/// <param name="Verdict">Its verdict on the proposer's request; <see cref="VoterVerdict.Refused"/> has a <paramref name="Fault"/>.</param>
 /// <param name="Voters">The list that it uses.</param>
 /// <param name="Promised">See <see cref="VoterRecord.Promised"/>.</param>
 /// <param name="Accepted">See <see cref="VoterRecord.Accepted"/>.</param>
-/// <param name="Fenced">The incarnations that it has fenced lately: whoever takes over a list takes them over, too.</param>
+/// <param name="Fenced">The incarnations that it has fenced recently: a node that adopts its list adopts these fences, too.</param>
 /// <param name="Fault">Why it can't vote, as a sentence; null if it can.</param>
 internal sealed record VoterAnswer(
     VoterVerdict Verdict,

@@ -6,7 +6,7 @@ namespace Mesh.Membership;
 /// Keeps a node's <see cref="VoterRecord"/> in a file of its directory. If the process or the machine stops during a write, the file is either the new
 /// one or the previous one. For one writer.
 /// </summary>
-/// <param name="directory">The directory, which need not exist; null if the node has none that outlives it.</param>
+/// <param name="directory">The directory, which need not exist; null if the node has no persistent one.</param>
 internal sealed class VoterFile(string? directory) : IVoterStore
 {
     /// <summary>The file's name.</summary>
@@ -20,7 +20,7 @@ internal sealed class VoterFile(string? directory) : IVoterStore
     private string Location => Path.Combine(directory!, Name);
 
     /// <inheritdoc/>
-    /// <exception cref="InvalidDataException">The file is damaged; says what to do.</exception>
+    /// <exception cref="InvalidDataException">The file is damaged; the message says what to do.</exception>
     /// <exception cref="IOException">It can't be read.</exception>
     /// <exception cref="UnauthorizedAccessException">It must not be read.</exception>
     public VoterRecord? Read()

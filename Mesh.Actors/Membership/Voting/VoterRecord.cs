@@ -2,7 +2,7 @@ using System.Text.Json.Serialization;
 
 namespace Mesh.Membership;
 
-/// <summary>What a node knows and has promised about the voters. Stored before anybody hears of it. Immutable.</summary>
+/// <summary>What a node knows and has promised about the voters. Stored before it is sent to any other node. Immutable.</summary>
 /// <remarks>
 /// The acceptor's side of Paxos, once for each number: the next list is agreed on when majorities of this one and of the next have accepted it in
 /// one ballot. See <see cref="VoterChange"/> for the proposer's side.
@@ -20,7 +20,7 @@ internal sealed record VoterRecord(VoterList Voters, Ballot Promised, VoterPropo
 
     /// <summary>Answers a proposer. The returned record must be stored before the answer is sent.</summary>
     /// <param name="question">What the proposer asks for.</param>
-    /// <param name="isSettled">Whether every lease that was granted before this node had its present list has ended.</param>
+    /// <param name="isSettled">Whether every lease that was granted before this node had its current list has ended.</param>
     public (VoterRecord Next, VoterVerdict Verdict) Answer(VoterQuestion question, bool isSettled)
     {
         var verdict = question.Number != Voters.Number ? VoterVerdict.OtherList
@@ -33,7 +33,7 @@ internal sealed record VoterRecord(VoterList Voters, Ballot Promised, VoterPropo
             : (this with { Promised = question.Ballot }, verdict);
     }
 
-    /// <summary>Takes over a list that was agreed on, if it is newer.</summary>
+    /// <summary>Adopts a list that was agreed on, if it is newer.</summary>
     public VoterRecord Adopt(VoterList list) => list.IsNewerThan(Voters) ? Of(list) : this;
 }
 
@@ -52,10 +52,10 @@ internal enum VoterVerdict
     /// <summary>It uses another list; the one with the older list soon learns the other.</summary>
     OtherList,
 
-    /// <summary>Leases may still be held that were granted by the list before its present one.</summary>
+    /// <summary>Leases may still be held that were granted under its previous list.</summary>
     TooSoon,
 
-    /// <summary>It has promised to listen to a higher ballot only.</summary>
+    /// <summary>It has promised a higher ballot.</summary>
     Outbid,
 
     /// <summary>The next list must not follow this one, or the voter can't store its answer.</summary>

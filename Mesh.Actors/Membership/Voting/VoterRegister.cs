@@ -4,11 +4,11 @@ using Mesh.Telemetry;
 
 namespace Mesh.Membership;
 
-/// <summary>This node's part in changes of the voters: what it promises, accepts and takes over. Thread-safe.</summary>
+/// <summary>This node's part in changes of the voters: what it promises, accepts and adopts. Thread-safe.</summary>
 /// <remarks>Decides nothing: see <see cref="VoterRecord"/>.</remarks>
 internal sealed class VoterRegister
 {
-    private const int MaxFenced = 512; // of an answer, which has 64 KiB at most
+    private const int MaxFenced = 512; // per answer, which has 64 KiB at most
 
     private readonly Lock _gate = new();
     private readonly NodeContext _node;
@@ -21,7 +21,7 @@ internal sealed class VoterRegister
     private int _proposers;
 
     /// <param name="node">The node's clock and log.</param>
-    /// <param name="leases">They count by the list that this register has.</param>
+    /// <param name="leases">The node's leases, which follow this register's list.</param>
     /// <param name="states">Publishes the list.</param>
     /// <param name="store">Where the node keeps its record.</param>
     /// <param name="window">How long a voter must have had a list before it accepts the next one; null for as long as a grant lasts.</param>
@@ -44,7 +44,8 @@ internal sealed class VoterRegister
     private TimeSpan Now => _node.Clock.Monotonic();
 
     /// <summary>
-    /// Returns a name for the ballots of one change. Two changes that are made through this node at a time must not share a ballot: both could be agreed on.
+    /// Returns a unique proposer id for one change. Two concurrent changes through this node must not share a ballot: both could be agreed
+    /// on.
     /// </summary>
     public string NewProposer() => $"{_states.Self} {Interlocked.Increment(ref _proposers)}";
 
@@ -77,7 +78,7 @@ internal sealed class VoterRegister
         }
     }
 
-    /// <summary>Takes over the list of a peer, if it is newer.</summary>
+    /// <summary>Adopts the list of a peer, if it is newer.</summary>
     /// <param name="peer">The peer's state.</param>
     public void Learn(NodeState peer)
     {
@@ -87,9 +88,9 @@ internal sealed class VoterRegister
         }
     }
 
-    /// <summary>Takes over a list that was agreed on, if it is newer.</summary>
+    /// <summary>Adopts a list that was agreed on, if it is newer.</summary>
     /// <param name="list">The list.</param>
-    /// <param name="fenced">The incarnations that are fenced where it comes from.</param>
+    /// <param name="fenced">The incarnations fenced by the node that supplied the list.</param>
     public void Adopt(VoterList list, ImmutableArray<NodeIdentity> fenced)
     {
         lock (_gate)
@@ -113,7 +114,7 @@ internal sealed class VoterRegister
     }
 
     /// <summary>
-    /// Stores that this node is the only voter, from its next start on. For a majority that is lost for good: nobody agrees to it.
+    /// Stores that this node is the only voter, from its next start on. For a permanently lost majority: it bypasses agreement.
     /// </summary>
     /// <returns>Why it can't be stored, as a sentence; null if it was.</returns>
     public string? Recover()
@@ -124,7 +125,7 @@ internal sealed class VoterRegister
         }
     }
 
-    /// <param name="withFences">Whether the list is new here: then its fences must not come later than itself.</param>
+    /// <param name="withFences">Whether the list is new on this node: its fences must then be published no later than the list.</param>
     private void Publish(bool withFences)
     {
         var report = _record is { Voters.Number: 0, Accepted: null } ? null : new VoterReport(_record.Voters, _record.AcceptedNumber);

@@ -161,7 +161,7 @@ internal sealed partial class HoconCursor(string text)
 
     private int LineEnd => text.AsSpan(_at).IndexOfAny('\n', '\r') is var length and >= 0 ? _at + length : text.Length;
 
-    /// <summary>Whether the content so far is that of a path as Windows writes it: <c>C:\temp</c> means no tabulator.</summary>
+    /// <summary>Whether the content so far is that of a path as Windows writes it: <c>C:\temp</c> contains no tab.</summary>
     private static bool IsDrive(StringBuilder content) => content.Length == 2 && content[1] == ':' && char.IsAsciiLetter(content[0]);
 
     private char? Escaped()

@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace Mesh.Primitives;
 
-/// <summary>What a HOCON text says.</summary>
+/// <summary>The result of parsing a HOCON text.</summary>
 /// <param name="Values">Its own values.</param>
 /// <param name="Bindings">The keys that it binds to variables.</param>
 /// <param name="Faults">Its syntax errors, a sentence each, with the line; with any, nothing else counts.</param>

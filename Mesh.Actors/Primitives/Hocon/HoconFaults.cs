@@ -7,7 +7,7 @@ namespace Mesh.Primitives;
 /// <param name="cursor">The position in the text.</param>
 internal sealed class HoconFaults(string source, HoconCursor cursor)
 {
-    /// <summary>After this many faults the rest of the text is not read: it is no HOCON, or nobody reads on.</summary>
+    /// <summary>After this many faults the rest of the text is not read: it is not HOCON, or nobody would read that many errors.</summary>
     internal const int Max = 50;
 
     private readonly ImmutableArray<string>.Builder _all = ImmutableArray.CreateBuilder<string>();

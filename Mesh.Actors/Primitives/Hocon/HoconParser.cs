@@ -6,7 +6,7 @@ using Mesh.Configuration;
 
 namespace Mesh.Primitives;
 
-/// <summary>Reads HOCON strictly: whatever could mean something else than it says is a fault, with its line.</summary>
+/// <summary>Reads HOCON strictly: anything that could be misread is a fault, with its line.</summary>
 /// <remarks>
 /// Akka's parser joins a line without a sign with the next one, reads <c>0,8</c> as 0, skips brackets that it does not expect, and never
 /// ends on some texts. This one builds the same tree, whose values know their lines. It reads no includes, no <c>+=</c>, and of
@@ -244,7 +244,7 @@ internal sealed partial class HoconParser
         SkipEntry();
     }
 
-    /// <summary>Moves behind an opening bracket; false if there are too many in each other.</summary>
+    /// <summary>Moves behind an opening bracket; false if there are too many nested ones.</summary>
     private bool Enter()
     {
         _text.Next();

@@ -8,7 +8,7 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
 {
     internal const string KeyWithoutValue = "has a key without a value";
     private const string NoUtf8 = "has a character that is no UTF-8; the file must be saved as UTF-8";
-    private const string Reserved = "$^?!@*&\\`"; // HOCON keeps them for later, except in quotes
+    private const string Reserved = "$^?!@*&\\`"; // HOCON reserves them, except in quotes
     private static readonly ImmutableArray<string> Roots = ["mesh.", "akka.", "petabridge."];
 
     /// <summary>Reads a key; null if it has a fault.</summary>
@@ -137,7 +137,7 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
         return hasText ? text.ToString() : null;
     }
 
-    /// <summary>Whether the character here can stand outside quotes.</summary>
+    /// <summary>Whether the character here is allowed outside quotes.</summary>
     private bool IsPlain(string where)
     {
         var letter = cursor.Current;

@@ -5,7 +5,7 @@ namespace Mesh.Primitives;
 /// <summary>Something to do later, once or repeatedly.</summary>
 /// <param name="action">What to do.</param>
 /// <param name="interval">Time between two runs; zero for a single one.</param>
-/// <param name="cancelable">Cancels it; null if nobody does.</param>
+/// <param name="cancelable">Cancels it; null if it can't be cancelled.</param>
 internal sealed class ScheduledWork(Action action, TimeSpan interval, ICancelable? cancelable)
 {
     private volatile bool _hasFailed;

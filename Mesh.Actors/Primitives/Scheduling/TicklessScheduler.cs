@@ -26,8 +26,8 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
     private readonly TimeSpan _shutdownTimeout;
     private readonly object _gate = new(); // no Lock: the thread waits for it to be pulsed
     private readonly TimerQueue _queue;
-    private Thread? _thread; // from the first work on
-    private TimeSpan _sleepsUntil = TimeSpan.MinValue; // that while it is awake
+    private Thread? _thread; // started with the first work
+    private TimeSpan _sleepsUntil = TimeSpan.MinValue; // MinValue while the thread is awake
     private volatile bool _isStopped;
 
     /// <summary>Called by Akka.</summary>
@@ -54,7 +54,9 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
     private TimeSpan Now => _clock.GetElapsedTime(_createdAt);
 
-    /// <summary>Stops the thread, and runs once all that is still scheduled, as Akka's own does: somebody may wait for it.</summary>
+    /// <summary>
+    /// Stops the thread, and runs everything that is still scheduled once, as Akka's own scheduler does: a caller may be waiting for it.
+    /// </summary>
     public void Dispose()
     {
         lock (_gate)

@@ -102,7 +102,7 @@ internal sealed class TimerQueue(TimeSpan tick)
         _work.Enqueue(work, (dueAt, _order++));
     }
 
-    /// <summary>Without it, timers that are restarted all the time would stay until they had been due.</summary>
+    /// <summary>Without it, timers that are restarted all the time would stay until their due time.</summary>
     private void RemoveCancelled()
     {
         var left = _work.UnorderedItems.Where(item => !item.Element.IsOver).ToArray();

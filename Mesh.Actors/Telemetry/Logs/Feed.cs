@@ -14,7 +14,7 @@ namespace Mesh.Telemetry;
 internal sealed class Feed<T>(int capacity)
 {
     private readonly Lock _gate = new();
-    private readonly Channel<(T News, long LostBefore)> _channel =
+    private readonly Channel<(T Item, long LostBefore)> _channel =
         Channel.CreateBounded<(T, long)>(new BoundedChannelOptions(capacity) { SingleReader = true });
 
     private long _lost;
@@ -43,7 +43,7 @@ internal sealed class Feed<T>(int capacity)
                     yield return Lost(next.LostBefore);
                 }
 
-                yield return show(next.News);
+                yield return show(next.Item);
             }
 
             if (TakeLost() is > 0 and var lost)

@@ -6,8 +6,8 @@ using Akka.Configuration;
 namespace Mesh.Serialization;
 
 /// <summary>
-/// Akka's serializer of the cluster's messages, which compresses those that are too large for a frame. The gossip has all members
-/// in one message: from about 1,000 on Akka would discard it, and the cluster would not agree on anything any more.
+/// Akka's serializer of cluster messages, with compression for those that are too large for a frame. Gossip has all members in one message:
+/// from about 1,000 members on Akka would discard it, and the cluster would stop converging.
 /// </summary>
 /// <remarks>
 /// Smaller messages stay as they are, so that nodes of version 0.1.0 can read them; the others would not reach those nodes either way.

@@ -8,17 +8,17 @@ internal sealed class CertificateInventory
     private readonly ICertificateSource[] _sources;
 
     /// <summary>Called by dependency injection.</summary>
-    public CertificateInventory(IEnumerable<ICertificateSource> holders, TimeProvider clock, IMeterFactory meters)
+    public CertificateInventory(IEnumerable<ICertificateSource> sources, TimeProvider clock, IMeterFactory meters)
     {
-        _sources = [.. holders];
+        _sources = [.. sources];
         meters.Create(MeshMeters.Certificates).CreateObservableGauge(
             "mesh.certificate.time_left",
-            () => Certificates.Select(term => new Measurement<double>(
-                (term.Until - clock.GetUtcNow()).TotalSeconds, new("mesh.certificate.use", term.Use), new("mesh.certificate.name", term.Name))),
+            () => Certificates.Select(expiry => new Measurement<double>(
+                (expiry.Until - clock.GetUtcNow()).TotalSeconds, new("mesh.certificate.use", expiry.Use), new("mesh.certificate.name", expiry.Name))),
             "s",
             "Time until a certificate that this node goes by ends; below zero when it has.");
     }
 
     /// <summary>The certificates in use.</summary>
-    public IEnumerable<CertificateExpiry> Certificates => _sources.SelectMany(holder => holder.Certificates);
+    public IEnumerable<CertificateExpiry> Certificates => _sources.SelectMany(source => source.Certificates);
 }

@@ -29,16 +29,16 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
     public CertificateWatch(
         TlsOptions options,
         NodeOptions node,
-        CertificateInventory book,
+        CertificateInventory inventory,
         TimeProvider clock,
         ILogger<CertificateWatch> log,
         IEnumerable<IReloadableCertificate> others,
         TlsIdentity? identity = null) =>
-        (_options, _node, _inventory, _clock, _log, _others, _identity) = (options, node, book, clock, log, [.. others], identity);
+        (_options, _node, _inventory, _clock, _log, _others, _identity) = (options, node, inventory, clock, log, [.. others], identity);
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        if (_identity is not null || _others.Length > 0) // otherwise a test's clock would stop at each turn for nothing
+        if (_identity is not null || _others.Length > 0) // otherwise a test's clock would stop at each tick for nothing
         {
             _timer = _clock.CreateTimer(_ => Check(), null, TimeSpan.Zero, _options.Reload);
         }
@@ -92,7 +92,7 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
         }
     }
 
-    /// <summary>Logs the fault of some files once, until it is another or gone.</summary>
+    /// <summary>Logs a fault of a source's files once, until it changes or is gone.</summary>
     private void Record(object source, string? fault)
     {
         if (fault is null)
@@ -115,14 +115,14 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
             _warned.Remove(former);
         }
 
-        foreach (var term in ending.Where(term => !_warned.TryGetValue(term, out var last) || now - last >= WarningInterval))
+        foreach (var expiry in ending.Where(expiry => !_warned.TryGetValue(expiry, out var last) || now - last >= WarningInterval))
         {
-            _warned[term] = now;
-            _log.CertificateEnds(term.Name, term.Use, term.Until < now ? "ended" : "ends", term.Until.UtcDateTime, AdviceFor(term));
+            _warned[expiry] = now;
+            _log.CertificateEnds(expiry.Name, expiry.Use, expiry.Until < now ? "ended" : "ends", expiry.Until.UtcDateTime, AdviceFor(expiry));
         }
     }
 
-    private string AdviceFor(CertificateExpiry term) => term.Use switch
+    private string AdviceFor(CertificateExpiry expiry) => expiry.Use switch
     {
         CertificateUse.Authority => "pbm certs rotate makes another, and says how it takes over",
         CertificateUse.Gateway => "put another into the files of mesh.gateway.tls; this node reads it by itself",

@@ -7,19 +7,19 @@ internal static class ExpiryPolicy
 {
     /// <summary>Returns the certificates that expire soon or have expired, the soonest first.</summary>
     /// <remarks>An authority only counts if no other lasts longer: during a rotation, a node trusts both for a while.</remarks>
-    /// <param name="terms">All certificates of one node.</param>
+    /// <param name="expiries">All certificates of one node.</param>
     /// <param name="now">The current time.</param>
     /// <param name="within">How long before its expiry a certificate is included.</param>
-    public static ImmutableArray<CertificateExpiry> Ending(IEnumerable<CertificateExpiry> terms, DateTimeOffset now, TimeSpan within)
+    public static ImmutableArray<CertificateExpiry> Ending(IEnumerable<CertificateExpiry> expiries, DateTimeOffset now, TimeSpan within)
     {
-        var all = terms.ToArray();
-        var lastAuthority = all.Where(IsAuthority).MaxBy(term => term.Until);
+        var all = expiries.ToArray();
+        var lastAuthority = all.Where(IsAuthority).MaxBy(expiry => expiry.Until);
         return
         [
-            .. all.Where(term => term.Until - now < within && (!IsAuthority(term) || ReferenceEquals(term, lastAuthority)))
-                .OrderBy(term => term.Until),
+            .. all.Where(expiry => expiry.Until - now < within && (!IsAuthority(expiry) || ReferenceEquals(expiry, lastAuthority)))
+                .OrderBy(expiry => expiry.Until),
         ];
     }
 
-    private static bool IsAuthority(CertificateExpiry term) => term.Use == CertificateUse.Authority;
+    private static bool IsAuthority(CertificateExpiry expiry) => expiry.Use == CertificateUse.Authority;
 }

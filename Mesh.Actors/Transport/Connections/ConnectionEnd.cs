@@ -6,7 +6,7 @@ namespace Mesh.Transport;
 internal static class ConnectionEnd
 {
     /// <summary>How long a peer may take to receive the last bytes.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>
     /// Closes and frees the connection once its peer has received everything. A write completes before that, when its bytes are in a
@@ -14,12 +14,12 @@ internal static class ConnectionEnd
     /// </summary>
     /// <param name="connection">The connection; nothing reads it any more. It may have been freed before.</param>
     /// <param name="written">Completes with the last write; never fails.</param>
-    /// <param name="clock">Measures <see cref="Patience"/>.</param>
+    /// <param name="clock">Measures <see cref="FlushTimeout"/>.</param>
     public static async Task FlushAndFreeAsync(this ConnectionContext connection, Task written, TimeProvider clock)
     {
         var freed = FreeAsync(connection, written);
         using var timeout = new CancellationTokenSource();
-        if (await Task.WhenAny(freed, Task.Delay(Patience, clock, timeout.Token)).ConfigureAwait(false) != freed)
+        if (await Task.WhenAny(freed, Task.Delay(FlushTimeout, clock, timeout.Token)).ConfigureAwait(false) != freed)
         {
             connection.Abort();
         }

@@ -11,8 +11,8 @@ namespace Mesh.Transport;
 /// flood of SYNs similarly. An admitted peer is never displaced.
 /// </remarks>
 /// <param name="limit">Maximum number of connections.</param>
-/// <param name="strangers">Maximum number of unidentified connections among them; at most as many.</param>
-internal sealed class ConnectionLimiter(int limit, int strangers)
+/// <param name="unidentifiedLimit">Maximum number of unidentified connections among them; at most as many.</param>
+internal sealed class ConnectionLimiter(int limit, int unidentifiedLimit)
 {
     /// <summary>Number of unidentified connections that a port accepts.</summary>
     public const int MaxUnidentified = 256;
@@ -45,7 +45,7 @@ internal sealed class ConnectionLimiter(int limit, int strangers)
                 return null;
             }
 
-            if (_open >= limit || _unidentified.Count >= strangers)
+            if (_open >= limit || _unidentified.Count >= unidentifiedLimit)
             {
                 displaced = _unidentified.First!.Value;
                 _unidentified.RemoveFirst();
@@ -59,15 +59,15 @@ internal sealed class ConnectionLimiter(int limit, int strangers)
         return pass;
     }
 
-    /// <summary>The place of one connection, until it is disposed.</summary>
-    internal sealed class Pass(ConnectionLimiter gate, LinkedListNode<ConnectionContext> waiting) : IDisposable
+    /// <summary>The slot of one connection, until it is disposed.</summary>
+    internal sealed class Pass(ConnectionLimiter limiter, LinkedListNode<ConnectionContext> waiting) : IDisposable
     {
         private bool _left;
 
         /// <summary>Called when the peer has identified itself: it may stay.</summary>
         public void Admit()
         {
-            lock (gate._gate)
+            lock (limiter._gate)
             {
                 waiting.List?.Remove(waiting);
             }
@@ -75,12 +75,12 @@ internal sealed class ConnectionLimiter(int limit, int strangers)
 
         public void Dispose()
         {
-            lock (gate._gate)
+            lock (limiter._gate)
             {
                 waiting.List?.Remove(waiting);
                 if (!_left)
                 {
-                    (_left, gate._open) = (true, gate._open - 1);
+                    (_left, limiter._open) = (true, limiter._open - 1);
                 }
             }
         }

@@ -4,12 +4,12 @@ using System.Net.Sockets;
 namespace Mesh.Transport;
 
 /// <summary>
-/// Makes Linux repeat lost packets of a connection at even intervals. It would double the interval each time: with a fifth of all packets lost,
-/// heartbeats are soon delayed by 5 s and more, and live members are reported as unreachable.
+/// Makes Linux retransmit a connection's lost packets at constant intervals. By default it doubles the interval each time: with 20 % packet
+/// loss, heartbeats are soon delayed by 5 s and more, and live members are reported as unreachable.
 /// </summary>
 /// <remarks>
-/// Linux does so six times in a row, while fewer than four packets are under way: see tcp-thin in its documentation. That is so for heartbeats,
-/// gossip and single requests; a crowded network is not burdened by them. Other systems have no such option.
+/// Linux does so up to six times in a row, while fewer than four packets are in flight: see tcp-thin in its documentation. That covers
+/// heartbeats, gossip and single requests, which add little load to a congested network. Other systems have no such option.
 /// </remarks>
 internal static class Retransmission
 {
@@ -27,8 +27,8 @@ internal static class Retransmission
     }
 
     /// <summary>
-    /// Enables it whatever the system's congestion control is: with BBR, Linux never finds that a connection has few packets under way. Reno is in
-    /// each kernel and open to each user. It is slower over long distances where packets are lost, which only matters for much traffic.
+    /// Enables it regardless of the system's congestion control, by switching to Reno: with BBR, Linux never classifies a connection as
+    /// thin. Every kernel has Reno, and it needs no privileges. It is slower on long, lossy paths, which matters only for heavy traffic.
     /// </summary>
     public static void UseLinearTimeoutsWithReno(Socket socket)
     {

@@ -14,14 +14,14 @@ internal interface ILinkEvents
     /// <summary>Called when a pong is received.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="roundTrip">Time since its ping was sent.</param>
-    /// <param name="answer">What the peer says as a voter.</param>
+    /// <param name="answer">The peer's answer as a voter.</param>
     void OnPong(TimeSpan now, TimeSpan roundTrip, in VoterAnswer answer);
 
     /// <summary>Called when a voter has answered whether it grants this node its lease.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="round">The number of the round in which it was asked.</param>
-    /// <param name="answer">What it says.</param>
-    /// <returns>What has waited for that, to be run after the read; null for nothing.</returns>
+    /// <param name="answer">Its answer.</param>
+    /// <returns>The work that waited for this answer, to be run after the read; null for none.</returns>
     List<IThreadPoolWorkItem>? OnConfirmation(TimeSpan now, long round, in VoterAnswer answer);
 
     /// <summary>Called when the peer reports that the cluster has removed this incarnation.</summary>

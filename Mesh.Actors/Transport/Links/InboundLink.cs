@@ -17,9 +17,9 @@ internal sealed class InboundLink : IEntrySink
     private readonly InboundRequests _requests;
     private HelloAnswer? _answer; // to the hello; null until that is received
     private NodeIdentity? _peer; // null until the hello was accepted
-    private long _delay; // of the current frame, in microseconds between two clocks
+    private long _delay; // of the current frame, in microseconds; includes the offset of the two clocks
     private long? _delayOfPing; // of the frame that the last ping came in
-    private bool _hasAnswered; // the link itself, in the current read; its requests answer later
+    private bool _hasAnswered; // the link itself has queued an answer in this read; requests are answered later
     private bool _hasConfirmed; // the same for rounds of ReadConfirmations
 
     /// <summary>Creates the listener's side of an accepted connection.</summary>
@@ -88,7 +88,7 @@ internal sealed class InboundLink : IEntrySink
                 OnHello(Hello.Read(ref entry));
                 break;
             case EntryKind.Ping when IsGreeted:
-                OnPing(entry.ReadUInt64(), PingEntry.AsksForSilent(ref entry), PingEntry.ReadList(ref entry), PingEntry.ReadNews(ref entry));
+                OnPing(entry.ReadUInt64(), PingEntry.AsksForSilent(ref entry), PingEntry.ReadList(ref entry), PingEntry.ReadReport(ref entry));
                 break;
             case EntryKind.Request when IsGreeted:
                 _requests.OnRequest(RequestEntry.Read(ref entry), ref entry);
@@ -162,17 +162,20 @@ internal sealed class InboundLink : IEntrySink
                 await room.ConfigureAwait(false);
             }
         }
-        while (await ReadBeside(batch));
+        while (await ReadWhileRunning(batch));
 
         _requests.Take()?.Queue();
     }
 
-    /// <summary>Reads on. What was said to rounds leaves with the replies of the batch, if that runs at once: a frame costs more than both.</summary>
-    private ReadAwaitable ReadBeside(RequestBatch? batch)
+    /// <summary>
+    /// Starts the next read. Answers to confirmation rounds are sent with the batch's replies if the batch runs at once: a frame of their
+    /// own would cost more than both.
+    /// </summary>
+    private ReadAwaitable ReadWhileRunning(RequestBatch? batch)
     {
         var hasConfirmed = _hasConfirmed;
         _hasConfirmed = false; // before the next read, which may set it on another thread
-        var read = _frames.ReadBeside(batch);
+        var read = _frames.ReadWhileRunning(batch);
         if (hasConfirmed && !read.RunsBatch)
         {
             _outbox.WriteNow();
@@ -242,7 +245,7 @@ internal sealed class InboundLink : IEntrySink
     /// <summary>
     /// Answers a ping. A peer that was removed since its hello gets a refusal instead: it may have been frozen, and not know.
     /// </summary>
-    private void OnPing(ulong sentAt, bool asks, long list, in PingNews news)
+    private void OnPing(ulong sentAt, bool asks, long list, in PingReport report)
     {
         if (PingEntry.IsRound(sentAt))
         {
@@ -251,7 +254,7 @@ internal sealed class InboundLink : IEntrySink
         else
         {
             _hasAnswered = true;
-            Learn(news, list);
+            Learn(report, list);
         }
 
         if (_plane.Leases.Removed.Contains(_peer!))
@@ -264,7 +267,7 @@ internal sealed class InboundLink : IEntrySink
         var (grantor, now) = (_plane.Leases.Grantor, _plane.Clock.Monotonic());
         if (grantor?.Answer(_peer!, now, list) is { } grant)
         {
-            var silent = asks ? grantor.TellSilentAt(now) : [];
+            var silent = asks ? grantor.ReportSilentAt(now) : [];
             _outbox.Append((sentAt, grant, silent), PingEntry.SizeOf(silent) + PingEntry.GrantSize, PingEntry.WriteAnswer, kick: false);
         }
         else
@@ -273,14 +276,14 @@ internal sealed class InboundLink : IEntrySink
         }
     }
 
-    private void Learn(in PingNews news, long list)
+    private void Learn(in PingReport report, long list)
     {
-        if (_delayOfPing is { } delay && news.RoundTripMicroseconds > 0)
+        if (_delayOfPing is { } delay && report.RoundTripMicroseconds > 0)
         {
-            _transit.Correct(delay, news.RoundTripMicroseconds);
+            _transit.Correct(delay, report.RoundTripMicroseconds);
         }
 
         _delayOfPing = _delay;
-        _requests.Voucher.Learn(news.Series == 0 ? null : new SeriesOfVoter(_peer!, news.Series), list);
+        _requests.Voucher.Learn(report.Series == 0 ? null : new SeriesOfVoter(_peer!, report.Series), list);
     }
 }

@@ -15,7 +15,7 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
     private int _batchSize = 16; // of the previous batch
     private int _unanswered;
 
-    /// <summary>Knows whether the sender can vouch for this node.</summary>
+    /// <summary>Decides whether the sender can vouch for this node's lease.</summary>
     public Voucher Voucher { get; } = new(plane.Leases.Own);
 
     /// <summary>What the times in the current frame are relative to, on this node's clock.</summary>

@@ -2,10 +2,10 @@ using Mesh.Membership;
 
 namespace Mesh.Transport;
 
-/// <summary>What the peer says as a voter, and what this node asks it.</summary>
+/// <summary>The link's part in leases: confirmation rounds, and the peer's answers as a voter.</summary>
 internal sealed partial class Link
 {
-    /// <summary>Asks the peer to confirm this node's lease; false if it is no voter, or there is no connection.</summary>
+    /// <summary>Asks the peer to confirm this node's lease; false if it is not a voter, or there is no connection.</summary>
     /// <param name="round">See <see cref="ReadConfirmations"/>.</param>
     public bool TryAskVoter(long round)
     {
@@ -27,7 +27,7 @@ internal sealed partial class Link
 
         if (plane.Leases.Voters.IndexOf(_address) is var voter && voter != Quorum.None)
         {
-            Hear(voter, now, now - roundTrip, answer);
+            ApplyAnswer(voter, now, now - roundTrip, answer);
             if (!answer.Silent.IsEmpty)
             {
                 plane.Leases.Silences.Add(voter, answer.Silent, now - roundTrip, now);
@@ -39,14 +39,14 @@ internal sealed partial class Link
     {
         if (plane.Leases.Voters.IndexOf(_address) is var voter && voter != Quorum.None)
         {
-            Hear(voter, now, sentAt: null, answer); // first: it may begin another epoch
+            ApplyAnswer(voter, now, sentAt: null, answer); // first, because it may start a new epoch
             return plane.Leases.Confirmations.OnAnswer(voter, round, answer.IsGranted);
         }
 
         return null;
     }
 
-    private void Hear(int voter, TimeSpan now, TimeSpan? sentAt, in VoterAnswer answer)
+    private void ApplyAnswer(int voter, TimeSpan now, TimeSpan? sentAt, in VoterAnswer answer)
     {
         if (answer.IsGranted)
         {

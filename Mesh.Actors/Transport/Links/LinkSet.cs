@@ -9,8 +9,8 @@ namespace Mesh.Transport;
 /// </summary>
 /// <param name="plane">Provides the options, the voters and the clock.</param>
 /// <param name="make">Creates an inactive link.</param>
-/// <param name="keep">Starts to keep an active link connected.</param>
-/// <param name="drop">Stops to keep a link connected.</param>
+/// <param name="keep">Starts keeping an active link connected.</param>
+/// <param name="drop">Stops keeping a link connected.</param>
 internal sealed class LinkSet(DataPlane plane, Func<MeshMember, Link> make, Action<Link> keep, Action<Link> drop)
 {
     private readonly Dictionary<NodeIdentity, Link> _links = [];

@@ -15,8 +15,8 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     private readonly FrameReader _frames;
     private readonly PayloadAssembler<AttemptReply> _assemblies = new();
     private readonly BatchPace _pace = new();
-    private ReplyBatch? _ended; // what the current read lets go on
-    private int _endedBefore = 16; // the size of that after the previous read
+    private ReplyBatch? _ended; // the continuations that the current read has unblocked
+    private int _endedBefore = 16; // the size of that batch after the previous read
     private HelloAnswer? _helloAnswer;
     private int _closed;
     private bool _awaitsBuckets; // a digest was sent and has not been answered
@@ -59,7 +59,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         var cause = "this node failed";
         try
         {
-            while (await _frames.ReadBeside(TakeEnded()))
+            while (await _frames.ReadWhileRunning(TakeEnded()))
             {
             }
 
@@ -179,8 +179,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     }
 
     /// <summary>
-    /// Notifies the peer that no caller waits for the attempt any more, if there is room: entries that already wait are worth
-    /// more.
+    /// Notifies the peer that no caller waits for the attempt any more. Dropped if the outbox is full: queued entries matter more.
     /// </summary>
     public void TrySendCancel(ulong id) =>
         _outbox.Append(id, CancelEntry.Size, CancelEntry.Write, bounded: true);
@@ -300,7 +299,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
 
     private ReplyBatch Ended => _ended ??= new ReplyBatch(_plane.Batches, _pace, _endedBefore);
 
-    /// <summary>Returns what the last read lets go on.</summary>
+    /// <summary>Returns the continuations that the last read has unblocked.</summary>
     private ReplyBatch? TakeEnded()
     {
         var ended = _ended;

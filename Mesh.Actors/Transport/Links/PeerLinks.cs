@@ -23,7 +23,7 @@ internal sealed class PeerLinks
         set => Volatile.Write(ref _all, value);
     }
 
-    /// <summary>Asks each voter whether it grants this node its lease; returns how many that are.</summary>
+    /// <summary>Asks each voter whether it grants this node its lease; returns how many were asked.</summary>
     /// <param name="round">See <see cref="Membership.ReadConfirmations"/>.</param>
     public int AskVoters(long round)
     {

@@ -4,8 +4,8 @@ using Mesh.Primitives;
 namespace Mesh.Transport;
 
 /// <summary>
-/// Begins the rounds of <see cref="ReadConfirmations"/> when this thread has ended other requests, too: those that their callers send next share the
-/// round, and its frames. Thread-safe.
+/// Defers a round of <see cref="ReadConfirmations"/> until this thread has completed its other requests too, so that their callers' next
+/// requests share the round and its frames. Thread-safe.
 /// </summary>
 internal sealed class VoterRounds(ReadConfirmations confirmations) : IThreadPoolWorkItem, IPostponedWrite
 {

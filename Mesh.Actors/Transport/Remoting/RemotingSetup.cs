@@ -30,7 +30,7 @@ public sealed class RemotingSetup(TlsIdentity? identity, int limit, ILogger log)
     /// <summary>Records peers with which a certificate is refused; null outside a node.</summary>
     internal CertificateDisputes? Disputes { get; init; }
 
-    /// <summary>Has the port if it was taken before the actor system began; null outside a program's own node.</summary>
+    /// <summary>Holds the port if it was bound before the actor system started; null outside a program's own node.</summary>
     internal HeldPorts? Ports { get; init; }
 
     string IRefusingPort.Plane => "control";

@@ -1,8 +1,8 @@
 namespace Mesh.Transport;
 
 /// <summary>
-/// Whether one of a connection's last batches was slow: then the next ones go to other threads, and the thread that reads the connection
-/// reads on. Quick pieces cost less than the change of thread. Thread-safe.
+/// Tracks whether one of a connection's recent batches was slow. If so, the next ones run on other threads, and the reading thread keeps
+/// reading. Quick pieces cost less than a thread switch. Thread-safe.
 /// </summary>
 internal sealed class BatchPace
 {

@@ -55,7 +55,7 @@ internal sealed class BatchWorker(Thread thread)
     /// Called when entries are posted to an outbox while the batch runs: this thread writes them at the end of the batch, unless another
     /// thread has done so before.
     /// </summary>
-    /// <returns>Whether that is soon enough: the monitor sees to it that no connection waits long for a thread that reads one.</returns>
+    /// <returns>Whether that is soon enough: true on a reading thread, whose postponed writes the monitor flushes if it stalls.</returns>
     public bool TryPostpone(IPostponedWrite outbox)
     {
         if (_batch is null)

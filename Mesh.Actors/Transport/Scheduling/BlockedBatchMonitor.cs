@@ -23,7 +23,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
 
     private ImmutableArray<BatchWorker> _workers = [];
     private int _checking; // 1 while a thread checks
-    private int _watching; // 1 while a thread checks again and again
+    private int _watching; // 1 while the watch loop runs
     private int _begunBefore; // number of batches at the last check
 
     /// <summary>Whether it checks all workers about every 10 ms while batches run. Otherwise <see cref="CheckAll"/> must be called.</summary>
@@ -106,8 +106,8 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     }
 
     /// <summary>
-    /// Lets other threads read the connections whose thread is busy with what it has received, and writes what it has posted: the peer's
-    /// pings must be answered, and other requests must not wait for it.
+    /// Hands a connection to another reader if its thread is stuck in a batch, and writes what that thread has posted: the peer's pings
+    /// must be answered, and other requests must not wait for the batch.
     /// </summary>
     private void ReplaceBusyReaders()
     {
@@ -139,7 +139,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     private sealed class Watch(BlockedBatchMonitor monitor) : IThreadPoolWorkItem
     {
         private const int ChecksWhenIdle = 100;
-        private const int LooksForEachCheck = 5;
+        private const int PollsPerCheck = 5;
 
         private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(2);
         private static readonly ManualResetEvent Never = new(initialState: false);
@@ -150,7 +150,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
             {
                 for (var idle = 0; idle < ChecksWhenIdle; idle = monitor.HasWork() ? 0 : idle + 1)
                 {
-                    for (var look = 0; look < LooksForEachCheck; look++)
+                    for (var poll = 0; poll < PollsPerCheck; poll++)
                     {
                         Never.WaitOne(Pause);
                         monitor.ReplaceBusyReaders();
@@ -161,7 +161,7 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
 
                 Interlocked.Exchange(ref monitor._watching, 0);
             }
-            while (monitor.HasWork() && Interlocked.Exchange(ref monitor._watching, 1) == 0); // one began at this moment
+            while (monitor.HasWork() && Interlocked.Exchange(ref monitor._watching, 1) == 0); // a batch has just started
         }
     }
 }

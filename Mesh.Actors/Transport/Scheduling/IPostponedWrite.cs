@@ -6,6 +6,6 @@ internal interface IPostponedWrite
     /// <summary>Writes everything that has accumulated, unless another thread has done so.</summary>
     void WriteNow();
 
-    /// <summary>Whether it posts to others, which should write after it.</summary>
+    /// <summary>Whether it posts to other outboxes, which should be written after it.</summary>
     bool GoesFirst => false;
 }

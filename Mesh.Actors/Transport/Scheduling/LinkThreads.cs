@@ -6,8 +6,8 @@ namespace Mesh.Transport;
 /// Threads for work that blocks: they wait for the bytes of one connection each, and run the handlers of what arrives. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Where a thread of the pool waits for a socket, two more threads wake for each message: the one that watches all sockets, and the one
-/// that reads. They are not needed here, and a pool whose threads are all blocked delays nothing.
+/// When a pool thread awaits a socket, two more threads wake for each message: the one that polls all sockets, and the one that reads.
+/// Dedicated threads need neither, and keep working when all pool threads are blocked.
 /// </remarks>
 internal static class LinkThreads
 {
@@ -106,7 +106,7 @@ internal static class LinkThreads
                 }
             }
 
-            return _called.WaitOne(); // it was taken at this moment
+            return _called.WaitOne(); // it has just been given work
         }
     }
 }

@@ -1,15 +1,15 @@
 namespace Mesh.Transport;
 
 /// <summary>
-/// Lets a thread that ends several requests write their answers together afterwards. Without it each connection's writing would wait for another
-/// thread.
+/// Lets a thread that completes several requests write their replies together afterwards. Otherwise each connection's write would wait for
+/// another thread.
 /// </summary>
 internal static class PostponedWrites
 {
     [ThreadStatic]
-    private static List<IPostponedWrite>? _ofThisThread; // null unless it ends such requests now
+    private static List<IPostponedWrite>? _ofThisThread; // null outside Run
 
-    /// <summary>Runs code that ends requests, each in a moment, and then writes what it has posted.</summary>
+    /// <summary>Runs code that completes requests without blocking, and then writes what it has posted.</summary>
     public static void Run(Action ends)
     {
         if (_ofThisThread is not null)
@@ -33,7 +33,7 @@ internal static class PostponedWrites
         }
     }
 
-    /// <summary>Called when entries are posted to an outbox; false if somebody else has to write them.</summary>
+    /// <summary>Called when entries are posted to an outbox; false if the caller must schedule the write itself.</summary>
     public static bool TryAdd(IPostponedWrite outbox)
     {
         if (_ofThisThread is not { } postponed)

@@ -4,8 +4,8 @@ namespace Mesh.Transport;
 
 /// <summary>Awaits a read, and runs a batch meanwhile.</summary>
 /// <remarks>
-/// The batch runs on the thread that would only wait for more to read, which saves waking another one. If a piece blocks it, another
-/// thread reads on. If there is more to read at once, or the last batch was slow, the batch goes to another thread.
+/// The batch runs on the thread that would only wait for more to read, which saves waking another one. If a piece blocks it, another thread
+/// continues reading. If there is more to read at once, or the last batch was slow, the batch goes to another thread.
 /// </remarks>
 /// <param name="read">The read in progress.</param>
 /// <param name="batch">The work from the previous read; null if there was none.</param>

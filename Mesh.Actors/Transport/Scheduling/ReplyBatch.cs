@@ -1,8 +1,8 @@
 namespace Mesh.Transport;
 
 /// <summary>
-/// What one read lets go on, one after the other, while reading continues: the callers of requests that it has ended, and requests that have waited
-/// for voters.
+/// The continuations that one read has unblocked, run in order while reading continues: the callers of completed requests, and requests
+/// that waited for voters.
 /// </summary>
 internal sealed class ReplyBatch(BlockedBatchMonitor watch, BatchPace pace, int size) : ReadBatch<IThreadPoolWorkItem>(watch, pace, size)
 {

@@ -14,7 +14,7 @@ internal sealed class DataPlaneSocket : IDisposable
     private readonly HeldPorts? _ports;
 
     /// <param name="endpoint">The address to listen on; port 0 takes a free one.</param>
-    /// <param name="ports">Have the port if it was taken before; null if none are held.</param>
+    /// <param name="ports">Holds the port if it was bound earlier; null if no ports are held.</param>
     public DataPlaneSocket(IPEndPoint endpoint, HeldPorts? ports = null)
     {
         _ports = ports;

@@ -6,8 +6,8 @@ using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 namespace Mesh.Transport;
 
 /// <summary>
-/// Holds the node's ports from the start, without listening. Until it listens it opens connections, to its database for example, and the system may
-/// give one of them such a port. Thread-safe.
+/// Binds the node's ports at startup, without listening. Before it listens, the node opens connections, to its database for example, and
+/// the system could give one of them such a port. Thread-safe.
 /// </summary>
 internal sealed class HeldPorts : IDisposable
 {

@@ -1,8 +1,8 @@
 namespace Mesh.Transport;
 
 /// <summary>
-/// Decides who reads a connection: one thread at a time waits for its bytes, takes them, and works on them. While it works, another
-/// thread can take its place. Each place has a number, its <em>turn</em>, so that a thread notices when it has lost it. Thread-safe; a
+/// Decides which thread reads a connection: one at a time waits for its bytes, takes them, and processes them. While it processes, another
+/// thread can take over. Each ownership has a number, its <em>turn</em>, so that a thread notices when it has been replaced. Thread-safe; a
 /// mutable structure, for a field that isn't read-only.
 /// </summary>
 internal struct ReadOwnership
@@ -10,7 +10,7 @@ internal struct ReadOwnership
     /// <summary>No thread is needed.</summary>
     public const int None = -1;
 
-    private const int Wanted = 1; // somebody awaits the next bytes
+    private const int Wanted = 1; // a read is pending
     private const int Held = 2; // a thread waits for them, or works on the last ones
     private const int Working = 4;
     private const int One = 8;
@@ -32,7 +32,7 @@ internal struct ReadOwnership
         }
     }
 
-    /// <summary>Takes back <see cref="Want"/>; false if a thread has taken the bytes, or nobody wants them.</summary>
+    /// <summary>Takes back <see cref="Want"/>; false if a thread has taken the bytes, or no read is pending.</summary>
     public bool TryCancel()
     {
         while (true)
@@ -90,7 +90,7 @@ internal struct ReadOwnership
         }
     }
 
-    /// <summary>Gives up the place of a thread that works.</summary>
+    /// <summary>Gives up the ownership of a thread that is processing.</summary>
     /// <returns>The turn of the thread that must be started in its place; <see cref="None"/> if none is needed.</returns>
     public int PassOn(int turn)
     {

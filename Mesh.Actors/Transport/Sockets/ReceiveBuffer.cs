@@ -17,7 +17,7 @@ internal sealed class ReceiveBuffer
 
     public ReadOnlySequence<byte> Unconsumed => new(_bytes, _start, _end - _start);
 
-    /// <summary>Returns space behind the bytes; a short one would cost more calls than it saves copying.</summary>
+    /// <summary>Returns free space after the bytes; never a short span, which would cost more calls than it saves in copying.</summary>
     public Span<byte> Space()
     {
         if (_bytes.Length - _end < MinBytes / 4)

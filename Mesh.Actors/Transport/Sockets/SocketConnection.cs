@@ -46,7 +46,7 @@ internal sealed class SocketConnection : DefaultConnectionContext, IDuplexPipe, 
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
-            // the peer was quicker
+            // the peer has closed it first
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     private volatile bool _isCancelled;
     private bool _hasEnded; // the peer sends no more
 
-    /// <summary>Whether the socket has something to receive, or is closed.</summary>
+    /// <summary>The socket that it reads.</summary>
     public Socket Socket => socket;
 
     /// <summary>Whether a thread waits for this connection alone.</summary>
@@ -68,7 +68,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     public override void CancelPendingRead()
     {
         _isCancelled = true;
-        Interlocked.MemoryBarrier(); // either the read that begins at this moment sees this, or it is found here
+        Interlocked.MemoryBarrier(); // either a concurrent read sees the flag, or it is seen here
         EndIfCancelled();
     }
 
@@ -92,7 +92,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
         return _turn.TryGoOn(turn.Number);
     }
 
-    /// <summary>Waits for bytes, by a thread that gets this turn.</summary>
+    /// <summary>Starts waiting for bytes, on a thread that gets this turn.</summary>
     public void Wait(ReadingTurn turn)
     {
         if (HasThread)

@@ -4,13 +4,13 @@ using Mesh.Primitives;
 namespace Mesh.Transport;
 
 /// <summary>
-/// Waits for the bytes of all peers that have not said who they are: they share one thread, so that strangers can take no more.
+/// Waits for the bytes of all peers that have not identified themselves. They share one thread, so that unknown peers can't use up more.
 /// Thread-safe.
 /// </summary>
 internal static class UnidentifiedConnections
 {
-    /// <summary>How long a connection that comes while others wait is overlooked at most.</summary>
-    private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(5);
+    /// <summary>The longest time until a new connection is included in the wait.</summary>
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(5);
 
     private static readonly Lock Gate = new();
     private static readonly List<Connection> Waiting = [];
@@ -78,12 +78,12 @@ internal static class UnidentifiedConnections
             var ready = all.Select(connection => connection.Reader.Socket).ToList();
             try
             {
-                Socket.Select(ready, null, null, LookInterval);
+                Socket.Select(ready, null, null, PollInterval);
                 return [.. ready];
             }
             catch (Exception gone) when (gone is SocketException or ObjectDisposedException)
             {
-                return []; // one was closed at this moment, and is found above
+                return []; // one has just been closed; the next call finds it
             }
         }
     }

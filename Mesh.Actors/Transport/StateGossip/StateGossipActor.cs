@@ -20,7 +20,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     private readonly DataPlane _plane;
     private readonly StatePublisher _publisher;
     private readonly Action _onChange;
-    private readonly Action _onNews;
+    private readonly Action _onRelaysPending;
     private readonly Func<IReadOnlyCollection<Link>> _links;
     private int _changed; // 1 while a change is pending here: several in a row are published once
 
@@ -30,7 +30,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
         _links = links;
         _publisher = new StatePublisher(plane.States);
         var self = Self;
-        _onNews = () => self.Tell(News.Instance);
+        _onRelaysPending = () => self.Tell(RelaysPending.Instance);
         _onChange = () =>
         {
             if (Interlocked.Exchange(ref _changed, 1) == 0)
@@ -40,7 +40,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
         };
 
         Receive<PublishNow>(_ => OnChange());
-        Receive<News>(_ => Timers.StartSingleTimer("tell-on", Relay.Instance, RelayDelay));
+        Receive<RelaysPending>(_ => Timers.StartSingleTimer("relay", Relay.Instance, RelayDelay));
         Receive<Relay>(_ => _publisher.Relay(_links()));
         Receive<PublishAgain>(_ => StatePublisher.PublishAgain(_links()));
         Receive<MeshView>(OnView);
@@ -51,8 +51,8 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         _plane.States.Changed += _onChange;
-        _plane.States.RelaysPending += _onNews;
-        Timers.StartPeriodicTimer("tell", PublishAgain.Instance, PublishInterval);
+        _plane.States.RelaysPending += _onRelaysPending;
+        Timers.StartPeriodicTimer("publish", PublishAgain.Instance, PublishInterval);
         Self.Tell(PublishNow.Instance); // changes during a restart
         Self.Tell(Relay.Instance);
     }
@@ -60,7 +60,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     protected override void PostStop()
     {
         _plane.States.Changed -= _onChange;
-        _plane.States.RelaysPending -= _onNews;
+        _plane.States.RelaysPending -= _onRelaysPending;
     }
 
     private void OnChange()
@@ -91,9 +91,9 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     /// </summary>
     private bool IsPublishedByHost(string service) => _plane.Services.IsStrict(service);
 
-    private sealed class News : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class RelaysPending : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static News Instance { get; } = new();
+        public static RelaysPending Instance { get; } = new();
     }
 
     private sealed class Relay : INoSerializationVerificationNeeded, IDeadLetterSuppression

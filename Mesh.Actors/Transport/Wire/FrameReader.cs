@@ -20,7 +20,7 @@ internal sealed class FrameReader(PipeReader input, IEntrySink sink, WireTraffic
     private int _frameLeft; // bytes of the current frame's body that are not parsed yet
 
     /// <summary>Reads once, like <see cref="ReadAsync"/>, while a batch from the previous read runs.</summary>
-    public ReadAwaitable ReadBeside(ReadBatch? batch)
+    public ReadAwaitable ReadWhileRunning(ReadBatch? batch)
     {
         var read = ReadAsync(CancellationToken.None);
         if (!read.IsCompleted && batch is not { IsSlow: true })

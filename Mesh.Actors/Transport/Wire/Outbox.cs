@@ -8,8 +8,8 @@ namespace Mesh.Transport;
 /// single thread pool item swaps the buffers and writes, so that entries posted meanwhile are collected into the next frames.
 /// </summary>
 /// <remarks>
-/// A thread that reads a connection writes at the end of its batch. Otherwise the item is queued globally, behind the continuations that are about to post: flushing on the posting thread gives frames of
-/// one to three requests, this gives dozens. Thread-safe.
+/// A thread that reads a connection writes at the end of its batch. Otherwise the item is queued globally, behind the continuations that
+/// are about to post: flushing on the posting thread gives frames of one to three requests, this gives dozens. Thread-safe.
 /// </remarks>
 /// <param name="output">The connection; nothing else writes to it.</param>
 /// <param name="clock">Provides the frames' timestamps.</param>
@@ -268,7 +268,7 @@ internal sealed class Outbox(PipeWriter output, TimeProvider clock, int maxBytes
     private enum Flush
     {
         None,
-        Postponed, // until this thread has ended other requests too, unless a thread that does not do so posts meanwhile
+        Postponed, // until this thread has completed its batch, or a thread without one posts
         Queued,
         Writing,
     }

@@ -5,14 +5,14 @@ using Mesh.Primitives;
 namespace Mesh.Transport;
 
 /// <summary>
-/// Pings and pongs on the wire. A ping has its sender's monotonic microseconds; the pong returns them unchanged, and whether the
-/// listener grants a lease. A ping may also ask a voter which nodes it has granted no lease lately. Nodes before 0.7.0 neither ask nor answer that,
-/// and ignore what follows. Once the voters have changed, a ping has the number of the list by which its sender counts grants.
+/// Pings and pongs on the wire. A ping has its sender's monotonic microseconds; the pong echoes them, and has a flag for whether the
+/// listener grants a lease. A ping may also ask a voter for the nodes that have had no grant from it recently. Nodes before 0.7.0 neither
+/// ask nor answer that, and ignore the trailing fields. Once the voters have changed, a ping has the number of its sender's voter list.
 /// </summary>
 /// <remarks>
-/// After that, a ping says which series of grants its sender makes to the listener, and how long the last ping took; and a pong says which series its
-/// grant belongs to, or how long there was none. Nodes of 0.9.0 and before neither say nor read it. Instead of a time, a ping may have the number of a
-/// round: see <see cref="ReadConfirmations"/>.
+/// After that, a ping has the sender's series of grants to the listener, and the round trip of the last ping; a pong has the series of its
+/// grant, or the time since the last grant. Nodes of 0.9.0 and before neither write nor read these. Instead of a time, a ping may have the
+/// number of a round: see <see cref="ReadConfirmations"/>.
 /// </remarks>
 internal static class PingEntry
 {
@@ -22,13 +22,13 @@ internal static class PingEntry
     /// <summary>Space for a ping with the number of a list.</summary>
     public const int NumberedSize = Size + sizeof(ulong);
 
-    /// <summary>Space for a ping with all that it may say.</summary>
+    /// <summary>Space for a ping with all optional fields.</summary>
     public const int FullSize = NumberedSize + sizeof(uint) + sizeof(uint);
 
     /// <summary>Space for a pong's <see cref="GrantAnswer"/>.</summary>
     public const int GrantSize = sizeof(uint) + sizeof(uint);
 
-    private const ulong RoundMark = 1UL << 63; // no time is that late; and listeners return whatever they get
+    private const ulong RoundMark = 1UL << 63; // no timestamp is that large, and listeners echo any value
 
     public static int WritePing(ulong sentAt, Span<byte> space)
     {
@@ -56,10 +56,10 @@ internal static class PingEntry
         return written + writer.Written;
     }
 
-    /// <summary>Returns what stands for the time in a ping that asks for a confirmation.</summary>
+    /// <summary>Returns the value of the time field for a ping that asks for a confirmation.</summary>
     public static ulong TimeOf(long round) => RoundMark | (ulong)round;
 
-    /// <summary>Whether that stands for the time in a ping.</summary>
+    /// <summary>Whether the time field of a ping holds the number of a round.</summary>
     public static bool IsRound(ulong time) => (time & RoundMark) != 0;
 
     /// <summary>Reads the number of the round that a pong answers; null, and nothing is read, if it answers a ping with a time.</summary>
@@ -74,21 +74,21 @@ internal static class PingEntry
         return ((long)(entry.ReadUInt64() & ~RoundMark), ReadFlag(entry.ReadByte()));
     }
 
-    /// <summary>Writes a ping with all that it may say.</summary>
-    public static int WriteFull((ulong SentAt, bool Asks, long List, PingNews News) ping, Span<byte> space)
+    /// <summary>Writes a ping with all optional fields.</summary>
+    public static int WriteFull((ulong SentAt, bool Asks, long List, PingReport Report) ping, Span<byte> space)
     {
         var written = WriteNumbered((ping.SentAt, ping.Asks, ping.List), space);
         var writer = new EntryWriter(space[written..]);
-        writer.WriteUInt32(ping.News.Series);
-        writer.WriteUInt32(ping.News.RoundTripMicroseconds);
+        writer.WriteUInt32(ping.Report.Series);
+        writer.WriteUInt32(ping.Report.RoundTripMicroseconds);
         return written + writer.Written;
     }
 
-    /// <summary>Reads what a ping tells, after <see cref="ReadList"/>.</summary>
-    public static PingNews ReadNews(ref EntryReader entry) =>
+    /// <summary>Reads the last optional fields of a ping, after <see cref="ReadList"/>.</summary>
+    public static PingReport ReadReport(ref EntryReader entry) =>
         entry.Remaining >= 2 * sizeof(uint) ? new(entry.ReadUInt32(), entry.ReadUInt32()) : default;
 
-    /// <summary>Writes a pong that says all about its grant.</summary>
+    /// <summary>Writes a pong with the details of its grant.</summary>
     public static int WriteAnswer((ulong SentAt, GrantAnswer Grant, ImmutableArray<Silence> Silent) pong, Span<byte> space)
     {
         var written = WriteAnswer((pong.SentAt, pong.Grant.Series > 0, pong.Silent), space);
@@ -98,7 +98,7 @@ internal static class PingEntry
         return written + writer.Written;
     }
 
-    /// <summary>Reads the rest of a pong, after <see cref="ReadSilent"/>; null if its sender says no more.</summary>
+    /// <summary>Reads the rest of a pong, after <see cref="ReadSilent"/>; null if its sender wrote no details.</summary>
     public static GrantAnswer? ReadGrant(ref EntryReader entry) =>
         entry.Remaining >= GrantSize ? new(entry.ReadUInt32(), TimeSpan.FromMilliseconds(entry.ReadUInt32())) : null;
 
@@ -143,7 +143,7 @@ internal static class PingEntry
     }
 
     /// <summary>Reads the silent nodes that the rest of a pong names.</summary>
-    /// <exception cref="WireProtocolException">There are more than a voter names, or one that is no node.</exception>
+    /// <exception cref="WireProtocolException">There are more than a voter may list, or one is not a valid node.</exception>
     public static ImmutableArray<Silence> ReadSilent(ref EntryReader entry)
     {
         if (entry.Remaining == 0)
@@ -172,13 +172,15 @@ internal static class PingEntry
     private static uint MillisecondsOf(TimeSpan time) => (uint)Math.Clamp(time.TotalMilliseconds, 0, uint.MaxValue); // rounded down
 }
 
-/// <summary>What a node tells a peer with a ping.</summary>
+/// <summary>The optional fields in which a ping reports to the peer.</summary>
 /// <param name="Series">If it is a voter, the number of the series of grants that it makes to the peer; 0 for none.</param>
-/// <param name="RoundTripMicroseconds">How long after the ping before this one was written its answer came; 0 if none has come.</param>
-internal readonly record struct PingNews(uint Series, uint RoundTripMicroseconds);
+/// <param name="RoundTripMicroseconds">
+/// The round trip of the previous ping, from when it was written; 0 if it has not been answered.
+/// </param>
+internal readonly record struct PingReport(uint Series, uint RoundTripMicroseconds);
 
-/// <summary>What a pong says of the listener's grants.</summary>
+/// <summary>The lease fields of a pong.</summary>
 /// <param name="IsGranted">Whether the listener, being a voter, grants a lease with it.</param>
-/// <param name="Grant">More about that; null from nodes of 0.9.0 and before.</param>
-/// <param name="Silent">If the ping has asked for them, the nodes that the listener has granted nothing lately.</param>
+/// <param name="Grant">The details of the grant or refusal; null from nodes of 0.9.0 and before.</param>
+/// <param name="Silent">If the ping has asked for them, the nodes that have had no grant from the listener recently.</param>
 internal readonly record struct VoterAnswer(bool IsGranted, GrantAnswer? Grant, ImmutableArray<Silence> Silent);

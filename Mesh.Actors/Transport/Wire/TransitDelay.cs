@@ -6,10 +6,10 @@ namespace Mesh.Transport;
 /// Measures how much longer than usual a frame was in transit: its delay, compared with the minimum delay on its connection.
 /// </summary>
 /// <remarks>
-/// The monotonic clocks of two machines have no common zero, so only differences count; and they drift, so the minimum delay may
-/// rise by <see cref="MaxDrift"/>. A freeze that keeps frames in a socket buffer is measured in full. But the clock of a machine that is paused stands
-/// still, and all that it sends later seems to be late. So the sender tells how long its pings take: no frame was longer on its way than the answer
-/// to the ping in it took to come back.
+/// The monotonic clocks of two machines have no common zero, so only differences count; and they drift, so the minimum delay may rise by
+/// <see cref="MaxDrift"/>. A freeze that keeps frames in a socket buffer is measured in full. But the clock of a paused machine stops, and
+/// everything that it sends afterwards seems late. So the sender reports the round trips of its pings: a frame can't have been in transit
+/// for longer than the round trip of a ping in it.
 /// </remarks>
 internal sealed class TransitDelay
 {
@@ -32,7 +32,7 @@ internal sealed class TransitDelay
         return delay - _minDelay;
     }
 
-    /// <summary>Called when the sender has told the round trip of a ping.</summary>
+    /// <summary>Called when the sender has reported the round trip of a ping.</summary>
     /// <param name="delay">The difference of both clocks for the frame with the ping, in microseconds.</param>
     /// <param name="roundTrip">The microseconds from when that frame was opened until the sender had the answer.</param>
     public void Correct(long delay, long roundTrip) => _minDelay = Math.Max(_minDelay, delay - roundTrip);

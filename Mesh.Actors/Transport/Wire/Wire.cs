@@ -105,7 +105,8 @@ internal enum EntryFlags : byte
     MayHaveRun = 32,
 
     /// <summary>
-    /// The sender, a voter, still makes the grants to the listener that its last ping has told of. Nodes of 0.9.0 and before neither set nor read it.
+    /// The sender is a voter, and the series of grants to the listener that its last ping announced is still current. Nodes of 0.9.0 and
+    /// before neither set nor read it.
     /// </summary>
     IsVouchedFor = 64,
 }

@@ -43,9 +43,9 @@ internal sealed class CatchUpActor : ReceiveActor, IWithTimers
     {
         if (view.Members.Any(member => member.Status == MemberStatus.Up && member.Reachable && member.Name != view.Self?.Name))
         {
-            if (!Timers.IsTimerActive("patience"))
+            if (!Timers.IsTimerActive("timeout"))
             {
-                Timers.StartSingleTimer("patience", Done.Instance, Timeout);
+                Timers.StartSingleTimer("timeout", Done.Instance, Timeout);
                 OnAsk();
             }
         }

@@ -6,7 +6,7 @@ namespace Mesh.Upstreams;
 /// Finds entries that nothing refers to. Waits before it reports them: a node that has just started sees entries before it sees
 /// what refers to them. Not thread-safe; the caller supplies the time.
 /// </summary>
-internal sealed class OrphanedEntries(TimeSpan patience)
+internal sealed class OrphanedEntries(TimeSpan gracePeriod)
 {
     private Dictionary<string, TimeSpan> _since = [];
 
@@ -22,5 +22,5 @@ internal sealed class OrphanedEntries(TimeSpan patience)
 
     /// <summary>The keys that nothing has referred to for the whole waiting time.</summary>
     public ImmutableArray<string> Expired(TimeSpan now) =>
-        [.. _since.Where(one => now - one.Value >= patience).Select(one => one.Key)];
+        [.. _since.Where(one => now - one.Value >= gracePeriod).Select(one => one.Key)];
 }

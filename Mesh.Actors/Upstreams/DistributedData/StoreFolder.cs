@@ -6,7 +6,7 @@ namespace Mesh.Upstreams;
 internal static class StoreFolder
 {
     /// <summary>
-    /// Why a node can't keep files there, a sentence; null if it can. The node makes a missing directory when it stores something.
+    /// Returns why a node can't keep files there, as a sentence; null if it can. The node creates a missing directory on its first write.
     /// </summary>
     /// <param name="directory">The directory; empty for none.</param>
     public static string? FaultOf(string directory) =>

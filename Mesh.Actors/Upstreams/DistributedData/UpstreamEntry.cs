@@ -68,7 +68,7 @@ internal sealed record UnknownEntry(byte Kind, ImmutableArray<byte> Bytes) : Ups
 /// <param name="Ports">Its ports.</param>
 internal sealed record GatewayEntry(ImmutableArray<string> Hosts, ImmutableArray<int> Ports) : UpstreamEntry
 {
-    /// <summary>That of a program that maps the gateway at addresses of its own.</summary>
+    /// <summary>The entry of a program that maps the gateway into its own server, whose addresses are not known.</summary>
     public static GatewayEntry Unknown { get; } = new([], []);
 
     public bool Equals(GatewayEntry? other) =>

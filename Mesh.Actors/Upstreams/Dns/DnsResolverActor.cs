@@ -37,14 +37,14 @@ internal sealed class DnsResolverActor : ReceiveActor, IWithTimers
         Receive<Changed>(changed =>
         {
             _buckets[changed.Key.Id] = ((LWWDictionary<string, UpstreamEntry>)changed.Data).Entries;
-            LookAgain();
+            ReloadOnNextTick();
         });
         Receive<Probers>(nodes =>
         {
             _nodes = nodes;
-            LookAgain();
+            ReloadOnNextTick();
         });
-        Receive<Look>(_ => LookAgain());
+        Receive<UpstreamsChanged>(_ => ReloadOnNextTick());
         Receive<Tick>(_ => OnTick());
         Receive<Ended>(OnEnded);
         Receive<IUpdateResponse>(_ => { }); // a failed update is repeated after the next query
@@ -62,7 +62,7 @@ internal sealed class DnsResolverActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>Makes the next tick read the upstreams again.</summary>
-    private void LookAgain()
+    private void ReloadOnNextTick()
     {
         _view = null;
         if (!Timers.IsTimerActive("tick"))
@@ -185,9 +185,9 @@ internal sealed class DnsResolverActor : ReceiveActor, IWithTimers
     private sealed record Ended(WatchedName Name, DnsAnswer Answer) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <summary>The upstreams have changed.</summary>
-    internal sealed class Look : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    internal sealed class UpstreamsChanged : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static Look Instance { get; } = new();
+        public static UpstreamsChanged Instance { get; } = new();
     }
 
     private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression

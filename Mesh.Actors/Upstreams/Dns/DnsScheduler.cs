@@ -33,17 +33,17 @@ internal sealed class DnsScheduler(Random random)
     /// </summary>
     public ImmutableArray<WatchedName> TakeDue(TimeSpan now)
     {
-        var room = MaxConcurrentQueries - _schedules.Values.Count(schedule => schedule.IsUnderWay);
+        var room = MaxConcurrentQueries - _schedules.Values.Count(schedule => schedule.IsRunning);
         ImmutableArray<WatchedName> due =
         [
-            .. _schedules.Where(schedule => !schedule.Value.IsUnderWay && schedule.Value.At <= now)
+            .. _schedules.Where(schedule => !schedule.Value.IsRunning && schedule.Value.At <= now)
                 .OrderBy(schedule => schedule.Value.At)
                 .Take(room)
                 .Select(schedule => schedule.Key),
         ];
         foreach (var name in due)
         {
-            _schedules[name] = _schedules[name] with { IsUnderWay = true };
+            _schedules[name] = _schedules[name] with { IsRunning = true };
         }
 
         return due;
@@ -73,7 +73,7 @@ internal sealed class DnsScheduler(Random random)
         return schedule.Failures == 0 ? DnsChange.Lost : DnsChange.StillLost;
     }
 
-    private sealed record Schedule(TimeSpan At, int Failures, bool IsUnderWay);
+    private sealed record Schedule(TimeSpan At, int Failures, bool IsRunning);
 }
 
 /// <summary>A DNS name of an upstream.</summary>

@@ -8,7 +8,7 @@ internal static class ServiceWeights
     /// <summary>Scales weights to 1 to 100, keeping their proportions as far as possible.</summary>
     /// <remarks>
     /// Divides by the greatest common divisor first, so that equal weights all become 1. In Kubernetes each added or removed
-    /// server changes all weights; this keeps the places on the ring as they are. Beside a weight of 0, which stands for hardly any
+    /// server changes all weights; this keeps the places on the ring as they are. Beside a weight of 0, which means hardly any
     /// requests (RFC 2782), the others are as large as possible, because 1 is the least that an instance can have.
     /// </remarks>
     /// <param name="weights">The weights of the SRV records, 0 to 65,535 each.</param>

@@ -26,7 +26,7 @@ internal static class EntryMeaning
                 entry.ReadUInt64();
                 PingEntry.AsksForSilent(ref entry);
                 PingEntry.ReadList(ref entry);
-                PingEntry.ReadNews(ref entry);
+                PingEntry.ReadReport(ref entry);
                 break;
             case EntryKind.Pong:
                 if (PingEntry.ReadRound(ref entry) is null)

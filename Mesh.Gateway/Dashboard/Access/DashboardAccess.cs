@@ -22,7 +22,7 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
 
     /// <summary>Returns what a user may do.</summary>
     internal Viewer Of(ClaimsPrincipal user) =>
-        gateway.IsOpen ? Viewer.Anybody : CallerOf(user) is { } caller ? ViewerOf(caller) : Viewer.Stranger;
+        gateway.IsOpen ? Viewer.Anybody : CallerOf(user) is { } caller ? ViewerOf(caller) : Viewer.Unauthenticated;
 
     /// <summary>
     /// The caller whom a user's token currently identifies; null when the token is not valid any more, or the user signed in too long ago.

@@ -81,7 +81,7 @@ internal static class SignInPages
         context.Response.Headers.Location = where;
     }
 
-    /// <summary>Returns the address if it is one of the dashboard itself, or else its root: the link that led here may contain any other.</summary>
+    /// <summary>Returns the address if it is within the dashboard, or else the dashboard's root: this prevents open redirects.</summary>
     private static string WayBack(HttpContext context, string? to)
     {
         var root = RootPath.Of(context);

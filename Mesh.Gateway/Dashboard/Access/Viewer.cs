@@ -7,7 +7,7 @@ namespace Mesh.Gateway.Dashboard.Access;
 public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
 {
     /// <summary>A user without a valid token, on a gateway that authenticates.</summary>
-    internal static Viewer Stranger { get; } = new(null, false, false);
+    internal static Viewer Unauthenticated { get; } = new(null, false, false);
 
     /// <summary>Any user of a gateway without authentication. Changes are not allowed, because nothing identifies who makes them.</summary>
     internal static Viewer Anybody { get; } = new(null, true, false);

@@ -54,7 +54,7 @@ public sealed partial class Home : ComponentBase, IDisposable
 
     private PageModel? Model { get; set; }
 
-    private Viewer Who { get; set; } = Viewer.Stranger;
+    private Viewer Who { get; set; } = Viewer.Unauthenticated;
 
     [Inject]
     private IClusterSnapshotSource Snapshots { get; set; } = null!;

@@ -51,7 +51,7 @@ public sealed partial class RingFigure : ComponentBase
         arc.Look.Tone != Tone.Well ? ToneOf(arc) : $"{(Drawing.IsCrowded ? "grey" : "colour")}-{arc.Colour}";
 
     /// <summary>Highlights the chosen node, if there is one, and dims the others.</summary>
-    private string Stands(string node) => Query?.Node is not { Length: > 0 } chosen ? "" : chosen == node ? "chosen" : "other";
+    private string HighlightOf(string node) => Query?.Node is not { Length: > 0 } chosen ? "" : chosen == node ? "chosen" : "other";
 
     private string LinkTo(string node) => (Query! with { Node = Query.Node == node ? null : node }).Url;
 

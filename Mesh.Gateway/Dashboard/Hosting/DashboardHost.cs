@@ -38,8 +38,8 @@ internal sealed class DashboardHost(IServiceProvider node) : IAsyncDisposable
 
         if (built is not null)
         {
-            using var patience = new CancellationTokenSource(StopTimeout);
-            await (await built.ConfigureAwait(false)).App.StopAsync(patience.Token).ConfigureAwait(false);
+            using var timeout = new CancellationTokenSource(StopTimeout);
+            await (await built.ConfigureAwait(false)).App.StopAsync(timeout.Token).ConfigureAwait(false);
         }
     }
 

@@ -19,8 +19,8 @@ internal static class FirstSnapshot
             return source.Latest;
         }
 
-        using var patience = new CancellationTokenSource(WaitTimeout, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        using var timeout = new CancellationTokenSource(WaitTimeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
             await foreach (var snapshot in source.WatchAsync(either.Token))

@@ -23,7 +23,8 @@ public sealed record CertificateFolder(string Directory)
     {
         if (File.Exists(Authorities) || File.Exists(AuthorityKey))
         {
-            throw new InvalidOperationException($"{Authorities} is there; another authority takes its place step by step: pbm certs rotate");
+            throw new InvalidOperationException(
+                $"{Authorities} is there; another authority takes its place step by step: pbm certs rotate");
         }
 
         System.IO.Directory.CreateDirectory(Directory);
@@ -63,7 +64,8 @@ public sealed record CertificateFolder(string Directory)
     {
         var former = Trusted();
         using var authority = NewAuthority(now, lifetime);
-        AtomicFile.Write(Authorities, string.Concat(former.Prepend(authority).Select(one => one.ExportCertificatePem() + "\n")), secret: false);
+        AtomicFile.Write(
+            Authorities, string.Concat(former.Prepend(authority).Select(one => one.ExportCertificatePem() + "\n")), secret: false);
         WriteKey(AuthorityKey, authority);
     }
 
@@ -101,7 +103,8 @@ public sealed record CertificateFolder(string Directory)
         .Select(file => (file, OwnOf(PemFile.ReadCertificates(file))));
 
     private static X509Certificate2 NewAuthority(DateTimeOffset now, TimeSpan lifetime) =>
-        CertificateMaker.Authority($"{AuthorityName} {now.UtcDateTime:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(4)}", now, lifetime);
+        CertificateMaker.Authority(
+            $"{AuthorityName} {now.UtcDateTime:yyyyMMdd-HHmmss}-{RandomNumberGenerator.GetHexString(4)}", now, lifetime);
 
     /// <summary>The newest authority, with its key.</summary>
     internal X509Certificate2 LoadSigningAuthority()

@@ -46,7 +46,8 @@ public static class PeerCheck
         {
             var behind = Rounded(certificate.NotBefore - now.LocalDateTime);
             return string.Create(CultureInfo.InvariantCulture, $"is not valid before {certificate.NotBefore.ToUniversalTime():u}")
-                + $", and this machine's clock is {behind} short of that: it is behind its peers' clocks, unless the certificate is meant for later";
+                + $", and this machine's clock is {behind} short of that: it is behind its peers' clocks, "
+                + $"unless the certificate is meant for later";
         }
 
         using var chain = new X509Chain();
@@ -74,5 +75,6 @@ public static class PeerCheck
 
     // Untrusted text that goes into a log.
     private static string Shown(string text) => new(
-        [.. text.Take(MaxShownChars).Select(letter => char.IsControl(letter) ? '?' : letter), .. text.Length > MaxShownChars ? "…" : string.Empty]);
+        [.. text.Take(MaxShownChars)
+            .Select(letter => char.IsControl(letter) ? '?' : letter), .. text.Length > MaxShownChars ? "…" : string.Empty]);
 }

@@ -14,7 +14,9 @@ internal sealed record PemBlock(string Label, ImmutableArray<byte> Content, bool
     private const string EncryptedHeader = "4,ENCRYPTED";
 
     /// <summary>Returns all blocks of a file; text around them is ignored.</summary>
-    /// <exception cref="FormatException">A block is damaged. .NET would leave it out, and trust or present less than the file has.</exception>
+    /// <exception cref="FormatException">
+    /// A block is damaged. .NET would leave it out, and trust or present less than the file has.
+    /// </exception>
     public static ImmutableArray<PemBlock> Parse(ReadOnlySpan<byte> file)
     {
         var text = TextOf(file);
@@ -23,7 +25,8 @@ internal sealed record PemBlock(string Label, ImmutableArray<byte> Content, bool
         while ((at = text.IndexOf(Begin, at, StringComparison.Ordinal)) >= 0)
         {
             var (block, end) = BlockAt(text, at + Begin.Length);
-            blocks.Add(block ?? throw new FormatException($"the block that begins on line {text.AsSpan(0, at).Count('\n') + 1} is damaged, or its end is missing"));
+            blocks.Add(block ?? throw new FormatException(
+                $"the block that begins on line {text.AsSpan(0, at).Count('\n') + 1} is damaged, or its end is missing"));
             at = end;
         }
 

@@ -51,12 +51,16 @@ public static class PemFile
         var open = keys.Where(key => !IsEncrypted(key)).Select(key => PemEncoding.WriteString(key.Label, key.Content.AsSpan())).ToArray();
         if (open.Length == 0)
         {
-            throw Unusable(keyFile, $"its key has a passphrase, which nobody is there to type; openssl pkey -in {keyFile} -out NEW.key writes it without");
+            throw Unusable(
+                keyFile,
+                $"its key has a passphrase, which nobody is there to type; openssl pkey -in {keyFile} -out NEW.key writes it without");
         }
 
         var own = Pair(certificates, open, out var why)
             ?? throw Unusable(
-                keyFile, $"its key belongs to no certificate in {certificateFile} ({string.Join("; ", certificates.Select(one => one.Subject))}): {why}");
+                keyFile,
+                $"its key belongs to no certificate in {certificateFile} "
+                + $"({string.Join("; ", certificates.Select(one => one.Subject))}): {why}");
         return (own, [.. certificates.Where(one => !one.RawDataMemory.Span.SequenceEqual(own.RawDataMemory.Span))]);
     }
 
@@ -138,7 +142,8 @@ public static class PemFile
     {
         [] => "it is empty, and PEM is wanted",
         [0x30, >= 0x80, ..] => // the beginning of DER
-            $"it is binary, and PEM is wanted; openssl x509 -inform der -in {file} writes it, or for PKCS#12 (.pfx, .p12) openssl pkcs12 -nodes -in {file}",
+            $"it is binary, and PEM is wanted; openssl x509 -inform der -in {file} writes it, "
+            + $"or for PKCS#12 (.pfx, .p12) openssl pkcs12 -nodes -in {file}",
         _ => "PEM is wanted, and it has no line such as -----BEGIN CERTIFICATE-----, with five hyphens on both sides",
     };
 

@@ -14,11 +14,14 @@ public sealed record TlsFiles(string Authorities, string Certificate, string Key
 
     /// <summary>The files of a node or user in a directory that <c>pbm certs</c> wrote.</summary>
     public static TlsFiles In(string directory, string name) => new(
-        Path.Combine(directory, AuthoritiesName), Path.Combine(directory, $"{FileName(name)}.pem"), Path.Combine(directory, $"{FileName(name)}.key"));
+        Path.Combine(directory, AuthoritiesName),
+        Path.Combine(directory, $"{FileName(name)}.pem"),
+        Path.Combine(directory, $"{FileName(name)}.key"));
 
     /// <summary>The files next to a certificate, as <c>pbm certs</c> names them.</summary>
     public static TlsFiles Beside(string certificate) => new(
-        Path.Combine(Path.GetDirectoryName(certificate) ?? string.Empty, AuthoritiesName), certificate, Path.ChangeExtension(certificate, ".key"));
+        Path.Combine(
+            Path.GetDirectoryName(certificate) ?? string.Empty, AuthoritiesName), certificate, Path.ChangeExtension(certificate, ".key"));
 
     /// <summary>The base of a subject's file names: its name without the final <c>*</c> of names for many nodes.</summary>
     public static string FileName(string name)

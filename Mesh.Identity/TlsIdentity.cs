@@ -73,7 +73,10 @@ public sealed class TlsIdentity
             cancellation));
     }
 
-    /// <summary>Performs the handshake with a peer that this process connected to. See <see cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)"/>.</summary>
+    /// <summary>
+    /// Performs the handshake with a peer that this process connected to. See
+    /// <see cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)"/>.
+    /// </summary>
     /// <param name="inner">The connection; the returned stream owns it.</param>
     /// <param name="roles">The accepted roles; the peer needs one of them.</param>
     /// <param name="name">The name that the peer's certificate must allow; null for any.</param>

@@ -26,7 +26,8 @@ public sealed partial record TokenFolder(string Directory)
         if (former.Length > 1)
         {
             throw new InvalidOperationException(
-                $"{SettingsFile(name)} has two tokens already; once every node and user has the newer one: pbm token {name} --finish -d {Directory}");
+                $"{SettingsFile(name)} has two tokens already; once every node and user has the newer one: "
+                + $"pbm token {name} --finish -d {Directory}");
         }
 
         if (scopes.IsEmpty && formerScopes.IsEmpty)
@@ -35,7 +36,8 @@ public sealed partial record TokenFolder(string Directory)
         }
 
         var token = AccessToken.New();
-        WriteSettings(name, [AccessToken.HashOf(token), .. former], scopes.IsEmpty ? formerScopes : [.. scopes.Select(scope => scope.ToString())]);
+        WriteSettings(
+            name, [AccessToken.HashOf(token), .. former], scopes.IsEmpty ? formerScopes : [.. scopes.Select(scope => scope.ToString())]);
         AtomicFile.Write(TokenFile(name), token + "\n", secret: true);
         return former.Length > 0;
     }
@@ -46,7 +48,8 @@ public sealed partial record TokenFolder(string Directory)
     {
         if (!File.Exists(SettingsFile(name)))
         {
-            throw new InvalidOperationException($"{SettingsFile(name)} is not there; pbm token {name} --scope SCOPE -d {Directory} makes a token");
+            throw new InvalidOperationException(
+                $"{SettingsFile(name)} is not there; pbm token {name} --scope SCOPE -d {Directory} makes a token");
         }
 
         var (hashes, scopes) = Read(name);

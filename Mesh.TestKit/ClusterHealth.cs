@@ -16,10 +16,12 @@ internal static class ClusterHealth
 
     private static string? MissingAt(MeshTestNode node, string[] names)
     {
-        var up = node.State.View.Members.Where(member => member is { Status: MemberStatus.Up, Reachable: true }).Select(member => member.Name);
+        var up = node.State.View.Members.Where(member => member is { Status: MemberStatus.Up, Reachable: true })
+            .Select(member => member.Name);
         if (!up.SequenceEqual(names, StringComparer.Ordinal) || node.State.View.Members.Length != names.Length)
         {
-            var seen = node.State.View.Members.Select(member => $"{member.Name} ({member.Status}{(member.Reachable ? "" : ", unreachable")})");
+            var seen = node.State.View.Members
+                .Select(member => $"{member.Name} ({member.Status}{(member.Reachable ? "" : ", unreachable")})");
             return $"{node.Name} sees {(seen.Any() ? string.Join(", ", seen) : "no members")}; {string.Join(", ", names)} are wanted.";
         }
 

@@ -14,8 +14,8 @@ public static class MeshContract
     private static readonly JsonSerializerOptions Readable = new(ContractJson.Options) { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>
-    /// Describes a contract. Compare it with a copy that you keep: a method, parameter or member that was renamed breaks those that know its old
-    /// name.
+    /// Describes a contract. Compare it with a copy that you keep: a method, parameter or member that was renamed breaks those that know
+    /// its old name.
     /// </summary>
     /// <typeparam name="T">The contract.</typeparam>
     /// <returns>JSON, on many lines.</returns>
@@ -35,7 +35,8 @@ public static class MeshContract
     private static string Describe(ServiceContract contract)
     {
         var schemas = new JsonSerializerOptions(contract.Json) { NumberHandling = JsonNumberHandling.Strict };
-        var methods = new JsonObject(contract.Methods.Select(method => KeyValuePair.Create(method.Name, (JsonNode?)Describe(method, schemas))));
+        var methods = new JsonObject(
+            contract.Methods.Select(method => KeyValuePair.Create(method.Name, (JsonNode?)Describe(method, schemas))));
         var described = new JsonObject { ["service"] = contract.Name };
         if (contract.Methods[0].Format is { } format)
         {
@@ -75,5 +76,6 @@ public static class MeshContract
         return described;
     }
 
-    private static JsonNode SchemaOf(Type type, JsonSerializerOptions schemas) => schemas.GetJsonSchemaAsNode(type, new() { TreatNullObliviousAsNonNullable = true });
+    private static JsonNode SchemaOf(Type type, JsonSerializerOptions schemas) =>
+        schemas.GetJsonSchemaAsNode(type, new() { TreatNullObliviousAsNonNullable = true });
 }

@@ -12,7 +12,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh;
 
 /// <summary>
-/// A cluster of real nodes in the memory of a test: without ports, and under the test's own clock. Any number of them may run in one process.
+/// A cluster of real nodes in the memory of a test: without ports, and under the test's own clock. Any number of them may run in one
+/// process.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -24,8 +25,8 @@ namespace Mesh;
 /// advances as fast as the nodes can follow. So a busy machine makes no node suspect another.
 /// </para>
 /// <para>
-/// State, messages and reminders of typed services are in a store in the test's memory, which outlives the nodes. <c>mesh.state.store = memory</c>
-/// in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as clusters without a store have it.
+/// State, messages and reminders of typed services are in a store in the test's memory, which outlives the nodes.
+/// <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as in clusters without a store.
 /// </para>
 /// </remarks>
 [Experimental("MESH001")]
@@ -91,7 +92,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     /// <summary>Starts a cluster; completes when each node accepts requests.</summary>
     /// <param name="nodes">The number of nodes, 1 or more. They are called <c>node1</c>, <c>node2</c>, …</param>
-    /// <param name="clock">The test's clock: a <c>FakeTimeProvider</c>, or any other. Services get it as their <see cref="TimeProvider"/>.</param>
+    /// <param name="clock">
+    /// The test's clock: a <c>FakeTimeProvider</c>, or any other. Services get it as their <see cref="TimeProvider"/>.
+    /// </param>
     /// <param name="configure">Adds the services, to each node.</param>
     /// <param name="options">Optional settings.</param>
     /// <exception cref="MeshConfigurationException">The nodes can't start so; lists every fault.</exception>
@@ -142,7 +145,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return services.GetValueOrDefault(service) is { Members: { IsEmpty: false } members } known
             ? Find(members[known.Ring.OwnerAt(Ring.PositionOf(key))].Name)
             : throw new ArgumentException(
-                $"No node offers '{service}'. The cluster has {(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "no services")}.",
+                $"No node offers '{service}'. The cluster has "
+                + $"{(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "no services")}.",
                 nameof(service));
     }
 
@@ -249,8 +253,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets time pass for heartbeats, leases and elections, without moving the test's clock. Only tests that <see cref="Cut"/> the network need
-    /// it.
+    /// Lets time pass for heartbeats, leases and elections, without moving the test's clock. Only tests that <see cref="Cut"/> the network
+    /// need it.
     /// </summary>
     /// <param name="time">How much.</param>
     /// <exception cref="TimeoutException">The nodes took too long in real time.</exception>
@@ -333,7 +337,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private MeshTestNode Find(string name) => Nodes.FirstOrDefault(node => node.Name == name)
         ?? throw new ArgumentException($"No node '{name}' runs. Those that do: {string.Join(", ", Nodes)}.", nameof(name));
 
-    private int NumberOf(string name) => Enumerable.Range(1, _nodes.Length).FirstOrDefault(number => NodeFactory.NameOf(number) == name) is var number and > 0
+    private int NumberOf(string name) =>
+        Enumerable.Range(1, _nodes.Length).FirstOrDefault(number => NodeFactory.NameOf(number) == name) is var number and > 0
         && !_nodes[number - 1].IsRunning
             ? number
             : throw new ArgumentException($"'{name}' is no node that has ended.", nameof(name));

@@ -11,8 +11,8 @@ public sealed class MeshTestOptions
     public Action<IServiceCollection>? Services { get; init; }
 
     /// <summary>
-    /// Writes a line of the nodes' logs to the test's output, for example xunit's <c>output.WriteLine</c>: test runners show it when the test
-    /// fails.
+    /// Writes a line of the nodes' logs to the test's output, for example xunit's <c>output.WriteLine</c>: test runners show it when the
+    /// test fails.
     /// </summary>
     public Action<string>? Log { get; init; }
 

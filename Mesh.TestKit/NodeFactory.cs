@@ -110,7 +110,8 @@ internal sealed class NodeFactory(
 
     /// <summary>Whether the test names a store of its own, or nodes are to have none.</summary>
     private bool NamesStore(Config config) =>
-        HoconParser.Parse(new("the test's options", options.Hocon)).Values.HasPath("mesh.state") || config.GetString("mesh.state.store", "") == "memory";
+        HoconParser.Parse(new("the test's options", options.Hocon)).Values.HasPath("mesh.state")
+        || config.GetString("mesh.state.store", "") == "memory";
 
     private static int PortOf(int number) => FirstPort + (2 * number);
 }

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Mesh.Primitives;
 
 namespace Mesh.FailureDetection;
@@ -63,8 +64,10 @@ internal readonly record struct Starvation(TimeSpan Late, TimeSpan PoolWait, Tim
 {
     public TimeSpan Worst => Max(Late, Max(PoolWait, Paused));
 
-    public override string ToString() => FormattableString.Invariant(
-        $"{Late.TotalMilliseconds:0} ms late, {PoolWait.TotalMilliseconds:0} ms behind in the pool, {Paused.TotalMilliseconds:0} ms in garbage collections");
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Late.TotalMilliseconds:0} ms late, {PoolWait.TotalMilliseconds:0} ms behind in the pool, "
+        + $"{Paused.TotalMilliseconds:0} ms in garbage collections");
 
     private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

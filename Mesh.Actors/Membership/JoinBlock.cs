@@ -24,7 +24,8 @@ internal static class JoinBlock
                 "voters-not-restarted",
                 late[0],
                 [.. late],
-                $"New nodes can't join. Stop {late[0]} and start it again: it became a voter while it ran, and counts for them after its next start.");
+                $"New nodes can't join. Stop {late[0]} and start it again: it became a voter while it ran, "
+                + $"and counts for them after its next start.");
     }
 
     private static bool HasRole(MeshMember member) => member.Roles.Contains(NodeRoles.Voter);

@@ -41,7 +41,8 @@ internal static class MemberVersion
 
         var name = version[(mark + 1)..].Replace(DotReplacement, '.');
         return NodeIdentity.IsName(name)
-            ? (version[..mark].Replace(TextSeparator, $"{Separator}", StringComparison.Ordinal).TrimEnd(Separator).Replace(DotReplacement, '.'), name)
+            ? (version[..mark].Replace(TextSeparator, $"{Separator}", StringComparison.Ordinal)
+                .TrimEnd(Separator).Replace(DotReplacement, '.'), name)
             : (version, null);
     }
 

@@ -10,13 +10,17 @@ internal static partial class MembershipLog
     [LoggerMessage(1200, LogLevel.Information, "{Member} at {Address} is {Status}")]
     public static partial void MemberChanged(this ILogger log, string member, Address address, MemberStatus status);
 
-    [LoggerMessage(1201, LogLevel.Warning, "{Member} at {Address} is Down ({Why}): its keys move when it is removed, and it has to start anew")]
+    [LoggerMessage(
+        1201, LogLevel.Warning, "{Member} at {Address} is Down ({Why}): its keys move when it is removed, and it has to start anew")]
     public static partial void MemberDowned(this ILogger log, string member, Address address, string why);
 
     [LoggerMessage(1202, LogLevel.Information, "{Member} at {Address} was removed from the cluster: {Why}")]
     public static partial void MemberRemoved(this ILogger log, string member, Address address, string why);
 
-    [LoggerMessage(1203, LogLevel.Warning, "{Member} is unreachable by the cluster's own detector; no key moves for that, unless it stays so and is downed")]
+    [LoggerMessage(
+        1203,
+        LogLevel.Warning,
+        "{Member} is unreachable by the cluster's own detector; no key moves for that, unless it stays so and is downed")]
     public static partial void MemberUnreachable(this ILogger log, string member);
 
     [LoggerMessage(1204, LogLevel.Information, "{Member} is reachable again by the cluster's own detector")]

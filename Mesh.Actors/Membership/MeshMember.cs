@@ -55,7 +55,8 @@ public sealed record MeshMember(
         Roles.FirstOrDefault(role => role.StartsWith($"{NodeRoles.StatePrefix}{service}:", StringComparison.Ordinal))?.Split(':')[^1];
 
     /// <summary>Identifies its store: equal on nodes that share one. Null if its state is in memory, or its version is 0.6.0.</summary>
-    internal string? Store => Roles.FirstOrDefault(role => role.StartsWith(NodeRoles.StorePrefix, StringComparison.Ordinal))?[NodeRoles.StorePrefix.Length..];
+    internal string? Store =>
+        Roles.FirstOrDefault(role => role.StartsWith(NodeRoles.StorePrefix, StringComparison.Ordinal))?[NodeRoles.StorePrefix.Length..];
 
     /// <summary>The duration of its <see cref="Membership.ReadLease"/>; null if it has none, or its release predates read leases.</summary>
     internal TimeSpan? ReadLease => MemberRoles.ReadLeaseOf(Roles);

@@ -33,12 +33,14 @@ public static class NodeRoles
     /// <summary>The prefix of the role for a service that has methods; in addition to its <see cref="ServicePrefix"/> role.</summary>
     internal const string TypedPrefix = "typed:";
 
-    /// <summary>The prefix of the role for a service whose state is in a store; in addition to its <see cref="StrictPrefix"/> role.</summary>
+    /// <summary>
+    /// The prefix of the role for a service whose state is in a store; in addition to its <see cref="StrictPrefix"/> role.
+    /// </summary>
     internal const string DurablePrefix = "durable:";
 
     /// <summary>
-    /// The prefix of the role for a service whose messages and reminders the node delivers; in addition to its <see cref="DurablePrefix"/> role,
-    /// which nodes of 0.6.0 have, too.
+    /// The prefix of the role for a service whose messages and reminders the node delivers; in addition to its <see cref="DurablePrefix"/>
+    /// role, which nodes of 0.6.0 have, too.
     /// </summary>
     internal const string MailPrefix = "mail:";
 
@@ -48,7 +50,9 @@ public static class NodeRoles
     /// <summary>The prefix of the role for the store that the node's state is in.</summary>
     internal const string StorePrefix = "store:";
 
-    /// <summary>The prefix of the role that a node with durable services has: see <see cref="MeshMember.ReadLease"/>, in milliseconds.</summary>
+    /// <summary>
+    /// The prefix of the role that a node with durable services has: see <see cref="MeshMember.ReadLease"/>, in milliseconds.
+    /// </summary>
     internal const string ReadLeasePrefix = "read-lease:";
 
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
@@ -57,7 +61,8 @@ public static class NodeRoles
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix,
-        ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix, WeightPrefix, DataPortPrefix,
+        ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
+        WeightPrefix, DataPortPrefix,
     ];
 
     /// <summary>Whether only Mesh may set a role.</summary>

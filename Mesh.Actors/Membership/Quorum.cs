@@ -77,7 +77,9 @@ internal sealed class Quorum
 /// <param name="Known">All addresses that ever were a voter's, by their indexes.</param>
 /// <param name="Indexes">The indexes of the current voters, in the order of the list.</param>
 /// <param name="Self">This node's index, or <see cref="Quorum.None"/>.</param>
-/// <param name="Since">Since when this node uses the list, on the monotonic clock; <see cref="TimeSpan.MinValue"/> for its first one.</param>
+/// <param name="Since">
+/// Since when this node uses the list, on the monotonic clock; <see cref="TimeSpan.MinValue"/> for its first one.
+/// </param>
 internal sealed record VoterSet(VoterList List, ImmutableArray<HostPort> Known, ImmutableArray<int> Indexes, int Self, TimeSpan Since)
 {
     /// <summary>How many voters are a majority.</summary>

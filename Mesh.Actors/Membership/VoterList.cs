@@ -44,7 +44,8 @@ internal sealed record VoterList(long Number, ImmutableArray<HostPort> Addresses
     public bool MustBeNumbered => Number == 0 && Addresses.Length % 2 == 0;
 
     /// <summary>
-    /// Whether this list replaces another. Lists that were agreed on never have the same number; of two that were forced, all nodes choose the same.
+    /// Whether this list replaces another. Lists that were agreed on never have the same number; of two that were forced, all nodes choose
+    /// the same.
     /// </summary>
     public bool IsNewerThan(VoterList other) =>
         Number != other.Number ? Number > other.Number : string.CompareOrdinal(ToString(), other.ToString()) > 0 && Number > 0;

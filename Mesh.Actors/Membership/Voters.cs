@@ -4,7 +4,8 @@ using Mesh.Configuration;
 namespace Mesh.Membership;
 
 /// <summary>
-/// The voters that a node starts with: those that it has stored once they have changed, else the configured seeds, or the node itself if it has none.
+/// The voters that a node starts with: those that it has stored once they have changed, else the configured seeds, or the node itself if it
+/// has none.
 /// </summary>
 internal static class Voters
 {

@@ -47,7 +47,8 @@ internal sealed class CallTraffic(TimeProvider clock)
             var counts = new long[OutcomeCount];
             foreach (var (outcome, _, count) in _services.Values.Append(Other).SelectMany(service => service.Counts()))
             {
-                var known = outcome is >= Outcome.Replied and <= Outcome.Unknown ? outcome : Outcome.Unknown; // an outcome of a later version
+                // An outcome of a later version.
+                var known = outcome is >= Outcome.Replied and <= Outcome.Unknown ? outcome : Outcome.Unknown;
                 counts[(int)known - 1] += count;
             }
 

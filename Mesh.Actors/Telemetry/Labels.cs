@@ -32,6 +32,7 @@ internal static class Labels
         where T : struct => new(value, new(label, labelValue), new(second, secondValue));
 
     /// <summary>Creates a measurement with three labels.</summary>
-    public static Measurement<T> Of<T>(T value, string label, string labelValue, string second, string secondValue, string third, string thirdValue)
+    public static Measurement<T> Of<T>(
+        T value, string label, string labelValue, string second, string secondValue, string third, string thirdValue)
         where T : struct => new(value, new(label, labelValue), new(second, secondValue), new(third, thirdValue));
 }

@@ -19,7 +19,8 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     public TimeProvider Clock { get; } = clock;
 
     /// <summary>
-    /// Measures requests and the keys that they use: deadlines, pauses, passivation. The same as <see cref="Clock"/> except in the test kit.
+    /// Measures requests and the keys that they use: deadlines, pauses, passivation. The same as <see cref="Clock"/> except in the test
+    /// kit.
     /// </summary>
     public TimeProvider RequestClock { get; init; } = clock;
 

@@ -30,7 +30,9 @@ internal static class Spans
 
     /// <summary>Starts the span of a request to an instance of an upstream; null without a listener or a recorded trace.</summary>
     public static Activity? OfForward(in ActivityContext parent, string upstream, string node) =>
-        Source.HasListeners() && IsRecorded(parent) ? Begin("forward ", upstream, node, ActivityKind.Client, parent, Labels.Upstream) : null;
+        Source.HasListeners() && IsRecorded(parent)
+            ? Begin("forward ", upstream, node, ActivityKind.Client, parent, Labels.Upstream)
+            : null;
 
     /// <summary>
     /// Starts the span of a handler's run, which stays the thread's current activity; null
@@ -40,7 +42,9 @@ internal static class Spans
     /// <param name="service">Its service.</param>
     /// <param name="node">This node.</param>
     public static Activity? OfRun(TraceParent? trace, string service, string node) =>
-        trace is not null && Source.HasListeners() ? Begin("run ", service, node, ActivityKind.Server, trace.Context, isEntered: true) : null;
+        trace is not null && Source.HasListeners()
+            ? Begin("run ", service, node, ActivityKind.Server, trace.Context, isEntered: true)
+            : null;
 
     /// <summary>
     /// Starts the span of a message's delivery, which stays the thread's current activity; null without a listener. It is in the trace of
@@ -70,7 +74,8 @@ internal static class Spans
     private static bool IsRecorded(in ActivityContext context) => (context.TraceFlags & ActivityTraceFlags.Recorded) != 0;
 
     private static Activity? Begin(
-        string what, string service, string node, ActivityKind kind, in ActivityContext parent, string label = Labels.Service, bool isEntered = false)
+        string what, string service, string node, ActivityKind kind, in ActivityContext parent, string label = Labels.Service,
+        bool isEntered = false)
     {
         if (Source.CreateActivity(string.Concat(what, service), kind, parent) is not { Recorded: true } span)
         {

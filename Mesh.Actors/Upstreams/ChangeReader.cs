@@ -76,7 +76,8 @@ internal sealed class ChangeReader(Config settings)
             reader.Fault($"The address {other.Address} is instance {other.Id}'s already; each server must be there once.");
         }
 
-        foreach (var other in others.Where(other => !replaces && instance is not null && other.Id == id && other.Address != instance.Address))
+        foreach (var other in others
+            .Where(other => !replaces && instance is not null && other.Id == id && other.Address != instance.Address))
         {
             reader.Fault($"The id {id} is that of {other.Address} already; it must be another one, or the request must say "
                 + "?replace=true.");
@@ -150,7 +151,9 @@ internal sealed class ChangeReader(Config settings)
                     Flatten(value, at, lines, faults);
                     break;
                 case JsonValueKind.Array when value.EnumerateArray().All(entry => entry.ValueKind == JsonValueKind.String):
-                    lines.Add($"{SettingsTree.QuotedPath(at)} = [{string.Join(", ", value.EnumerateArray().Select(entry => SettingsTree.Quote(entry.GetString()!)))}]");
+                    lines.Add(
+                        $"{SettingsTree.QuotedPath(at)} = "
+                        + $"[{string.Join(", ", value.EnumerateArray().Select(entry => SettingsTree.Quote(entry.GetString()!)))}]");
                     break;
                 case JsonValueKind.String or JsonValueKind.Number:
                     lines.Add($"{SettingsTree.QuotedPath(at)} = {SettingsTree.Quote(value.ToString())}");

@@ -57,8 +57,8 @@ internal sealed class EntryWriter(
     }
 
     /// <summary>
-    /// Called when the replicator has written a change. It answers a read after it has delivered all changes that it knows, and then this node
-    /// can route by them: see <see cref="Confirm"/>.
+    /// Called when the replicator has written a change. It answers a read after it has delivered all changes that it knows, and then this
+    /// node can route by them: see <see cref="Confirm"/>.
     /// </summary>
     public void OnUpdated(IUpdateResponse response)
     {
@@ -98,7 +98,8 @@ internal sealed class EntryWriter(
         buckets.GetValueOrDefault(EntryBuckets.Of(key).Id) ?? ImmutableDictionary<string, UpstreamEntry>.Empty;
 
     private void Write(
-        LWWDictionaryKey<string, UpstreamEntry> bucket, string key, UpstreamEntry? entry, IWriteConsistency consistency, PendingChange? change) =>
+        LWWDictionaryKey<string, UpstreamEntry> bucket, string key, UpstreamEntry? entry, IWriteConsistency consistency,
+        PendingChange? change) =>
         replicator.Tell(Dsl.Update(
             bucket,
             LWWDictionary<string, UpstreamEntry>.Empty,

@@ -10,7 +10,8 @@ namespace Mesh.Gateway.Access;
 internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResultHandler
 {
     private const string Wanted =
-        "wanted a header Authorization of the scheme \"Bearer\" with a token of mesh.access.tokens, or a JWT where mesh.gateway.jwt is set.";
+        "wanted a header Authorization of the scheme \"Bearer\" with a token of mesh.access.tokens, "
+        + "or a JWT where mesh.gateway.jwt is set.";
 
     public Task HandleAsync(
         RequestDelegate next, HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult authorizeResult) =>

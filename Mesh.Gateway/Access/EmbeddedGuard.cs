@@ -8,7 +8,8 @@ namespace Mesh.Gateway.Access;
 internal static class EmbeddedGuard
 {
     private const string Wanted =
-        "and nobody is asked who they are; wanted callers with tokens (mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on, "
+        "and nobody is asked who they are; wanted callers with tokens (mesh.access.tokens, mesh.gateway.jwt), "
+        + "or mesh.gateway.anonymous = on, "
         + "which lets everybody do everything.";
 
     /// <summary>The headers that the usual proxies add, and those that ASP.NET Core's middleware renames them to.</summary>
@@ -35,7 +36,8 @@ internal static class EmbeddedGuard
         return origin.Count == 0 || (Uri.TryCreate(origin.ToString(), UriKind.Absolute, out var page) && IsAt(page, request.Host))
             ? null
             : new(StatusCodes.Status403Forbidden, "foreign-host",
-                $"The Origin {HostGuard.Shown(origin.ToString())} is not that of the Host {HostGuard.Shown(request.Host.Value ?? string.Empty)}; wanted a "
+                $"The Origin {HostGuard.Shown(origin.ToString())} is not that of the Host "
+                + $"{HostGuard.Shown(request.Host.Value ?? string.Empty)}; wanted a "
                 + "page of this application (a proxy in front must pass its Host on), or callers with tokens.");
     }
 

@@ -10,9 +10,10 @@ internal static class GatewayOptionsValidator
     private const string Http2Port = "mesh.gateway.http2-port";
 
     private const string Remedies =
-        """
-        mesh.access.tokens.NAME { hashes = ["SHA-256 of a token, in hex"], scopes = ["mesh.invoke:*", "mesh.forward:*", "mesh.read"] } for callers with tokens; mesh.gateway.jwt { authority = "https://...", audience = "..." } for callers with JWTs; or mesh.gateway.anonymous = on (MESH_GATEWAY_ANONYMOUS=on), where the port is closed to all who may not do everything
-        """;
+        "mesh.access.tokens.NAME { hashes = [\"SHA-256 of a token, in hex\"], "
+        + "scopes = [\"mesh.invoke:*\", \"mesh.forward:*\", \"mesh.read\"] } "
+        + "for callers with tokens; mesh.gateway.jwt { authority = \"https://...\", audience = \"...\" } for callers with JWTs; "
+        + "or mesh.gateway.anonymous = on (MESH_GATEWAY_ANONYMOUS=on), where the port is closed to all who may not do everything";
 
     internal static void Check(SettingsReader settings, GatewayOptions gateway)
     {

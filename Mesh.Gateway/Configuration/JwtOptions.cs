@@ -92,7 +92,8 @@ internal sealed record JwtOptions(
 
             settings.Fault($"{Section}.keys", Setting.Show(file), "a JWKS file with a public key (it has none that signs)");
         }
-        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException or System.Text.Json.JsonException)
+        catch (Exception fault)
+            when (fault is IOException or UnauthorizedAccessException or ArgumentException or System.Text.Json.JsonException)
         {
             settings.Fault($"{Section}.keys", Setting.Show(file), $"a JWKS file that can be read ({fault.Message.TrimEnd('.')})");
         }

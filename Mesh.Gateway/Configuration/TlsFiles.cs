@@ -48,7 +48,8 @@ internal sealed record TlsFiles(string Certificate, string Key)
         catch (CryptographicException fault)
         {
             settings.Fault(
-                $"{Section} is {Setting.Show(Certificate)} and {Setting.Show(Key)}; they must be a certificate and its key in PEM ({fault.Message}).");
+                $"{Section} is {Setting.Show(Certificate)} and {Setting.Show(Key)}; "
+                + $"they must be a certificate and its key in PEM ({fault.Message}).");
         }
     }
 }

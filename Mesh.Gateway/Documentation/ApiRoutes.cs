@@ -24,7 +24,10 @@ internal static class ApiRoutes
     [
         new("header", GatewayHeaders.DeadlineMs, "How long the caller waits at most, in whole milliseconds."),
         new("header", GatewayHeaders.Idempotent, "true or false: whether running the request twice does no harm."),
-        new("header", GatewayHeaders.RequestId, "The request's id, 1 to 128 visible ASCII characters; who asks again by it gets the same answer."),
+        new(
+            "header",
+            GatewayHeaders.RequestId,
+            "The request's id, 1 to 128 visible ASCII characters; who asks again by it gets the same answer."),
     ];
 
     private static readonly ImmutableArray<(string, string)> ReplyHeaders =
@@ -74,7 +77,8 @@ internal static class ApiRoutes
             Scope = "mesh.invoke:{service}",
             Parameters = [Service, Key, Method, .. RequestHeaders],
             Body = new(Json, "An object with the arguments by name."),
-            Responses = [new(200, new(Json, "The result."), ReplyHeaders), new(204, new(Json, "It is done, and has no result."), ReplyHeaders)],
+            Responses = [new(200, new(Json, "The result."), ReplyHeaders),
+                new(204, new(Json, "It is done, and has no result."), ReplyHeaders)],
             Problems = RequestProblems,
         },
         new("GET", "/v1/services/{service}/{key}/{method}", "The same for a method that changes nothing; the query has the arguments.")
@@ -92,23 +96,39 @@ internal static class ApiRoutes
         {
             Problems = [.. NoSuchService, (400, "The key can't be understood.")],
         },
-        new("GET", EventsEndpoint.Path, "What goes on in the cluster, as server-sent events: a picture each second, and each thing that happens.")
+        new(
+            "GET",
+            EventsEndpoint.Path,
+            "What goes on in the cluster, as server-sent events: a picture each second, and each thing that happens.")
         {
             Scope = "mesh.read",
             Parameters =
             [
                 new("query", "types", "Only these, with commas between them: picture, happening; both without it."),
-                new("header", "Last-Event-ID", "The id of the last event that a former stream of the same node had: what it missed is told first."),
+                new(
+                    "header",
+                    "Last-Event-ID",
+                    "The id of the last event that a former stream of the same node had: what it missed is told first."),
             ],
-            Responses = [new(200, new(EventsEndpoint.ContentType, "The stream; the data of a picture is JSON as in the schema.", typeof(PictureDocument)))],
+            Responses = [new(
+                200,
+                new(EventsEndpoint.ContentType, "The stream; the data of a picture is JSON as in the schema.", typeof(PictureDocument)))],
             Problems = [(400, "A type is none."), (503, "There are as many streams as there may be; Retry-After says when to come back.")],
         },
         Reads("/v1/upstreams", "The HTTP services that requests are forwarded to.", typeof(UpstreamsDocument)),
-        Reads("/v1/upstreams/{service}", "One upstream, its DNS names and its instances, as this node sees them.", typeof(UpstreamDocument), Upstream) with
+        Reads(
+            "/v1/upstreams/{service}",
+            "One upstream, its DNS names and its instances, as this node sees them.",
+            typeof(UpstreamDocument),
+            Upstream) with
         {
             Problems = NoSuchService,
         },
-        Changes("PUT", "/v1/upstreams/{service}", "New settings of an upstream, with the keys of mesh.upstreams in the configuration.", Upstream) with
+        Changes(
+            "PUT",
+            "/v1/upstreams/{service}",
+            "New settings of an upstream, with the keys of mesh.upstreams in the configuration.",
+            Upstream) with
         {
             Body = new(Json, "The settings, and instances if there are any to add."),
         },
@@ -116,12 +136,18 @@ internal static class ApiRoutes
         {
             Problems = [.. ChangeProblems, .. NoSuchService, (409, "It stands in a node's configuration.")],
         },
-        Changes("PUT", "/v1/upstreams/{service}/instances/{id}", "Registers an instance, changes it, or is its heartbeat.", Upstream, Id) with
+        Changes(
+            "PUT", "/v1/upstreams/{service}/instances/{id}", "Registers an instance, changes it, or is its heartbeat.", Upstream, Id) with
         {
             Parameters = [Upstream, Id, new("query", "replace", "true: another server may take the place of the one of that id.")],
             Body = new(Json, "address, and as one likes weight, zone, metadata and ttl."),
         },
-        Changes("DELETE", "/v1/upstreams/{service}/instances/{id}", "Removes an instance; what it has under way ends in peace.", Upstream, Id) with
+        Changes(
+            "DELETE",
+            "/v1/upstreams/{service}/instances/{id}",
+            "Removes an instance; what it has under way ends in peace.",
+            Upstream,
+            Id) with
         {
             Problems = [.. ChangeProblems, .. NoSuchService, (409, "It stands in a node's configuration, or is a record of a DNS name.")],
         },

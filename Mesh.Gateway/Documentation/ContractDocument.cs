@@ -12,7 +12,8 @@ internal static class ContractDocument
     private const string ProblemType = "application/problem+json";
 
     private const string PartOfStream =
-        "The first items. The same path gives those after them for $next, with what next says, instead of the arguments; after the last there is no next.";
+        "The first items. The same path gives those after them for $next, with what next says, instead of the arguments; "
+        + "after the last there is no next.";
 
     private static readonly (string Status, string Meaning)[] Problems =
     [
@@ -27,7 +28,8 @@ internal static class ContractDocument
     /// <param name="contracts">The contracts.</param>
     /// <param name="schemas">Describes their types.</param>
     /// <param name="problem">The schema of <see cref="Problem"/>.</param>
-    internal static void AddTo(OpenApiDocument document, IReadOnlyList<ServiceContract> contracts, ContractSchemas schemas, IOpenApiSchema problem)
+    internal static void AddTo(
+        OpenApiDocument document, IReadOnlyList<ServiceContract> contracts, ContractSchemas schemas, IOpenApiSchema problem)
     {
         var methods = contracts.SelectMany(contract => contract.Methods, (contract, method) =>
             (Contract: contract, Method: method, Result: method.ResultType is null ? null : schemas.OfResult(method))).ToArray();
@@ -70,7 +72,8 @@ internal static class ContractDocument
             {
                 Required = method.Parameters.Any(parameter => parameter.IsRequired),
                 Content = Content(Json, ContractSchemas.Object(
-                    method.Parameters.Select(parameter => (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired)))),
+                    method.Parameters.Select(parameter =>
+                        (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired)))),
             };
         }
 

@@ -161,7 +161,8 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
         }
 
         return (json.ElementType is { } element && Differs(element, known))
-            || json.Properties.Any(member => Has(member, true) != Has(member, false) || IsRequired(member, true) != IsRequired(member, false)
+            || json.Properties.Any(
+                member => Has(member, true) != Has(member, false) || IsRequired(member, true) != IsRequired(member, false)
                 || member.IsSetNullable != member.IsGetNullable || Differs(member.PropertyType, known))
             || (json.PolymorphismOptions?.DerivedTypes.Any(derived => Differs(derived.DerivedType, known)) ?? false);
     }

@@ -8,7 +8,9 @@ using Microsoft.OpenApi;
 
 namespace Mesh.Gateway.Documentation;
 
-/// <summary>Describes the JSON of types that have no members: texts, numbers, enumerations, and what a converter of the program writes.</summary>
+/// <summary>
+/// Describes the JSON of types that have no members: texts, numbers, enumerations, and what a converter of the program writes.
+/// </summary>
 internal static class ValueSchema
 {
     private static readonly Dictionary<Type, (JsonSchemaType Type, string? Format)> Known = new()
@@ -62,7 +64,8 @@ internal static class ValueSchema
             return new OpenApiSchema { Type = JsonSchemaType.String, Format = known.Format };
         }
 
-        return known.Type == JsonSchemaType.Number && type != typeof(decimal) && numbers.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals)
+        return known.Type == JsonSchemaType.Number && type != typeof(decimal)
+            && numbers.HasFlag(JsonNumberHandling.AllowNamedFloatingPointLiterals)
             ? new OpenApiSchema
             {
                 OneOf =
@@ -81,7 +84,8 @@ internal static class ValueSchema
     /// <summary>One of the names; several of them, with commas between, where the values are flags.</summary>
     private static OpenApiSchema OfEnum(JsonTypeInfo json)
     {
-        JsonNode[] names = [.. Enum.GetValues(json.Type).Cast<object>().Select(one => JsonSerializer.SerializeToNode(one, json)).OfType<JsonNode>()];
+        JsonNode[] names = [.. Enum.GetValues(json.Type).Cast<object>()
+            .Select(one => JsonSerializer.SerializeToNode(one, json)).OfType<JsonNode>()];
         return json.Type.IsDefined(typeof(FlagsAttribute))
             ? new OpenApiSchema
             {

@@ -93,7 +93,8 @@ internal sealed class EventFeed(EventTypes types, string? lastEventId)
         Item(Missed, new MissedDocument(lastEventId!, detail), StateJson.Readable.MissedDocument, null);
 
     private SseItem<byte[]> Item<T>(string type, T document, JsonTypeInfo<T> json, string? id) =>
-        new(JsonSerializer.SerializeToUtf8Bytes(document, json), type) { EventId = id, ReconnectionInterval = _isFirst ? Reconnection : null };
+        new(JsonSerializer.SerializeToUtf8Bytes(document, json), type)
+        { EventId = id, ReconnectionInterval = _isFirst ? Reconnection : null };
 
     private static string IdOf(ClusterSnapshot snapshot, long id) => string.Create(CultureInfo.InvariantCulture, $"{snapshot.Start}.{id}");
 

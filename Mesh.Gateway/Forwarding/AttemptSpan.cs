@@ -28,7 +28,8 @@ internal static class AttemptSpan
         var propagated = span ?? current;
         message.Headers.Remove(TraceParent);
         message.Headers.Remove(TraceState);
-        message.Headers.TryAddWithoutValidation(TraceParent, $"00-{propagated.TraceId}-{propagated.SpanId}-{(byte)propagated.ActivityTraceFlags:x2}");
+        message.Headers.TryAddWithoutValidation(
+            TraceParent, $"00-{propagated.TraceId}-{propagated.SpanId}-{(byte)propagated.ActivityTraceFlags:x2}");
         if (propagated.TraceStateString is { Length: > 0 } state)
         {
             message.Headers.TryAddWithoutValidation(TraceState, state);

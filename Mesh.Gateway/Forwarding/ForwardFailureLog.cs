@@ -31,7 +31,8 @@ internal sealed class ForwardFailureLog(ILoggerFactory logs, TimeProvider clock)
     }
 
     private static bool IsOfUpstream(ForwarderError error) => error
-        is ForwarderError.Request or ForwarderError.RequestCreation or ForwarderError.RequestTimedOut or ForwarderError.RequestBodyDestination
+        is ForwarderError.Request or ForwarderError.RequestCreation or ForwarderError.RequestTimedOut
+        or ForwarderError.RequestBodyDestination
         or ForwarderError.ResponseHeaders or ForwarderError.ResponseBodyDestination
         or ForwarderError.UpgradeRequestDestination or ForwarderError.UpgradeResponseDestination;
 }

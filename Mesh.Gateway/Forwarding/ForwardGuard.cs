@@ -12,7 +12,9 @@ internal static class ForwardGuard
     internal static GatewayFault? FaultOf(HttpContext context, string? cluster)
     {
         var request = context.Request;
-        if (HttpMethods.IsConnect(request.Method) && context.Features.Get<IHttpExtendedConnectFeature>() is not { IsExtendedConnect: true }) // a WebSocket over HTTP/2
+
+        // A WebSocket over HTTP/2.
+        if (HttpMethods.IsConnect(request.Method) && context.Features.Get<IHttpExtendedConnectFeature>() is not { IsExtendedConnect: true })
         {
             return new(StatusCodes.Status405MethodNotAllowed, "method-not-allowed",
                 "CONNECT asks for a tunnel; wanted a request that can be forwarded.");
@@ -21,7 +23,10 @@ internal static class ForwardGuard
         var known = HttpMethods.GetCanonicalizedValue(request.Method);
         if (known != request.Method && known.Equals(request.Method, StringComparison.OrdinalIgnoreCase))
         {
-            return new(StatusCodes.Status400BadRequest, "bad-request", $"The method is {request.Method}; wanted {known}: methods have a letter case.");
+            return new(
+                StatusCodes.Status400BadRequest,
+                "bad-request",
+                $"The method is {request.Method}; wanted {known}: methods have a letter case.");
         }
 
         if (cluster is not null && request.Headers.Via.Any(via => via?.Contains(cluster, StringComparison.Ordinal) == true))

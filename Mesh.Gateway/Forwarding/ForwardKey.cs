@@ -15,7 +15,8 @@ internal static class ForwardKey
     /// <returns>What is wrong with the key; null if nothing is.</returns>
     internal static GatewayFault? Read(HttpContext context, PathString path, KeySource source, out string? key)
     {
-        if (RequestHeaders.ReadKey(context.Request.Headers[GatewayHeaders.Key], out key) is var fault && (fault ?? (object?)key) is not null)
+        if (RequestHeaders.ReadKey(context.Request.Headers[GatewayHeaders.Key], out key) is var fault
+            && (fault ?? (object?)key) is not null)
         {
             return fault;
         }

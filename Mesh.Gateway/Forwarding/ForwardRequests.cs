@@ -58,7 +58,9 @@ internal sealed class ForwardRequests(
     private async Task ForwardAsync(HttpContext context, UpstreamRoutes routes)
     {
         var headers = context.Request.Headers;
-        var maxDeadline = options.Requests.MaxDeadline > routes.Definition.Deadline ? options.Requests.MaxDeadline : routes.Definition.Deadline;
+        var maxDeadline = options.Requests.MaxDeadline > routes.Definition.Deadline
+            ? options.Requests.MaxDeadline
+            : routes.Definition.Deadline;
         var fault = ForwardGuard.FaultOf(context, transformer.ClusterName)
             ?? RequestHeaders.ReadOptions(headers, maxDeadline, out _)
             ?? ForwardKey.Read(context, context.Request.Path, routes.Definition.Key, out _);
@@ -117,7 +119,8 @@ internal sealed class ForwardRequests(
             error, context.Response.StatusCode, request.Failure, context.RequestAborted.IsCancellationRequested);
         request.Routes.Calls.End(outcome, reason, request.Attempts);
         registry.Durations?.Record(
-            clock.GetElapsedTime(began).TotalSeconds, new(Labels.Upstream, request.Routes.Name), new(Labels.Outcome, EnumNames.Of(outcome)));
+            clock.GetElapsedTime(began).TotalSeconds, new(Labels.Upstream, request.Routes.Name),
+            new(Labels.Outcome, EnumNames.Of(outcome)));
     }
 
     private static async Task EndAsync(HttpContext context, ForwardedRequest request, ForwarderError error)

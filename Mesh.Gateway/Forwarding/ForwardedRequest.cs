@@ -131,7 +131,12 @@ internal sealed class ForwardedRequest : IDisposable
     /// <summary>Creates a copy of the request for a hedge, which avoids the instance that the request is at.</summary>
     internal ForwardedRequest CreateHedge()
     {
-        var second = new ForwardedRequest(Routes, _retry, Key, Idempotent) { Deadline = Deadline, PathAndQuery = PathAndQuery, HasBody = HasBody };
+        var second = new ForwardedRequest(Routes, _retry, Key, Idempotent)
+        {
+            Deadline = Deadline,
+            PathAndQuery = PathAndQuery,
+            HasBody = HasBody,
+        };
         if (Current is { } current)
         {
             second._tried.Add(current.Instance.Name);

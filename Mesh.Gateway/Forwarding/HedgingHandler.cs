@@ -41,7 +41,8 @@ internal sealed class HedgingHandler(HttpMessageHandler attempts, TimeProvider c
 
         // A cancelled attempt took at least this long. If it were left out, slow attempts would be forgotten and all requests sent twice.
         latencies.Record(clock.GetElapsedTime(began));
-        if ((IsGood(second) && !IsGood(first)) || (second.IsCompletedSuccessfully && first is { IsCompleted: true, IsCompletedSuccessfully: false }))
+        if ((IsGood(second) && !IsGood(first))
+            || (second.IsCompletedSuccessfully && first is { IsCompleted: true, IsCompletedSuccessfully: false }))
         {
             await firstOne.CancelAsync();
             await DropAsync(first);

@@ -55,7 +55,8 @@ internal sealed class StreamedBody(HttpContent body) : HttpContent
         for (; left > 0; left -= Nothing.Length)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            await stream.WriteAsync(Nothing.AsMemory(0, (int)Math.Min(left.Value, Nothing.Length)), cancellationToken).ConfigureAwait(false);
+            await stream.WriteAsync(Nothing.AsMemory(0, (int)Math.Min(left.Value, Nothing.Length)), cancellationToken)
+                .ConfigureAwait(false);
         }
     }
 

@@ -34,7 +34,9 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
 
         ImmutableArray<UpstreamChange> changes =
         [
-            .. upstream.Source == UpstreamSource.Api ? [new UpstreamChange(EntryKey.Settings(service), null)] : Array.Empty<UpstreamChange>(),
+            .. upstream.Source == UpstreamSource.Api
+                ? [new UpstreamChange(EntryKey.Settings(service), null)]
+                : Array.Empty<UpstreamChange>(),
             .. upstream.Instances
                 .Where(placed => placed.Source == UpstreamSource.Api)
                 .Select(placed => new UpstreamChange(EntryKey.Instance(placed.Instance), null)),
@@ -56,7 +58,8 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
                 StatusCodes.Status404NotFound, "unknown-instance", $"The upstream {service} has no instance \"{id}\".")),
             { Source: UpstreamSource.Api } placed => new([new UpstreamChange(EntryKey.Instance(placed.Instance), null)]),
             { Source: UpstreamSource.Dns } => new([], new GatewayFault(
-                StatusCodes.Status409Conflict, "resolved", $"The instance \"{id}\" of {service} is a record of a DNS name; it must be removed there.")),
+                StatusCodes.Status409Conflict, "resolved",
+                $"The instance \"{id}\" of {service} is a record of a DNS name; it must be removed there.")),
             _ => Configured($"mesh.upstreams.{service}.instances.{id}"),
         };
     }
@@ -73,10 +76,12 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
     internal static GatewayFault? FaultOf(ChangeResult end) => end switch
     {
         ChangeResult.Full => new(StatusCodes.Status400BadRequest, Invalid,
-            "There is no room for it: what nodes share of upstreams is as large as it may be. Fewer instances, or less metadata, are wanted."),
+            "There is no room for it: what nodes share of upstreams is as large as it may be. Fewer instances, or less metadata, "
+            + "are wanted."),
         ChangeResult.Taken => new(StatusCodes.Status409Conflict, "taken",
             "Another server has just taken this id; it must be another one, or the request must say ?replace=true."),
-        ChangeResult.Failed => new(StatusCodes.Status503ServiceUnavailable, "not-stored", "The change could not be stored; the node's log has the cause."),
+        ChangeResult.Failed =>
+            new(StatusCodes.Status503ServiceUnavailable, "not-stored", "The change could not be stored; the node's log has the cause."),
         _ => null,
     };
 

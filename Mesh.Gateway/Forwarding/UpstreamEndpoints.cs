@@ -92,7 +92,9 @@ internal static class UpstreamEndpoints
             if (action is null)
             {
                 await ProblemResponse.WriteAsync(context, new GatewayFault(
-                    StatusCodes.Status503ServiceUnavailable, "not-audited", $"The change was not made, because it can't be audited: {unaudited}."));
+                    StatusCodes.Status503ServiceUnavailable,
+                    "not-audited",
+                    $"The change was not made, because it can't be audited: {unaudited}."));
                 return;
             }
         }

@@ -26,7 +26,8 @@ internal static class EmbeddedServices
         Share(builder.Services, host);
         builder.Services.AddMeshGateway(gateway);
         builder.Services.ConfigureOpenTelemetryMeterProvider(metrics => metrics.ConfigureResource(resource => resource.AddService(
-            "mesh", serviceVersion: typeof(EmbeddedServices).Assembly.GetName().Version?.ToString(3), autoGenerateServiceInstanceId: false, serviceInstanceId: node)));
+            "mesh", serviceVersion: typeof(EmbeddedServices).Assembly.GetName().Version?.ToString(3),
+            autoGenerateServiceInstanceId: false, serviceInstanceId: node)));
         return builder.Build();
     }
 

@@ -37,7 +37,8 @@ public static class MeshEndpoints
         prefix = $"/{prefix.Trim('/')}";
         if (prefix == "/" || prefix.AsSpan().ContainsAny("{}*?#"))
         {
-            throw new ArgumentException($"The prefix is \"{prefix}\"; it must be a path of its own without parameters, such as /mesh.", nameof(prefix));
+            throw new ArgumentException(
+                $"The prefix is \"{prefix}\"; it must be a path of its own without parameters, such as /mesh.", nameof(prefix));
         }
 
         var host = endpoints.ServiceProvider;
@@ -57,13 +58,15 @@ public static class MeshEndpoints
             .ExcludeFromDescription();
 
         var lifetime = host.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStarted.Register(() => EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
+        lifetime.ApplicationStarted.Register(() =>
+            EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
         lifetime.ApplicationStopped.Register(() => _ = app.DisposeAsync().AsTask());
         return route;
     }
 
     private static Endpoint? RouteOf(IServiceProvider host, EmbeddedGateway embedded) =>
-        host.GetService<EndpointDataSource>()?.Endpoints.FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<EmbeddedGateway>() == embedded);
+        host.GetService<EndpointDataSource>()?.Endpoints
+            .FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<EmbeddedGateway>() == embedded);
 
     private static (GatewayOptions Gateway, string Node) Read(Config deployment)
     {

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Mesh.Gateway.Http;
 
 /// <summary>
-/// Makes a path mean the same in both forms of a target, <c>/a%2Fb</c> and <c>http://host/a%2Fb</c>, which clients of a proxy send. In the second one
-/// the server decodes escaped slashes, too, and a key with a slash would become a key and a method.
+/// Makes a path mean the same in both forms of a target, <c>/a%2Fb</c> and <c>http://host/a%2Fb</c>, which clients of a proxy send. In the
+/// second one the server decodes escaped slashes, too, and a key with a slash would become a key and a method.
 /// </summary>
 internal static class AbsoluteTarget
 {

@@ -20,15 +20,26 @@ internal static partial class GatewayLog
     [LoggerMessage(3003, LogLevel.Warning, "Tokens come to {Gateway} unencrypted: there is no {Missing}")]
     public static partial void TokensUnencrypted(this ILogger log, Uri gateway, string missing);
 
-    [LoggerMessage(3004, LogLevel.Warning, "Closed the connection that was idle for longest, for a new one: mesh.gateway.limits.max-connections is {Most}")]
+    [LoggerMessage(
+        3004,
+        LogLevel.Warning,
+        "Closed the connection that was idle for longest, for a new one: mesh.gateway.limits.max-connections is {Most}")]
     public static partial void GatewayDisplaced(this ILogger log, int most);
 
     [LoggerMessage(3005, LogLevel.Warning, "A request to {Upstream} failed ({Cause}): {Why}")]
     public static partial void ForwardFailed(this ILogger log, string upstream, string cause, string why);
 
-    [LoggerMessage(3006, LogLevel.Warning, "Nobody may use {Gateway}: nobody has a token (mesh.access.tokens, mesh.gateway.jwt), and without one it is for development on this machine only; mesh.gateway.anonymous = on lets everybody do everything")]
+    [LoggerMessage(
+        3006,
+        LogLevel.Warning,
+        "Nobody may use {Gateway}: nobody has a token (mesh.access.tokens, mesh.gateway.jwt), "
+        + "and without one it is for development on this machine only; mesh.gateway.anonymous = on lets everybody do everything")]
     public static partial void GatewayClosed(this ILogger log, Uri gateway);
 
-    [LoggerMessage(3007, LogLevel.Information, "Local callers have full access at {Gateway}, for development only; in other environments than Development callers need tokens (mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on")]
+    [LoggerMessage(
+        3007,
+        LogLevel.Information,
+        "Local callers have full access at {Gateway}, for development only; in other environments than Development callers need tokens "
+        + "(mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on")]
     public static partial void GatewayInDevelopment(this ILogger log, Uri gateway);
 }

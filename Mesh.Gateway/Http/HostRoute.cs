@@ -28,5 +28,6 @@ internal static class HostRoute
         return HasSuffix(name) ? name[..^UpstreamDefinition.HostSuffix.Length].ToString() : host;
     }
 
-    private static bool HasSuffix(ReadOnlySpan<char> host) => host.EndsWith(UpstreamDefinition.HostSuffix, StringComparison.OrdinalIgnoreCase);
+    private static bool HasSuffix(ReadOnlySpan<char> host) =>
+        host.EndsWith(UpstreamDefinition.HostSuffix, StringComparison.OrdinalIgnoreCase);
 }

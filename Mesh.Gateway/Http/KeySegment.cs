@@ -11,7 +11,8 @@ internal static class KeySegment
     /// <param name="segment">The segment, without slashes.</param>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="fault">Otherwise what is wrong with it.</param>
-    internal static bool TryDecode(ReadOnlySpan<char> segment, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+    internal static bool TryDecode(
+        ReadOnlySpan<char> segment, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
     {
         key = null;
         Span<byte> bytes = stackalloc byte[RequestKey.MaxBytes];

@@ -37,7 +37,8 @@ internal sealed class GatewaySpans(double sample)
         using var span = Source.StartActivity(method, ActivityKind.Server, trace);
         await next(context);
         var route = (context.GetEndpoint() as RouteEndpoint)?.RoutePattern.RawText;
-        span?.SetTag("http.request.method", method).SetTag("http.route", route).SetTag("http.response.status_code", context.Response.StatusCode);
+        span?.SetTag("http.request.method", method).SetTag("http.route", route)
+            .SetTag("http.response.status_code", context.Response.StatusCode);
         if (span is not null && route is not null)
         {
             span.DisplayName = $"{method} {route}";

@@ -93,7 +93,8 @@ internal static class QueryArguments
         json.WriteEndArray();
     }
 
-    private static bool IsNamed(ContractParameter parameter, string name) => string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase);
+    private static bool IsNamed(ContractParameter parameter, string name) =>
+        string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Numbers can be read from texts; booleans can't, nor can numbers in options of F#.</summary>
     private static void WriteValue(Utf8JsonWriter json, Type type, string? value)
@@ -103,7 +104,8 @@ internal static class QueryArguments
         {
             json.WriteBooleanValue(flag);
         }
-        else if (plain != type && Nullable.GetUnderlyingType(type) is null && Type.GetTypeCode(plain) is >= TypeCode.SByte and <= TypeCode.Decimal
+        else if (plain != type && Nullable.GetUnderlyingType(type) is null
+            && Type.GetTypeCode(plain) is >= TypeCode.SByte and <= TypeCode.Decimal
             && IsNumber(value))
         {
             json.WriteRawValue(value!, skipInputValidation: true);

@@ -73,7 +73,8 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             StatusCodes.Status405MethodNotAllowed,
             "method-not-allowed",
             contract is null
-                ? $"This node does not offer {service}, and can't know whether {name} changes something; wanted POST, or a node that offers it."
+                ? $"This node does not offer {service}, and can't know whether {name} changes something; wanted POST, "
+                    + $"or a node that offers it."
                 : $"{service}'s method {name} is not marked [ReadOnly]; wanted POST."));
     }
 

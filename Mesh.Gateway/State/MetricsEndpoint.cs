@@ -13,7 +13,8 @@ internal static class MetricsEndpoint
     private const string Runtime = "System.Runtime";
 
     internal static void AddMeshMetrics(this IServiceCollection services) => services
-        .ConfigureOpenTelemetryMeterProvider((provider, metrics) => metrics.AddView(OfThisNode(provider.GetRequiredService<IMeterFactory>())))
+        .ConfigureOpenTelemetryMeterProvider(
+            (provider, metrics) => metrics.AddView(OfThisNode(provider.GetRequiredService<IMeterFactory>())))
         .AddOpenTelemetry()
         .WithMetrics(metrics => metrics
             .AddMeter(MeshMeters.All)

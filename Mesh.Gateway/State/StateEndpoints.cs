@@ -13,7 +13,8 @@ internal static class StateEndpoints
         app.MapGet("/v1/members", (RequestDelegate)(context => MembersAsync(context, state()))).WithMetadata(GatewayPolicies.Read);
         app.MapGet("/v1/services", (RequestDelegate)(context => ServicesAsync(context, state()))).WithMetadata(GatewayPolicies.Read);
         app.MapGet("/v1/rings/{service}", (RequestDelegate)(context => RingAsync(context, state()))).WithMetadata(GatewayPolicies.Read);
-        app.MapGet("/v1/routes/{service}/{key}", (RequestDelegate)(context => RouteAsync(context, state()))).WithMetadata(GatewayPolicies.Read);
+        app.MapGet("/v1/routes/{service}/{key}", (RequestDelegate)(context => RouteAsync(context, state())))
+            .WithMetadata(GatewayPolicies.Read);
     }
 
     private static Task MembersAsync(HttpContext context, IMeshState state) =>

@@ -37,7 +37,8 @@ internal sealed class NodeCommandLine
 
     private readonly Option<bool> _schema = new("--state-schema")
     {
-        Description = "Print the SQL that makes or updates Mesh's tables in PostgreSQL, for databases in which nodes may not do so themselves.",
+        Description =
+            "Print the SQL that makes or updates Mesh's tables in PostgreSQL, for databases in which nodes may not do so themselves.",
     };
 
     private readonly Option<string?> _export = new("--state-export")
@@ -90,7 +91,8 @@ internal sealed class NodeCommandLine
             return null;
         }
 
-        if (Uri.TryCreate(token.Value, UriKind.Absolute, out var url) && (url.Scheme == Uri.UriSchemeHttp || url.Scheme == Uri.UriSchemeHttps))
+        if (Uri.TryCreate(token.Value, UriKind.Absolute, out var url)
+            && (url.Scheme == Uri.UriSchemeHttp || url.Scheme == Uri.UriSchemeHttps))
         {
             return url;
         }

@@ -28,14 +28,16 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 : await ExportAsync(arguments.File).ConfigureAwait(false);
             await around.Out.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{keys} keys and {messages} messages: from {(arguments.IsImport ? arguments.File : Name)} to {(arguments.IsImport ? Name : arguments.File)}"))
+                $"{keys} keys and {messages} messages: from {(arguments.IsImport ? arguments.File : Name)} to "
+                + $"{(arguments.IsImport ? Name : arguments.File)}"))
                 .ConfigureAwait(false);
             return 0;
         }
         catch (Exception fault) when (fault is StoreRefusedException or StoreUnavailableException or DatabaseException
             or FormatException or IOException or UnauthorizedAccessException)
         {
-            await around.Error.WriteLineAsync($"Nothing was {(arguments.IsImport ? "imported" : "exported")}: {fault.Message}").ConfigureAwait(false);
+            await around.Error.WriteLineAsync($"Nothing was {(arguments.IsImport ? "imported" : "exported")}: {fault.Message}")
+                .ConfigureAwait(false);
             return 1;
         }
     }

@@ -53,7 +53,8 @@ internal sealed class JsonLogFormatter(NodePlan plan, TimeProvider clock) : Cons
         json.WriteString("message", line.Message);
         if (line.Source != LogLineFactory.Akka)
         {
-            WriteValues(json, values.Where(value => value.Key != Template)); // Akka's values have numbers for names, and are all in the message
+            // Akka's values have numbers for names, and are all in the message.
+            WriteValues(json, values.Where(value => value.Key != Template));
         }
 
         WriteText(json, "exception", line.Exception);

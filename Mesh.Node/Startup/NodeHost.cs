@@ -168,7 +168,8 @@ internal sealed class NodeHost : IAsyncDisposable
     /// </summary>
     private async Task<Done> CloseGatewayAsync()
     {
-        await _app.Services.GetRequiredService<DashboardHost>().StopAsync().ConfigureAwait(false); // its connections never end by themselves
+        // Its connections never end by themselves.
+        await _app.Services.GetRequiredService<DashboardHost>().StopAsync().ConfigureAwait(false);
         _app.Services.GetRequiredService<EventStreams>().End(); // neither do event streams
         using var timeout = new CancellationTokenSource(GatewayTimeout);
         await _app.Services.GetRequiredService<IServer>().StopAsync(timeout.Token).ConfigureAwait(false);

@@ -12,8 +12,8 @@ internal static class NodeLog
     private const string AspNetCore = "Microsoft";
 
     /// <summary>
-    /// Adds the log, with events of <c>mesh.log.level</c> and above, which can change while the node runs. Akka.NET logs only its warnings, unless
-    /// the deployment sets <c>akka.loglevel</c>.
+    /// Adds the log, with events of <c>mesh.log.level</c> and above, which can change while the node runs. Akka.NET logs only its warnings,
+    /// unless the deployment sets <c>akka.loglevel</c>.
     /// </summary>
     internal static void AddNodeLog(this ILoggingBuilder logging, NodePlan plan)
     {

@@ -26,7 +26,8 @@ internal sealed record NodePlan(Config Config, MeshOptions Options, GatewayOptio
 
     /// <summary>The addresses of this node's gateway, for the detection of forwarding loops.</summary>
     internal GatewayEntry GatewayEntry => new(
-        [.. new[] { Gateway.Host, Options.Node.Hostname }.Where(host => host is not ("0.0.0.0" or "::")).Distinct(HostName.Comparer)], Gateway.Ports);
+        [.. new[] { Gateway.Host, Options.Node.Hostname }
+            .Where(host => host is not ("0.0.0.0" or "::")).Distinct(HostName.Comparer)], Gateway.Ports);
 
     /// <summary>Each endpoint that the node will listen on, with its configuration keys.</summary>
     internal IEnumerable<ListeningPort> Endpoints =>

@@ -70,7 +70,8 @@ internal static class NodePlans
             OptionsValidator.PortsDiffer(settings, ports[0], ports[1]);
         }
 
-        faults = [.. faults, .. settings.Faults, .. options is null ? [] : NodeCertificates.Read(options.Tls, options.Node, TimeProvider.System).Faults];
+        faults = [.. faults, .. settings.Faults, .. options is null ? []
+            : NodeCertificates.Read(options.Tls, options.Node, TimeProvider.System).Faults];
         return options is null || !faults.IsEmpty ? (null, faults) : (new NodePlan(config, options, gateway, telemetry), []);
     }
 
@@ -102,7 +103,9 @@ internal static class NodePlans
 
     /// <summary>All nodes of this process share one SQLite file: their keys move between them. By default they do so anyway.</summary>
     private static string StoreOf(StateOptions state) =>
-        state is { Kind: StateStoreKind.Sqlite, IsDefault: false } ? $"state.directory = {SettingsTree.Quote(state.Location)}" : string.Empty;
+        state is { Kind: StateStoreKind.Sqlite, IsDefault: false }
+            ? $"state.directory = {SettingsTree.Quote(state.Location)}"
+            : string.Empty;
 
     private static int PortOf(int first, int number) => first + (PortStep * (number - 1));
 }

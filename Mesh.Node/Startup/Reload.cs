@@ -11,15 +11,16 @@ namespace Mesh.Node.Startup;
 internal delegate (ImmutableArray<NodePlan> Plans, ImmutableArray<string> Faults) ReadPlans();
 
 /// <summary>
-/// Reloads the configuration on SIGHUP, and replaces the upstreams, the tokens, the level of the log and the gateway's certificate. If there are
-/// faults, they are logged and nothing changes; one of them is an exposed pbm host that no token gives access to. Other changed
+/// Reloads the configuration on SIGHUP, and replaces the upstreams, the tokens, the level of the log and the gateway's certificate. If
+/// there are faults, they are logged and nothing changes; one of them is an exposed pbm host that no token gives access to. Other changed
 /// settings are logged, and apply at the next start.
 /// </summary>
 internal sealed class Reload : IDisposable
 {
     private const string Log = "Mesh.Configuration";
     private const int MaxKeys = 10;
-    private static readonly ImmutableArray<string> AppliedAtOnce = ["mesh.upstreams", "mesh.upstream-defaults", "mesh.access", "mesh.log.level"];
+    private static readonly ImmutableArray<string> AppliedAtOnce =
+        ["mesh.upstreams", "mesh.upstream-defaults", "mesh.access", "mesh.log.level"];
 
     private readonly ImmutableArray<NodeHost> _hosts;
     private readonly ReadPlans _read;
@@ -61,7 +62,8 @@ internal sealed class Reload : IDisposable
         plan is null
             ? [$"mesh.node.name is another than {host.Plan.Name}; it must be the same until the next start."]
             : host.Plan.Options.Pbm.IsExposed && !PbmOptionsValidator.AnyForPbm(plan.Options.Tokens)
-                ? [$"nobody has a token for pbm any more, which listens on {host.Plan.Options.Pbm.Host} until the next start; there must be one."]
+                ? [$"nobody has a token for pbm any more, which listens on {host.Plan.Options.Pbm.Host} until the next start; "
+                    + $"there must be one."]
                 : [];
 
     private static void Apply(NodeHost host, NodePlan plan, ILogger log)

@@ -11,7 +11,8 @@ internal static class Export
     internal static void AddMeshExport(this IServiceCollection services, TelemetryOptions options, string node)
     {
         var telemetry = services.AddOpenTelemetry().ConfigureResource(resource => resource.AddService(
-            "mesh", serviceVersion: typeof(Export).Assembly.GetName().Version?.ToString(3), autoGenerateServiceInstanceId: false, serviceInstanceId: node));
+            "mesh", serviceVersion: typeof(Export).Assembly.GetName().Version?.ToString(3),
+            autoGenerateServiceInstanceId: false, serviceInstanceId: node));
         if (options.Endpoint is null)
         {
             return;

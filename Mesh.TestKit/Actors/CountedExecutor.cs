@@ -22,5 +22,6 @@ internal sealed class CountedExecutor(string id, NodeParts node) : ExecutorServi
 internal sealed class CountedExecutorConfigurator(Config config, IDispatcherPrerequisites prerequisites)
     : ExecutorServiceConfigurator(config, prerequisites)
 {
-    public override ExecutorService Produce(string id) => new CountedExecutor(id, NodeParts.Of(Prerequisites.Settings.Config.GetConfig("akka")));
+    public override ExecutorService Produce(string id) =>
+        new CountedExecutor(id, NodeParts.Of(Prerequisites.Settings.Config.GetConfig("akka")));
 }

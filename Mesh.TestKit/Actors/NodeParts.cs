@@ -7,8 +7,8 @@ namespace Mesh.TestKit.Actors;
 
 /// <summary>What the test kit gives one start of a node in place of time, threads and sockets.</summary>
 /// <remarks>
-/// Akka creates its scheduler, executors, failure detectors and transport by the names of their types. They find their node's parts by an id
-/// in the configuration.
+/// Akka creates its scheduler, executors, failure detectors and transport by the names of their types. They find their node's parts by an
+/// id in the configuration.
 /// </remarks>
 internal sealed class NodeParts : IDisposable
 {

@@ -27,11 +27,13 @@ public sealed class FakeMessages : IMessages
     {
     }
 
-    private FakeMessages(JsonSerializerOptions json) => _messages = new(new RequestAccess(isReadOnly: false), MaxBytes, static _ => null, json);
+    private FakeMessages(JsonSerializerOptions json) =>
+        _messages = new(new RequestAccess(isReadOnly: false), MaxBytes, static _ => null, json);
 
     /// <summary>What was sent, in its order.</summary>
     public IReadOnlyList<SentMessage> Sent =>
-        [.. _messages.TakeAll().Select(sent => new SentMessage(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body)))];
+        [.. _messages.TakeAll()
+            .Select(sent => new SentMessage(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body)))];
 
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)

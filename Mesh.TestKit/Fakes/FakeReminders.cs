@@ -35,7 +35,8 @@ public sealed class FakeReminders<T> : IReminders<T>
     {
         ArgumentNullException.ThrowIfNull(clock);
         _contract = MeshContract.Of<T>(json);
-        _reminders = RequestReminders.Of(_contract).Begin(new RequestAccess(isReadOnly: false), ReminderSet.Empty, version: 0, clock, FakeMessages.MaxBytes);
+        _reminders = RequestReminders.Of(_contract)
+            .Begin(new RequestAccess(isReadOnly: false), ReminderSet.Empty, version: 0, clock, FakeMessages.MaxBytes);
     }
 
     /// <inheritdoc/>
@@ -61,7 +62,8 @@ public sealed class FakeReminders<T> : IReminders<T>
         ArgumentNullException.ThrowIfNull(service);
         if (!_reminders.Current.All.TryGetValue(name, out var reminder))
         {
-            throw new ArgumentException($"There is no reminder '{name}'. There is: {(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
+            throw new ArgumentException(
+                $"There is no reminder '{name}'. There is: {(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
         }
 
         Cancel(name);

@@ -4,10 +4,12 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>The state of a key, for a test that creates a service with <c>new</c>. What the service has left is in <see cref="Value"/>.</summary>
+/// <summary>
+/// The state of a key, for a test that creates a service with <c>new</c>. What the service has left is in <see cref="Value"/>.
+/// </summary>
 /// <remarks>
-/// It is one object, also after a method that throws; a node would go on with the state from before. Tests with a <see cref="MeshTestCluster"/>
-/// show that.
+/// It is one object, also after a method that throws; a node would go on with the state from before. Tests with a
+/// <see cref="MeshTestCluster"/> show that.
 /// </remarks>
 /// <typeparam name="T">See <see cref="IState{T}"/>.</typeparam>
 [Experimental("MESH001")]
@@ -18,7 +20,9 @@ public sealed class FakeState<T> : IState<T>
 
     /// <summary>Creates the state of a key.</summary>
     /// <param name="value">What the key has; null for nothing yet.</param>
-    /// <exception cref="ArgumentException">JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.</exception>
+    /// <exception cref="ArgumentException">
+    /// JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.
+    /// </exception>
     [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released like this, before the one below.")]
     public FakeState(T? value = null)
         : this(value, ContractJson.Options)
@@ -28,7 +32,9 @@ public sealed class FakeState<T> : IState<T>
     /// <summary>Creates the state of a key, for types that need more than the default JSON.</summary>
     /// <param name="value">What the key has; null for nothing yet.</param>
     /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
-    /// <exception cref="ArgumentException">JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.</exception>
+    /// <exception cref="ArgumentException">
+    /// JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.
+    /// </exception>
     public FakeState(T? value, Action<JsonSerializerOptions> configureJson)
         : this(value, ContractJson.With(configureJson))
     {

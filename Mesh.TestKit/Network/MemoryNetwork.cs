@@ -13,7 +13,9 @@ internal sealed class MemoryNetwork(PendingWork work)
     private readonly ConcurrentDictionary<int, IControlPlane> _controlPlanes = new(); // by port
     private readonly ConcurrentDictionary<int, Func<ConnectionContext, Task>> _dataPlanes = new();
     private readonly HashSet<(int, int)> _cuts = []; // by the ports of control planes, the lower first
-    private readonly HashSet<IBreakable> _connections = new(ReferenceEqualityComparer.Instance); // associations are equal if their addresses are
+
+    // Associations are equal if their addresses are.
+    private readonly HashSet<IBreakable> _connections = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>A data plane has the port behind that of its control plane.</summary>
     public static int DataPortOf(int port) => port + 1;

@@ -28,7 +28,8 @@ internal sealed class NodeLog(string node, NodeLife life, ClusterLog log, TimePr
             {
                 log.Add(string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{clock.GetUtcNow():HH:mm:ss.fff} {node} {logLevel} {category}: {message}{(exception is null ? "" : $" {exception}")}"));
+                    $"{clock.GetUtcNow():HH:mm:ss.fff} {node} {logLevel} {category}: "
+                    + $"{message}{(exception is null ? "" : $" {exception}")}"));
             }
         }
 

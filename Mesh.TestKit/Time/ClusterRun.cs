@@ -9,16 +9,16 @@ internal sealed class ClusterRun(ClusterTime time, PendingWork work) : IDisposab
     private readonly SemaphoreSlim _turn = new(1);
 
     /// <summary>
-    /// How long a step waits, in real time, for what still runs: some of it blocks its thread until time goes on. Longer than the step, so that
-    /// time never passes faster than a busy machine works.
+    /// How long a step waits, in real time, for what still runs: some of it blocks its thread until time goes on. Longer than the step, so
+    /// that time never passes faster than a busy machine works.
     /// </summary>
     private static readonly TimeSpan StepTimeout = 2 * Step;
 
     /// <summary>Lets time pass until nothing is missing.</summary>
     /// <param name="missing">Returns what is missing; null when nothing is.</param>
     /// <param name="most">
-    /// How much of the cluster's time is enough, and passes at once. After that it passes as fast as real time: something takes long that is not
-    /// counted, for example a service that closes its files.
+    /// How much of the cluster's time is enough, and passes at once. After that it passes as fast as real time: something takes long that
+    /// is not counted, for example a service that closes its files.
     /// </param>
     /// <param name="timeout">How much real time may pass.</param>
     /// <returns>What is still missing; null when nothing is.</returns>

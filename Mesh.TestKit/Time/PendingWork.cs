@@ -23,7 +23,9 @@ internal sealed class PendingWork
     /// <summary>The minimum real time for those rounds: on a busy machine, other threads may wait this long to be scheduled.</summary>
     private static readonly TimeSpan MinExpectingTime = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long to wait at most, in real time, for what is expected: a message may wait for the test's clock, as its service does.</summary>
+    /// <summary>
+    /// How long to wait at most, in real time, for what is expected: a message may wait for the test's clock, as its service does.
+    /// </summary>
     private static readonly TimeSpan MostExpected = TimeSpan.FromSeconds(1);
 
     [ThreadStatic]
@@ -71,7 +73,9 @@ internal sealed class PendingWork
         var compiled = 0L;
         var quietSince = TimeSpan.Zero;
         for (var (rounds, before) = (0, -1L);
-            rounds < QuietRounds || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < MinExpectingTime) && IsMoreExpected());)
+            rounds < QuietRounds
+            || ((rounds < ExpectingRounds || TimeProvider.System.GetElapsedTime(began) - quietSince < MinExpectingTime)
+                && IsMoreExpected());)
         {
             var waited = TimeProvider.System.GetElapsedTime(began);
             if (rounds >= QuietRounds && waited > MostExpected)

@@ -3,13 +3,14 @@ using System.Collections.Immutable;
 namespace Mesh.TestKit.Time;
 
 /// <summary>
-/// A clock that moves when any of several clocks does. When one of them jumps, a periodic timer fires once, not for each period. Thread-safe.
+/// A clock that moves when any of several clocks does. When one of them jumps, a periodic timer fires once, not for each period.
+/// Thread-safe.
 /// </summary>
 internal sealed class SummedTime : TimeProvider
 {
     /// <summary>
-    /// Timers of the system are this exact; a shorter wait would only repeat. And with none, a fake clock would call back at once, under the
-    /// timer's lock.
+    /// Timers of the system are this exact; a shorter wait would only repeat. And with none, a fake clock would call back at once, under
+    /// the timer's lock.
     /// </summary>
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);
 

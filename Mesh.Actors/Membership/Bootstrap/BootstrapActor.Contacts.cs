@@ -39,7 +39,10 @@ internal sealed partial class BootstrapActor
     {
         if (_self.Database is not null && !_isDatabaseKnown)
         {
-            var older = _cluster.State.Members.Where(member => member.IsOlderThan(_cluster.SelfMember)).Select(member => member.Address).ToHashSet();
+            var older = _cluster.State.Members
+                .Where(member => member.IsOlderThan(_cluster.SelfMember))
+                .Select(member => member.Address)
+                .ToHashSet();
             _databaseChecker = Members.FirstOrDefault(member => member is { Status: MemberStatus.Up, Reachable: true }
                 && member.Store == self.Store && member.TablesVersion >= self.TablesVersion && older.Contains(member.Address))?.Address;
             if (_databaseChecker is { } checker)

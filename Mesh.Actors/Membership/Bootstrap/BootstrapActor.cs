@@ -94,7 +94,9 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
     {
         Learn(asker.Address);
         FollowVoters();
-        var (answer, down) = new JoinPolicy(_self, Members, IsMember ? CurrentStatus() : null, _state.VoteAt(Now), _state.IsCommitted, _host.IsSuspect).Answer(asker);
+        var (answer, down) =
+            new JoinPolicy(_self, Members, IsMember ? CurrentStatus() : null, _state.VoteAt(Now), _state.IsCommitted, _host.IsSuspect)
+                .Answer(asker);
         if (answer is not null)
         {
             Sender.Tell(answer);
@@ -262,7 +264,8 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         }
         else if (message is ClusterAnnouncement && other.Id != _host.ClusterId)
         {
-            Sender.Tell(new InCluster(_self.Incarnation, CurrentStatus()) { Voters = _self.ChangedVoters }); // the other side must end, and learns it from this reply
+            // The other side must end, and learns it from this reply.
+            Sender.Tell(new InCluster(_self.Incarnation, CurrentStatus()) { Voters = _self.ChangedVoters });
         }
     }
 

@@ -39,7 +39,8 @@ internal sealed record JoinPolicy(
         {
             // A suspicion may pass; a member that the cluster itself can't reach stays away for seconds at least. Without a reachable
             // majority of voters, this side may be the one that is partitioned off.
-            var isLost = Status is { HasQuorum: true } && !holder.Reachable && holder.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
+            var isLost = Status is { HasQuorum: true } && !holder.Reachable
+                && holder.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
             var wait = new Wait($"the name {asker.Name} is held by a node at {Voters.AddressOf(holder.Address)} that is not well");
             return (wait, isLost ? holder.Address : null);
         }
@@ -70,11 +71,12 @@ internal sealed record JoinPolicy(
 
         if (Self.List > 0 && asker.List is null)
         {
-            yield return $"this program is older than Mesh 0.8.0; it must be 0.8.0 or later, since the voters have changed: they are {List(Self.Seeds)} by the word of {Self}.";
+            yield return $"this program is older than Mesh 0.8.0; it must be 0.8.0 or later, since the voters have changed: "
+                + $"they are {List(Self.Seeds)} by the word of {Self}.";
         }
 
-        // Each node counts leases and fences by its own list. The order matters only to nodes that form a cluster. If the lists have different
-        // numbers, the node with the older one learns the other.
+        // Each node counts leases and fences by its own list. The order matters only to nodes that form a cluster. If the lists have
+        // different numbers, the node with the older one learns the other.
         var isVoter = asker.Seeds.Contains(asker.Address) || Self.Seeds.Contains(asker.Address);
         var differs = isVoter ? !asker.Seeds.SequenceEqual(Self.Seeds) : !asker.Seeds.ToHashSet().SetEquals(Self.Seeds);
         if (differs && (asker.List ?? 0) == (Self.List ?? 0))

@@ -11,7 +11,8 @@ namespace Mesh.Membership;
 internal sealed class DowningActor : ReceiveActor
 {
     /// <summary>Has an effect only where the deployment names no strategy of its own.</summary>
-    private static readonly Config ByList = ConfigurationFactory.ParseString("akka.cluster.split-brain-resolver.active-strategy = lease-majority");
+    private static readonly Config ByList =
+        ConfigurationFactory.ParseString("akka.cluster.split-brain-resolver.active-strategy = lease-majority");
 
     private readonly Quorum _voters;
     private readonly Cluster _cluster;

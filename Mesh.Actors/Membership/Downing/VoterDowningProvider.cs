@@ -5,7 +5,8 @@ using Akka.Cluster.SBR;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Akka's split brain resolver, started again when the voters change for the first time. Created by Akka: <c>akka.cluster.downing-provider-class</c>.
+/// Akka's split brain resolver, started again when the voters change for the first time. Created by Akka:
+/// <c>akka.cluster.downing-provider-class</c>.
 /// </summary>
 /// <remarks>See <c>docs/decisions/0027-voters-that-change.md</c>.</remarks>
 internal sealed class VoterDowningProvider(ActorSystem system, Cluster cluster) : IDowningProvider

@@ -10,7 +10,8 @@ internal sealed partial record Handover
 
     /// <summary>Whether this node may serve keys that it was not allowed to serve before.</summary>
     public bool ServesMoreThan(Handover before) =>
-        (IsSettled && (!before.IsSettled || before.Rings != Rings)) || (!IsSettled && _withheld is not null && _withheld != before._withheld);
+        (IsSettled && (!before.IsSettled || before.Rings != Rings))
+        || (!IsSettled && _withheld is not null && _withheld != before._withheld);
 
     /// <summary>Whether this node has released all keys except a few that it can list.</summary>
     private bool IsPartlyReleased => _busy is not null && !_hasLeft && _departed.IsEmpty;
@@ -26,7 +27,8 @@ internal sealed partial record Handover
             return this;
         }
 
-        if ((_silent is { } known && WithheldBy(known) is null ? known : Partners.FirstOrDefault(node => WithheldBy(node) is null)) is { } silent)
+        if ((_silent is { } known && WithheldBy(known) is null ? known : Partners.FirstOrDefault(node => WithheldBy(node) is null))
+            is { } silent)
         {
             return _silent == silent ? this : this with { _silent = silent };
         }

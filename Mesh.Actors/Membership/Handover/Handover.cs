@@ -16,7 +16,9 @@ internal sealed partial record Handover
     private readonly NodeIdentity _self;
     private readonly bool _releaseBeforeGain;
     private IncarnationRing _ring;
-    private ImmutableArray<IncarnationRing> _recentRings = []; // from the ring of the last settlement to the current one; empty: no key is kept
+
+    // From the ring of the last settlement to the current one; empty: no key is kept.
+    private ImmutableArray<IncarnationRing> _recentRings = [];
     private ImmutableHashSet<NodeIdentity> _present = []; // the other members that offer the service, whatever their status
     private ImmutableHashSet<NodeIdentity> _departed = []; // nodes that left a ring, and may still be active
     private ImmutableHashSet<NodeIdentity> _cleared = []; // present members that left a ring, and are not active
@@ -53,7 +55,8 @@ internal sealed partial record Handover
     public bool IsSettled { get; private init; }
 
     /// <summary>The state to publish to peers.</summary>
-    public RingState ToPublish => new(Service, _ring.Digest, RingTerm, IsReleased) { Busy = IsReleased || !IsPartlyReleased ? null : _busy };
+    public RingState ToPublish =>
+        new(Service, _ring.Digest, RingTerm, IsReleased) { Busy = IsReleased || !IsPartlyReleased ? null : _busy };
 
     /// <summary>Removed nodes whose leases must expire; see <see cref="WithFenceExpired"/>.</summary>
     public IEnumerable<NodeIdentity> Unfenced => _departed.Except(_present);
@@ -90,7 +93,9 @@ internal sealed partial record Handover
             return KeyOwnership.NotOwner;
         }
 
-        return IsSettled || KeptSinceSettlement(position) || _withheld?.Contains(position) == false ? KeyOwnership.Serve : KeyOwnership.Gaining;
+        return IsSettled || KeptSinceSettlement(position) || _withheld?.Contains(position) == false
+            ? KeyOwnership.Serve
+            : KeyOwnership.Gaining;
     }
 
     /// <summary>

@@ -45,7 +45,9 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>Whether this node may serve a key: its own, or that of a silent node.</summary>
     public bool MayServeAt(ulong position) => OwnershipAt(position) == KeyOwnership.Serve || MayStandInAt(position);
 
-    /// <summary>Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent.</summary>
+    /// <summary>
+    /// Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent.
+    /// </summary>
     public bool MayStandInAt(ulong position) => Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
 
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>

@@ -176,8 +176,10 @@ internal sealed class LeaseGrantor
         lock (_gate)
         {
             _entitled = entitled;
-            _others = [.. view.Members.Select(member => member.Identity).Where(member => member != view.Self?.Identity && member.CanBeRelayed)];
-            foreach (var member in view.Members.Where(member => member.Status == MemberStatus.Down && member.Identity != view.Self?.Identity))
+            _others = [.. view.Members.Select(member => member.Identity)
+                .Where(member => member != view.Self?.Identity && member.CanBeRelayed)];
+            foreach (var member in view.Members
+                .Where(member => member.Status == MemberStatus.Down && member.Identity != view.Self?.Identity))
             {
                 FenceLocked(member.Identity, now);
             }

@@ -12,10 +12,14 @@ internal static partial class LeaseLog
     [LoggerMessage(
         1301,
         LogLevel.Warning,
-        "This node has lost its lease: {Answering} of {Voters} voters answer; silent: {Silent}. It starts no strict work, and ends if it gets none within {ExitAfter}")]
+        "This node has lost its lease: {Answering} of {Voters} voters answer; silent: {Silent}. It starts no strict work, "
+        + "and ends if it gets none within {ExitAfter}")]
     public static partial void LeaseLost(this ILogger log, int answering, int voters, string silent, TimeSpan exitAfter);
 
-    [LoggerMessage(1302, LogLevel.Warning, "Voter {Voter} has been missing {Since}; {Answering} of {Voters} voters answer, and {Majority} are needed. {Advice}")]
+    [LoggerMessage(
+        1302,
+        LogLevel.Warning,
+        "Voter {Voter} has been missing {Since}; {Answering} of {Voters} voters answer, and {Majority} are needed. {Advice}")]
     public static partial void VoterMissing(
         this ILogger log, HostPort voter, string since, int answering, int voters, int majority, string advice);
 
@@ -28,6 +32,9 @@ internal static partial class LeaseLog
     [LoggerMessage(1305, LogLevel.Warning, "The voters have changed, and this node can't store that: {Fault}")]
     public static partial void VotersUnstored(this ILogger log, string fault);
 
-    [LoggerMessage(1306, LogLevel.Information, "The voters are {Voters} (list {Number}), as this node has stored; mesh.node.seeds only says whom to ask for a cluster")]
+    [LoggerMessage(
+        1306,
+        LogLevel.Information,
+        "The voters are {Voters} (list {Number}), as this node has stored; mesh.node.seeds only says whom to ask for a cluster")]
     public static partial void VotersKnown(this ILogger log, string voters, long number);
 }

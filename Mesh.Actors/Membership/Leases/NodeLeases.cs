@@ -19,7 +19,8 @@ internal sealed class NodeLeases
     /// <param name="isGuarded">False only in tests: the lease is then always held.</param>
     /// <param name="trustsClock">True only in tests: the node's clock alone then decides whether it may answer from memory.</param>
     public NodeLeases(
-        NodeOptions node, LeaseOptions options, TimeProvider clock, bool formsAlone = false, bool isGuarded = true, bool trustsClock = false)
+        NodeOptions node, LeaseOptions options, TimeProvider clock, bool formsAlone = false, bool isGuarded = true,
+        bool trustsClock = false)
     {
         TrustsClock = trustsClock;
         _clock = clock;
@@ -81,6 +82,9 @@ internal sealed class NodeLeases
         Voters.Announce();
     }
 
-    /// <summary>Whether a voter's fences count for this node. Not if its next list may be two ahead: see <c>docs/decisions/0027-voters-that-change.md</c>.</summary>
+    /// <summary>
+    /// Whether a voter's fences count for this node. Not if its next list may be two ahead: see
+    /// <c>docs/decisions/0027-voters-that-change.md</c>.
+    /// </summary>
     public bool CountsFencesOf(NodeState voter) => !(voter.Voters?.Accepted > Voters.List.Number + 1);
 }

@@ -42,7 +42,9 @@ internal sealed class ReadConfirmations(Lease lease, Quorum voters, TimeProvider
     /// <summary>Whether the voters must be asked: not if this node is a majority by itself.</summary>
     public bool IsNeeded => isOn && lease.End != TimeSpan.MaxValue;
 
-    /// <summary>Whether a majority of voters has granted this node its lease since this call. Completes soon; false if too few answer.</summary>
+    /// <summary>
+    /// Whether a majority of voters has granted this node its lease since this call. Completes soon; false if too few answer.
+    /// </summary>
     public ValueTask<bool> ConfirmAsync()
     {
         if (!IsNeeded)

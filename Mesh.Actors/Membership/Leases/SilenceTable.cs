@@ -3,7 +3,9 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <summary>How long ago each voter granted its last lease to silent nodes. Voters report it when a ping asks for it. Thread-safe.</summary>
+/// <summary>
+/// How long ago each voter granted its last lease to silent nodes. Voters report it when a ping asks for it. Thread-safe.
+/// </summary>
 /// <param name="voters">The voters.</param>
 /// <param name="own">Makes the grants of this node while it is a voter; null if it never is.</param>
 internal sealed class SilenceTable(Quorum voters, LeaseGrantor? own)

@@ -1,6 +1,8 @@
 namespace Mesh.Membership;
 
-/// <summary>Decides whether a silent node has lost its right to answer from memory, so that another one may stand in for it. Pure.</summary>
+/// <summary>
+/// Decides whether a silent node has lost its right to answer from memory, so that another one may stand in for it. Pure.
+/// </summary>
 internal static class StandIn
 {
     /// <summary>Returns the last moment at which a node certainly had no <see cref="ReadLease"/>; null if none is known.</summary>

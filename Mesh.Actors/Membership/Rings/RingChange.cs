@@ -35,7 +35,8 @@ internal static class RingChange
         var moved = gains.Where(one => one.Gain > 0).Sum(one => one.Gain);
         return moved == 0
             ? "no key moves"
-            : $"{Percent(moved)} of the keys move, from {Format(gains.Where(one => one.Gain < 0))} to {Format(gains.Where(one => one.Gain > 0))}";
+            : $"{Percent(moved)} of the keys move, from {Format(gains.Where(one => one.Gain < 0))} to "
+                + $"{Format(gains.Where(one => one.Gain > 0))}";
     }
 
     private static Dictionary<string, double> Shares(Ring ring) => ring.Members

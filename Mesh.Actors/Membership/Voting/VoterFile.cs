@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Keeps a node's <see cref="VoterRecord"/> in a file of its directory. If the process or the machine stops during a write, the file is either the new
-/// one or the previous one. For one writer.
+/// Keeps a node's <see cref="VoterRecord"/> in a file of its directory. If the process or the machine stops during a write, the file is
+/// either the new one or the previous one. For one writer.
 /// </summary>
 /// <param name="directory">The directory, which need not exist; null if the node has no persistent one.</param>
 internal sealed class VoterFile(string? directory) : IVoterStore

@@ -29,5 +29,6 @@ internal sealed class HostPortConverter : JsonConverter<HostPort>
             ? new HostPort(text[..colon], port)
             : throw new JsonException("host:port is wanted");
 
-    public override void Write(Utf8JsonWriter writer, HostPort value, JsonSerializerOptions options) => writer.WriteStringValue(value.ToString());
+    public override void Write(Utf8JsonWriter writer, HostPort value, JsonSerializerOptions options) =>
+        writer.WriteStringValue(value.ToString());
 }

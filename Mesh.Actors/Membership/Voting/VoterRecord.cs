@@ -4,8 +4,8 @@ namespace Mesh.Membership;
 
 /// <summary>What a node knows and has promised about the voters. Stored before it is sent to any other node. Immutable.</summary>
 /// <remarks>
-/// The acceptor's side of Paxos, once for each number: the next list is agreed on when majorities of this one and of the next have accepted it in
-/// one ballot. See <see cref="VoterChange"/> for the proposer's side.
+/// The acceptor's side of Paxos, once for each number: the next list is agreed on when majorities of this one and of the next have accepted
+/// it in one ballot. See <see cref="VoterChange"/> for the proposer's side.
 /// </remarks>
 /// <param name="Voters">The list that the node uses: its number is agreed on.</param>
 /// <param name="Promised">The node accepts no lower ballot for the next list.</param>

@@ -24,7 +24,9 @@ internal sealed class VoterRegister
     /// <param name="leases">The node's leases, which follow this register's list.</param>
     /// <param name="states">Publishes the list.</param>
     /// <param name="store">Where the node keeps its record.</param>
-    /// <param name="window">How long a voter must have had a list before it accepts the next one; null for as long as a grant lasts.</param>
+    /// <param name="window">
+    /// How long a voter must have had a list before it accepts the next one; null for as long as a grant lasts.
+    /// </param>
     public VoterRegister(NodeContext node, NodeLeases leases, StateGossip states, IVoterStore store, TimeSpan? window = null)
     {
         (_node, _leases, _states, _store) = (node, leases, states, store);

@@ -96,7 +96,8 @@ internal static class ConfigKeyChecker
         var path = rest.Length == 0 ? upstream : $"{upstream}.{string.Join('.', rest)}";
         return ShapeFault(path, setting, rest is ["instances", var id, ..]
             ? [.. InstanceKeys.Select(key => $"{upstream}.instances.{id}.{key}")]
-            : [.. known.Where(key => IsBelow(key, UpstreamDefaults)).Select(key => upstream + key[UpstreamDefaults.Length..]), $"{upstream}.hosts", $"{upstream}.dns"]);
+            : [.. known.Where(key => IsBelow(key, UpstreamDefaults))
+                .Select(key => upstream + key[UpstreamDefaults.Length..]), $"{upstream}.hosts", $"{upstream}.dns"]);
     }
 
     // The error omits the value: it may be the token.

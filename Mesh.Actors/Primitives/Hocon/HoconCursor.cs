@@ -169,7 +169,8 @@ internal sealed partial class HoconCursor(string text)
         const int Digits = 4;
         var letter = Next();
         if (letter == 'u' && _at + Digits <= text.Length && ushort.TryParse(
-            text.AsSpan(_at, Digits), System.Globalization.NumberStyles.AllowHexSpecifier, System.Globalization.CultureInfo.InvariantCulture, out var code))
+            text.AsSpan(_at, Digits), System.Globalization.NumberStyles.AllowHexSpecifier,
+            System.Globalization.CultureInfo.InvariantCulture, out var code))
         {
             _at += Digits;
             return (char)code;

@@ -76,14 +76,16 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
 
         if (!isNamed)
         {
-            faults.Add(cursor.Line, parts.Count > 0 ? "has a key that ends with a '.'" : $"has a '{cursor.Current}' without a key before it");
+            faults.Add(
+                cursor.Line, parts.Count > 0 ? "has a key that ends with a '.'" : $"has a '{cursor.Current}' without a key before it");
             return null;
         }
 
         parts.Add(part.ToString());
 
         // JSON has no other way to write a path.
-        return isRoot && isQuoted && parts is [var path] && Roots.Any(root => path.StartsWith(root, StringComparison.Ordinal)) && !path.Contains("..", StringComparison.Ordinal)
+        return isRoot && isQuoted && parts is [var path] && Roots.Any(root => path.StartsWith(root, StringComparison.Ordinal))
+            && !path.Contains("..", StringComparison.Ordinal)
             ? [.. path.TrimEnd('.').Split('.')]
             : parts;
     }
@@ -143,10 +145,12 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
         var letter = cursor.Current;
         var fault = letter switch
         {
-            '$' when cursor.IsAt("${") => $"has {cursor.Reference()} as a part of a {(where == "key" ? where : "value")}; it must be the whole value of its key",
+            '$' when cursor.IsAt("${") =>
+                $"has {cursor.Reference()} as a part of a {(where == "key" ? where : "value")}; it must be the whole value of its key",
             '{' or '[' => $"has a '{letter}' behind a {where}; a comma or a new line must come first",
             '=' or ':' => $"has a '{letter}' in a {where}; it must be in quotes there",
-            '\u201C' or '\u201D' or '\u201E' or '\u2018' or '\u2019' or '\u00AB' or '\u00BB' => $"has {letter} for a quote; it must be '\"'",
+            '\u201C' or '\u201D' or '\u201E' or '\u2018' or '\u2019' or '\u00AB' or '\u00BB' =>
+                $"has {letter} for a quote; it must be '\"'",
             '\uFFFD' => NoUtf8,
             _ when Reserved.Contains(letter, StringComparison.Ordinal) => $"has a '{letter}' in a {where}; it must be in quotes there",
             _ => null,

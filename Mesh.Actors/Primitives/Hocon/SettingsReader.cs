@@ -117,7 +117,9 @@ internal sealed class SettingsReader(Config config, Config reference)
         least,
         most,
         orElse,
-        text => text.EndsWith("KB", StringComparison.Ordinal) ? ", in kB for 1,000 bytes or KiB for 1,024: KB can mean both" : string.Empty) ?? least);
+        text => text.EndsWith("KB", StringComparison.Ordinal)
+            ? ", in kB for 1,000 bytes or KiB for 1,024: KB can mean both"
+            : string.Empty) ?? least);
 
     /// <summary>Reads <c>on</c> or <c>off</c>.</summary>
     internal bool Flag(string path, string? orElse = null) => Parse<bool?>(
@@ -128,7 +130,8 @@ internal sealed class SettingsReader(Config config, Config reference)
 
     /// <summary>Reads one of the given words.</summary>
     internal string Choice(string path, ImmutableArray<string> words, string? orElse = null) =>
-        Parse(path, string.Join(" or ", words), text => words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)), orElse) ?? words[0];
+        Parse(path, string.Join(" or ", words), text => words.FirstOrDefault(word => word.Equals(text, StringComparison.OrdinalIgnoreCase)),
+            orElse) ?? words[0];
 
     /// <summary>Reads a list, or a text with comma-separated entries; ignores spaces around them.</summary>
     internal ImmutableArray<string> List(string path)

@@ -5,8 +5,8 @@ namespace Mesh.Primitives;
 /// Time is divided into ticks, as Akka's own scheduler has them: what is due runs at the end of its tick, and what is due in one
 /// tick runs together. Ticks without work don't exist.
 /// <para>
-/// Work that repeats at full seconds or fractions of them moves until it falls on the same ticks: each run is up to one tick later, until the
-/// time is a multiple of the fraction. So an idle node wakes a few times in a second for all that it repeats.
+/// Work that repeats at full seconds or fractions of them is shifted onto common ticks: each run is up to one tick later, until the
+/// time is a multiple of the fraction. So an idle node wakes only a few times a second for all its periodic work.
 /// </para>
 /// </remarks>
 /// <param name="tick">How late work may be.</param>

@@ -30,7 +30,8 @@ internal static partial class Redaction
 
     // Names of metrics start with mesh_, too; a token has 43 more characters. A private key may be URL-encoded or truncated.
     [GeneratedRegex(
-        @"(?<kept>\bBearer(?:\s|%20|\+)+)(?!\[redacted)[^\s""',;]+|mesh_[A-Za-z0-9_\-]{43,}|eyJ[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]*"
+        @"(?<kept>\bBearer(?:\s|%20|\+)+)(?!\[redacted)[^\s""',;]+|mesh_[A-Za-z0-9_\-]{43,}"
+            + @"|eyJ[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]*"
             + @"|-----BEGIN(?:[ A-Z]|%20|\+)*PRIVATE(?:[ A-Z]|%20|\+)*-----[^\-]*(?:-----END[ A-Z%20+]*-----)?",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Secret();

@@ -14,7 +14,8 @@ internal sealed class CertificateInventory
         meters.Create(MeshMeters.Certificates).CreateObservableGauge(
             "mesh.certificate.time_left",
             () => Certificates.Select(expiry => new Measurement<double>(
-                (expiry.Until - clock.GetUtcNow()).TotalSeconds, new("mesh.certificate.use", expiry.Use), new("mesh.certificate.name", expiry.Name))),
+                (expiry.Until - clock.GetUtcNow()).TotalSeconds, new("mesh.certificate.use", expiry.Use),
+                new("mesh.certificate.name", expiry.Name))),
             "s",
             "Time until a certificate that this node goes by ends; below zero when it has.");
     }

@@ -118,7 +118,8 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
         foreach (var expiry in ending.Where(expiry => !_warned.TryGetValue(expiry, out var last) || now - last >= WarningInterval))
         {
             _warned[expiry] = now;
-            _log.CertificateEnds(expiry.Name, expiry.Use, expiry.Until < now ? "ended" : "ends", expiry.Until.UtcDateTime, AdviceFor(expiry));
+            _log.CertificateEnds(
+                expiry.Name, expiry.Use, expiry.Until < now ? "ended" : "ends", expiry.Until.UtcDateTime, AdviceFor(expiry));
         }
     }
 
@@ -131,5 +132,6 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
 
     private static bool Differs(TlsMaterial one, TlsMaterial other) =>
         one.Own.Thumbprint != other.Own.Thumbprint
-        || !one.Authorities.Select(authority => authority.Thumbprint).SequenceEqual(other.Authorities.Select(authority => authority.Thumbprint));
+        || !one.Authorities.Select(authority => authority.Thumbprint)
+            .SequenceEqual(other.Authorities.Select(authority => authority.Thumbprint));
 }

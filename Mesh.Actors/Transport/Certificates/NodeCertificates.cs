@@ -21,7 +21,8 @@ internal static class NodeCertificates
             return (null, [$"mesh.tls: {fault}"]);
         }
 
-        var faults = FaultsOf(material, node, clock.GetUtcNow()).Select(found => $"mesh.tls: {files.Certificate}: {found}").ToImmutableArray();
+        var faults = FaultsOf(material, node, clock.GetUtcNow()).Select(found => $"mesh.tls: {files.Certificate}: {found}")
+            .ToImmutableArray();
         return faults.IsEmpty ? (new TlsIdentity(files, material, clock), []) : (null, faults);
     }
 

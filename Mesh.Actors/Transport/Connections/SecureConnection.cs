@@ -69,7 +69,10 @@ internal sealed class SecureConnection : ConnectionContext
         set => _inner.LocalEndPoint = value;
     }
 
-    /// <summary>Performs the handshake with a peer that dialled. See <see cref="TlsIdentity.AcceptAsync(Stream, IReadOnlyList{string}, SslProtocols, CancellationToken)"/>.</summary>
+    /// <summary>
+    /// Performs the handshake with a peer that dialled. See
+    /// <see cref="TlsIdentity.AcceptAsync(Stream, IReadOnlyList{string}, SslProtocols, CancellationToken)"/>.
+    /// </summary>
     public static async Task<SecureConnection> AcceptAsync(
         TlsIdentity identity,
         ConnectionContext inner,
@@ -77,11 +80,15 @@ internal sealed class SecureConnection : ConnectionContext
         CancellationToken cancellation,
         SslProtocols protocols = SslProtocols.Tls13)
     {
-        var (stream, peer) = await identity.AcceptAsync(new DuplexStream(inner.Transport), roles, protocols, cancellation).ConfigureAwait(false);
+        var (stream, peer) = await identity.AcceptAsync(new DuplexStream(inner.Transport), roles, protocols, cancellation)
+            .ConfigureAwait(false);
         return new SecureConnection(inner, stream, peer, ownsInner: false); // freed by the code that accepted it
     }
 
-    /// <summary>Performs the handshake with a node that was dialled. See <see cref="TlsIdentity.DialAsync(Stream, IReadOnlyList{string}, string, CancellationToken)"/>.</summary>
+    /// <summary>
+    /// Performs the handshake with a node that was dialled. See
+    /// <see cref="TlsIdentity.DialAsync(Stream, IReadOnlyList{string}, string, CancellationToken)"/>.
+    /// </summary>
     public static async Task<SecureConnection> DialAsync(
         TlsIdentity identity, ConnectionContext inner, string? name, CancellationToken cancellation)
     {

@@ -27,7 +27,8 @@ internal sealed class DataPlane : IRefusingPort
         States = states;
         Services = services;
         RefusalLog = new RefusalLog(node.ThrottledLog);
-        Limiter = new ConnectionLimiter(options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
+        Limiter = new ConnectionLimiter(
+            options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
         Threads = new ReaderThreads(2 * options.Links.FullMesh);
         Batches = new BlockedBatchMonitor(node.RequestClock);
         Disputes = new CertificateDisputes(node.Clock, (2 * options.Links.ReconnectMax) + options.Links.HelloTimeout);

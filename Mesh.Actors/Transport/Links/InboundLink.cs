@@ -88,7 +88,8 @@ internal sealed class InboundLink : IEntrySink
                 OnHello(Hello.Read(ref entry));
                 break;
             case EntryKind.Ping when IsGreeted:
-                OnPing(entry.ReadUInt64(), PingEntry.AsksForSilent(ref entry), PingEntry.ReadList(ref entry), PingEntry.ReadReport(ref entry));
+                OnPing(
+                    entry.ReadUInt64(), PingEntry.AsksForSilent(ref entry), PingEntry.ReadList(ref entry), PingEntry.ReadReport(ref entry));
                 break;
             case EntryKind.Request when IsGreeted:
                 _requests.OnRequest(RequestEntry.Read(ref entry), ref entry);

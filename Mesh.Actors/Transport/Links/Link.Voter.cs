@@ -50,7 +50,9 @@ internal sealed partial class Link
     {
         if (answer.IsGranted)
         {
-            var series = answer.Grant is { Series: > 0 } grant && !plane.Leases.TrustsClock ? new SeriesOfVoter(Identity, grant.Series) : null;
+            var series = answer.Grant is { Series: > 0 } grant && !plane.Leases.TrustsClock
+                ? new SeriesOfVoter(Identity, grant.Series)
+                : null;
             plane.Leases.Own.Granted(voter, sentAt ?? TimeSpan.MinValue, now, series);
         }
         else if (answer.Grant is { } refusal && !plane.Leases.TrustsClock)

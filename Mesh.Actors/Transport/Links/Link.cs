@@ -13,7 +13,8 @@ namespace Mesh.Transport;
 /// Thread-safe. While it is active, <see cref="LinkActor"/> keeps it connected and <see cref="DetectorActor"/> checks it on each
 /// tick. An inactive link costs nothing, and the first request activates it: see <c>Link.Activation.cs</c>.
 /// </remarks>
-internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestSender sender) : IPeer, IMonitoredPeer, ILinkEvents, IDisposable
+internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestSender sender)
+    : IPeer, IMonitoredPeer, ILinkEvents, IDisposable
 {
     private const string NoMember = "the peer is no member any more";
 

@@ -25,7 +25,8 @@ internal sealed class SentPings(DataPlane plane, Outbox outbox)
         outbox.Append(
             (Pings: this, SentAt: sentAt, Asks: asks, List: list, Granted: granted),
             PingEntry.FullSize,
-            static (ping, space) => PingEntry.WriteFull((ping.SentAt, ping.Asks, ping.List, ping.Pings.RecordWritten(ping.SentAt, ping.Granted)), space));
+            static (ping, space) =>
+                PingEntry.WriteFull((ping.SentAt, ping.Asks, ping.List, ping.Pings.RecordWritten(ping.SentAt, ping.Granted)), space));
     }
 
     /// <summary>Sends a ping that asks the peer, which is a voter, to confirm that it grants this node its lease.</summary>

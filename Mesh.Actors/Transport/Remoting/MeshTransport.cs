@@ -195,7 +195,8 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
         return association;
     }
 
-    private Address RemoteOf(ConnectionContext connection) => connection.RemoteEndPoint is IPEndPoint { Address: var address, Port: var port }
+    private Address RemoteOf(ConnectionContext connection) =>
+        connection.RemoteEndPoint is IPEndPoint { Address: var address, Port: var port }
         ? new Address(SchemeIdentifier, System.Name, $"{address}", port)
         : throw new InvalidOperationException($"{connection.RemoteEndPoint} is no address");
 }

@@ -6,7 +6,8 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Mesh.Transport;
 
 /// <summary>The control plane's port: accepts connections, up to a limit.</summary>
-internal sealed class RemotingListener(IPEndPoint endpoint, int limit, RefusalLog refusals, Func<ConnectionContext, ConnectionLimiter.Pass, Task> serve)
+internal sealed class RemotingListener(
+    IPEndPoint endpoint, int limit, RefusalLog refusals, Func<ConnectionContext, ConnectionLimiter.Pass, Task> serve)
     : IAsyncDisposable
 {
     private readonly ConnectionLimiter _limiter = new(limit, Math.Min(limit, ConnectionLimiter.MaxUnidentified));

@@ -26,7 +26,9 @@ internal sealed class BlockedBatchMonitor(TimeProvider clock)
     private int _watching; // 1 while the watch loop runs
     private int _begunBefore; // number of batches at the last check
 
-    /// <summary>Whether it checks all workers about every 10 ms while batches run. Otherwise <see cref="CheckAll"/> must be called.</summary>
+    /// <summary>
+    /// Whether it checks all workers about every 10 ms while batches run. Otherwise <see cref="CheckAll"/> must be called.
+    /// </summary>
     public bool ChecksItself { get; set; }
 
     /// <summary>Measures how long a batch takes.</summary>

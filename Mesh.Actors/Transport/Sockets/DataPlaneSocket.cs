@@ -6,7 +6,8 @@ namespace Mesh.Transport;
 
 /// <summary>Where a node listens for requests of other nodes.</summary>
 /// <remarks>
-/// The port is one of the node's roles, so it must be known before the actor system exists: a free one is held from the start, without listening.
+/// The port is one of the node's roles, so it must be known before the actor system exists: a free one is held from the start, without
+/// listening.
 /// </remarks>
 internal sealed class DataPlaneSocket : IDisposable
 {

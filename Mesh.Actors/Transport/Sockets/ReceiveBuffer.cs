@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Mesh.Transport;
 
-/// <summary>The bytes of a connection that were received and not consumed yet. Holds no memory while there are none. Not thread-safe.</summary>
+/// <summary>
+/// The bytes of a connection that were received and not consumed yet. Holds no memory while there are none. Not thread-safe.
+/// </summary>
 internal sealed class ReceiveBuffer
 {
     private const int MinBytes = 64 * 1_024;

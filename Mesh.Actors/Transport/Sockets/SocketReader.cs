@@ -7,8 +7,8 @@ namespace Mesh.Transport;
 
 /// <summary>
 /// Reads a socket. The code that awaits the bytes continues on the thread that received them. Before the peer is known, one thread waits
-/// for all such connections (<see cref="UnidentifiedConnections"/>); after <see cref="UseThread"/>, each has its own, or waits as other sockets of .NET do
-/// if there are too many.
+/// for all such connections (<see cref="UnidentifiedConnections"/>); after <see cref="UseThread"/>, each has its own, or waits as other
+/// sockets of .NET do if there are too many.
 /// </summary>
 /// <remarks>For one caller at a time.</remarks>
 internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeReader, IValueTaskSource<ReadResult>
@@ -141,7 +141,8 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
 
     private async Task WaitInPoolAsync(ReadingTurn turn)
     {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // this thread may be the one that replaces blocked ones
+        // This thread may be the one that replaces blocked ones.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         do
         {
             try

@@ -54,7 +54,9 @@ internal static class NodeStateEntry
             read.Add(ReadFence(ref entry));
         }
 
-        return new(new NodeState(draining == 1, doubt, read.MoveToImmutable()) { Voters = entry.Remaining > 0 ? ReadVoters(ref entry) : null }, number);
+        return new(
+            new NodeState(draining == 1, doubt, read.MoveToImmutable()) { Voters = entry.Remaining > 0 ? ReadVoters(ref entry) : null },
+            number);
     }
 
     /// <exception cref="WireProtocolException">It has values that no node's state can have.</exception>

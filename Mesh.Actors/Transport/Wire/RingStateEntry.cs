@@ -39,7 +39,9 @@ internal static class RingStateEntry
         var service = entry.ReadPlainText(MaxNameBytes);
         var (digest, term, released) = (entry.ReadUInt64(), entry.ReadUInt64(), entry.ReadByte());
         return NameRules.IsService(service) && term <= long.MaxValue && released <= 1
-            ? new(new RingState(service, digest, (long)term, released == 1) { Busy = entry.Remaining > 0 ? ReadBusy(ref entry) : null }, number)
+            ? new(
+                new RingState(service, digest, (long)term, released == 1) { Busy = entry.Remaining > 0 ? ReadBusy(ref entry) : null },
+                number)
             : throw new WireProtocolException(
                 $"'{service}', term {term} and {released} are no service's name, no term, or neither released nor not");
     }
@@ -79,6 +81,7 @@ internal static class RingStateEntry
         }
 
         return BusyKeys.Of(positions)
-            ?? throw new WireProtocolException($"a node is at work for {positions.Length} keys of others; it names {BusyKeys.Most} at most");
+            ?? throw new WireProtocolException(
+                $"a node is at work for {positions.Length} keys of others; it names {BusyKeys.Most} at most");
     }
 }

@@ -59,7 +59,9 @@ internal sealed partial record DnsName(string Scheme, string Host, int? Port)
 
     /// <summary>The canonical form, however the name was written.</summary>
     public override string ToString() =>
-        Port is not { } port || port == PortOf(Scheme) ? $"{Scheme}://{Host}" : string.Create(CultureInfo.InvariantCulture, $"{Scheme}://{Host}:{port}");
+        Port is not { } port || port == PortOf(Scheme)
+            ? $"{Scheme}://{Host}"
+            : string.Create(CultureInfo.InvariantCulture, $"{Scheme}://{Host}:{port}");
 
     // DNS allows some names that URLs do not, such as a label that is a single underscore.
     private static bool FitsUrl(string host) => Uri.TryCreate($"{Uri.UriSchemeHttp}://{host}/", UriKind.Absolute, out _);
@@ -68,6 +70,7 @@ internal sealed partial record DnsName(string Scheme, string Host, int? Port)
 
     // The last label must have a letter: otherwise it would be an IPv4 address, which can be written in many ways.
     [GeneratedRegex(
-        @"^(?<scheme>https?)://(?<host>(?:[A-Za-z0-9_](?:[A-Za-z0-9_\-]{0,61}[A-Za-z0-9_])?\.)*(?=[0-9\-]*[A-Za-z_])[A-Za-z0-9_](?:[A-Za-z0-9_\-]{0,61}[A-Za-z0-9_])?)\.?(?::(?<port>[0-9]{1,5}))?/?\z")]
+        @"^(?<scheme>https?)://(?<host>(?:[A-Za-z0-9_](?:[A-Za-z0-9_\-]{0,61}[A-Za-z0-9_])?\.)*"
+        + @"(?=[0-9\-]*[A-Za-z_])[A-Za-z0-9_](?:[A-Za-z0-9_\-]{0,61}[A-Za-z0-9_])?)\.?(?::(?<port>[0-9]{1,5}))?/?\z")]
     private static partial Regex Form();
 }

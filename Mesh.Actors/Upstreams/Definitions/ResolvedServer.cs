@@ -28,5 +28,6 @@ internal sealed record ResolvedServer(IPAddress Address, int Port, int Weight, s
     /// <param name="service">The upstream.</param>
     /// <param name="name">The name that resolved to this server.</param>
     public UpstreamInstance InstanceOf(string service, DnsName name) =>
-        new(service, Id, new Uri($"{name.Scheme}://{Endpoint}"), Weight, string.Empty) { Host = name.AuthorityOf(this), Priority = Priority };
+        new(service, Id, new Uri($"{name.Scheme}://{Endpoint}"), Weight, string.Empty)
+        { Host = name.AuthorityOf(this), Priority = Priority };
 }

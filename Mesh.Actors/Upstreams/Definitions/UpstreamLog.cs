@@ -37,7 +37,8 @@ internal static partial class UpstreamLog
     [LoggerMessage(1711, LogLevel.Information, "The DNS name {Name} of upstream {Upstream} is resolved again")]
     public static partial void NameFound(this ILogger log, DnsName name, string upstream);
 
-    [LoggerMessage(1712, LogLevel.Warning, "There is no room for what {Entry} leads to: what nodes share of names is as large as it may be")]
+    [LoggerMessage(
+        1712, LogLevel.Warning, "There is no room for what {Entry} leads to: what nodes share of names is as large as it may be")]
     public static partial void NoRoomForNames(this ILogger log, string entry);
 
     [LoggerMessage(1720, LogLevel.Warning, "{Conflict}")]

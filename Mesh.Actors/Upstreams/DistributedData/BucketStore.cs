@@ -39,7 +39,8 @@ public sealed class BucketStore : ReceiveActor
                 var bucket = _files.Read(key);
                 loaded[key] = (DurableDataEnvelope)_serialization.Deserialize(bucket.Bytes, bucket.SerializerId, bucket.Manifest);
             }
-            catch (Exception fault) when (fault is InvalidDataException or SerializationException or ArgumentException or InvalidCastException)
+            catch (Exception fault)
+                when (fault is InvalidDataException or SerializationException or ArgumentException or InvalidCastException)
             {
                 _log.Of(key).BucketUnreadable(fault.Message);
                 _files.SetAside(key);

@@ -2,7 +2,9 @@ using Mesh.Primitives;
 
 namespace Mesh.Upstreams;
 
-/// <summary>Checks the directory <c>mesh.http.store</c> before a node starts, so that a fault is found before the first upstream is stored.</summary>
+/// <summary>
+/// Checks the directory <c>mesh.http.store</c> before a node starts, so that a fault is found before the first upstream is stored.
+/// </summary>
 internal static class StoreFolder
 {
     /// <summary>

@@ -63,7 +63,9 @@ internal sealed record UnknownEntry(byte Kind, ImmutableArray<byte> Bytes) : Ups
     public override int GetHashCode() => HashCode.Combine(Kind, Bytes.Length);
 }
 
-/// <summary>Where a node's gateway listens. An upstream at such an address would be a loop. Each node that keeps upstreams has one.</summary>
+/// <summary>
+/// Where a node's gateway listens. An upstream at such an address would be a loop. Each node that keeps upstreams has one.
+/// </summary>
 /// <param name="Hosts">The names and addresses that it is reached by.</param>
 /// <param name="Ports">Its ports.</param>
 internal sealed record GatewayEntry(ImmutableArray<string> Hosts, ImmutableArray<int> Ports) : UpstreamEntry

@@ -93,7 +93,8 @@ internal static class UpstreamFormat
             throw new FormatException($"instance '{id}' of '{service}' has weight {weight} and zone '{zone}'");
         }
 
-        return new(service, id, InstanceValidator.Address(address) ?? throw new FormatException($"the address is '{address}'"), weight, zone)
+        return new(
+            service, id, InstanceValidator.Address(address) ?? throw new FormatException($"the address is '{address}'"), weight, zone)
         {
             TimeToLive = timeToLive > 0 ? TimeSpan.FromTicks(timeToLive) : null,
             Metadata = ReadPairs(reader),

@@ -21,9 +21,11 @@ internal static class UpstreamReader
     {
         ReadDefinition(settings, name: string.Empty, Defaults); // for its faults, whether an upstream uses them or not
         var sections = settings.SectionsBelow(Upstreams, InstanceValidator.IsName, "upstream", InstanceValidator.WantedName)
-            .Select(name => new UpstreamSection(ReadDefinition(settings, name), ReadSettings(settings, name), ReadInstances(settings, name)))
+            .Select(name =>
+                new UpstreamSection(ReadDefinition(settings, name), ReadSettings(settings, name), ReadInstances(settings, name)))
             .ToImmutableArray();
-        foreach (var hosts in sections.SelectMany(section => section.Definition.AllHosts, (section, host) => (section.Definition.Name, host))
+        foreach (var hosts in sections
+            .SelectMany(section => section.Definition.AllHosts, (section, host) => (section.Definition.Name, host))
             .GroupBy(pair => pair.host, HostName.Comparer).Where(group => group.Count() > 1))
         {
             settings.Fault($"The host {hosts.Key} is {string.Join(" and ", hosts.Select(pair => pair.Name))}; it must be one upstream's.");
@@ -90,7 +92,8 @@ internal static class UpstreamReader
     /// <summary>Reads the instances of one upstream, sorted by id.</summary>
     internal static ImmutableArray<UpstreamInstance> ReadInstances(SettingsReader settings, string name)
     {
-        var instances = settings.SectionsBelow($"{Upstreams}.{name}.instances", InstanceValidator.IsId, "instance's id", InstanceValidator.WantedId)
+        var instances = settings.SectionsBelow(
+            $"{Upstreams}.{name}.instances", InstanceValidator.IsId, "instance's id", InstanceValidator.WantedId)
             .Select(id => ReadInstance(settings, name, id))
             .OfType<UpstreamInstance>()
             .ToImmutableArray();
@@ -155,13 +158,15 @@ internal static class UpstreamReader
         var (path, status) = (settings.Text(at("path"), orElse: orElse("path")), settings.Text(at("status"), orElse: orElse("status")));
         if (!path.StartsWith('/') || path.Any(letter => letter is <= ' ' or > '~'))
         {
-            settings.Fault(settings.Holder(at("path"), orElse("path")), Setting.Show(path), "a path that begins with a slash, percent-encoded");
+            settings.Fault(
+                settings.Holder(at("path"), orElse("path")), Setting.Show(path), "a path that begins with a slash, percent-encoded");
         }
 
         var range = StatusRange.Parse(status);
         if (range is null)
         {
-            settings.Fault(settings.Holder(at("status"), orElse("status")), Setting.Show(status), "a status such as 200, or a range such as 200-299");
+            settings.Fault(
+                settings.Holder(at("status"), orElse("status")), Setting.Show(status), "a status such as 200, or a range such as 200-299");
         }
 
         return new()

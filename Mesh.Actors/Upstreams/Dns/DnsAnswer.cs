@@ -11,7 +11,9 @@ namespace Mesh.Upstreams;
 internal sealed record DnsAnswer(
     ImmutableArray<ResolvedServer> Servers, TimeSpan TimeToLive, ImmutableArray<UnansweredQuery> Gaps, string? Fault)
 {
-    /// <summary>The most servers that one name may have. Of more, the first are used, in the order of their priorities and addresses.</summary>
+    /// <summary>
+    /// The most servers that one name may have. Of more, the first are used, in the order of their priorities and addresses.
+    /// </summary>
     public const int MaxServers = 128;
 
     /// <summary>Creates the result of a failed query.</summary>

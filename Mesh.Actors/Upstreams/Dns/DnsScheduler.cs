@@ -62,7 +62,8 @@ internal sealed class DnsScheduler(Random random)
 
         if (!answer.Servers.IsEmpty)
         {
-            var wait = answer.TimeToLive < MinTimeToLive ? MinTimeToLive : answer.TimeToLive > MaxTimeToLive ? MaxTimeToLive : answer.TimeToLive;
+            var wait =
+                answer.TimeToLive < MinTimeToLive ? MinTimeToLive : answer.TimeToLive > MaxTimeToLive ? MaxTimeToLive : answer.TimeToLive;
             _schedules[name] = new Schedule(now + wait, 0, false);
             return schedule.Failures > 0 ? DnsChange.FoundAgain : DnsChange.Found;
         }

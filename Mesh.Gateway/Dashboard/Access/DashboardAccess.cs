@@ -44,7 +44,8 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
 
         if (!ViewerOf(caller).MayLook)
         {
-            return (null, $"The token of {caller.Name} has neither of the scopes {AccessScope.Read} and {AccessScope.Operator}, which the dashboard needs.");
+            return (null, $"The token of {caller.Name} has neither of the scopes {AccessScope.Read} and {AccessScope.Operator}, "
+                + $"which the dashboard needs.");
         }
 
         var until = (clock.GetUtcNow() + SessionLifetime).ToUnixTimeSeconds();

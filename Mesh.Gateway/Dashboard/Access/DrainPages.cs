@@ -23,14 +23,24 @@ internal static class DrainPages
         if (!context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User).MayDrain)
         {
             GatewayAudit.Refused(context, "it has no scope mesh.operator");
-            await ShowAsync(context, StatusCodes.Status403Forbidden, "", "The node is not drained: that needs a token with the scope mesh.operator.", false);
+            await ShowAsync(
+                context,
+                StatusCodes.Status403Forbidden,
+                "",
+                "The node is not drained: that needs a token with the scope mesh.operator.",
+                false);
             return;
         }
 
         var (node, queryClient) = (form["node"].ToString(), context.RequestServices.GetService<INodeQueryClient>());
         if (queryClient is null || !queryClient.Nodes.Contains(node))
         {
-            await ShowAsync(context, StatusCodes.Status404NotFound, node, $"There is no node \"{node}\" that this one could ask; another page may know more.", false);
+            await ShowAsync(
+                context,
+                StatusCodes.Status404NotFound,
+                node,
+                $"There is no node \"{node}\" that this one could ask; another page may know more.",
+                false);
             return;
         }
 
@@ -44,7 +54,8 @@ internal static class DrainPages
         var (action, fault) = GatewayAudit.Begin(context, $"mesh drain {node}");
         if (action is null)
         {
-            await ShowAsync(context, StatusCodes.Status503ServiceUnavailable, node, $"{node} is not drained: it can't be audited: {fault}", false);
+            await ShowAsync(
+                context, StatusCodes.Status503ServiceUnavailable, node, $"{node} is not drained: it can't be audited: {fault}", false);
             return;
         }
 
@@ -54,12 +65,18 @@ internal static class DrainPages
         if (answer.Said is { } said)
         {
             action.End("done", "the drain has begun");
-            await ShowAsync(context, StatusCodes.Status200OK, node, $"{node} drains; under way there: {said.UnderWay}. It leaves the cluster when that is done.", false);
+            await ShowAsync(
+                context,
+                StatusCodes.Status200OK,
+                node,
+                $"{node} drains; under way there: {said.UnderWay}. It leaves the cluster when that is done.",
+                false);
             return;
         }
 
         action.End("unfinished", answer.Fault);
-        await ShowAsync(context, StatusCodes.Status502BadGateway, node, $"{node} does not drain, as far as this node knows: {answer.Fault}", false);
+        await ShowAsync(
+            context, StatusCodes.Status502BadGateway, node, $"{node} does not drain, as far as this node knows: {answer.Fault}", false);
     }
 
     private static Task ShowAsync(HttpContext context, int status, string node, string? said, bool asks) =>

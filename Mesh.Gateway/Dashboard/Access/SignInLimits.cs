@@ -16,7 +16,8 @@ internal sealed class SignInLimits : IDisposable
     internal static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
     private readonly PartitionedRateLimiter<IPAddress> _limiter = PartitionedRateLimiter.CreateChained(
-        PartitionedRateLimiter.Create<IPAddress, IPAddress>(address => RateLimitPartition.GetFixedWindowLimiter(address, _ => Of(MaxPerAddress))),
+        PartitionedRateLimiter.Create<IPAddress, IPAddress>(
+            address => RateLimitPartition.GetFixedWindowLimiter(address, _ => Of(MaxPerAddress))),
         PartitionedRateLimiter.Create<IPAddress, bool>(_ => RateLimitPartition.GetFixedWindowLimiter(true, _ => Of(MaxTotal))));
 
     /// <summary>Counts an attempt, and returns whether it is allowed.</summary>

@@ -90,7 +90,8 @@ internal static class SignInPages
 
     private static Task AnswerAsync(HttpContext context, int status, string? fault, string? to)
     {
-        var page = new RazorComponentResult<SignInPage>(new Dictionary<string, object?> { ["Fault"] = fault, ["To"] = WayBack(context, to) })
+        var page = new RazorComponentResult<SignInPage>(
+            new Dictionary<string, object?> { ["Fault"] = fault, ["To"] = WayBack(context, to) })
         {
             StatusCode = status,
             PreventStreamingRendering = true,

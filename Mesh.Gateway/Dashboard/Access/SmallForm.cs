@@ -19,7 +19,8 @@ internal static class SmallForm
         if (!await context.RequestServices.GetRequiredService<IAntiforgery>().IsRequestValidAsync(context))
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
-            await context.Response.WriteAsync("The form is too old, or not from a page of this node: load the page again.", context.RequestAborted);
+            await context.Response.WriteAsync(
+                "The form is too old, or not from a page of this node: load the page again.", context.RequestAborted);
             return null;
         }
 

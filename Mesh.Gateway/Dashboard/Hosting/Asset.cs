@@ -41,7 +41,9 @@ internal sealed record Asset(byte[] Content, string ContentType, string Tag)
 
         response.ContentType = asset.ContentType;
         response.ContentLength = asset.Content.Length;
-        return HttpMethods.IsHead(request.Method) ? Task.CompletedTask : response.Body.WriteAsync(asset.Content, context.RequestAborted).AsTask();
+        return HttpMethods.IsHead(request.Method)
+            ? Task.CompletedTask
+            : response.Body.WriteAsync(asset.Content, context.RequestAborted).AsTask();
     }
 
     private static Asset Read(string name)

@@ -53,7 +53,8 @@ internal sealed class CircuitGate(GatewayOptions gateway)
     /// <summary>Checks the origin: browsers let any page open a WebSocket, and report which page it is.</summary>
     private static bool IsOurs(HttpRequest request) =>
         request.Headers.Origin is not [{ } origin, ..]
-        || (Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
+        || (Uri.TryCreate(origin, UriKind.Absolute, out var page)
+            && page.Authority.Equals(request.Host.Value, StringComparison.OrdinalIgnoreCase));
 
     private static bool IsWebSocket(HttpContext context) =>
         context.Features.Get<IHttpUpgradeFeature>() is { IsUpgradableRequest: true }

@@ -32,7 +32,8 @@ internal sealed record ChartScale(double Top, int Seconds)
         {
             if (values[index] is { } value)
             {
-                text.Append(draws ? 'L' : 'M').Append(Figures.Place(X(values.Count - 1 - index))).Append(' ').Append(Figures.Place(Y(value)));
+                text.Append(draws ? 'L' : 'M').Append(Figures.Place(X(values.Count - 1 - index))).Append(' ')
+                    .Append(Figures.Place(Y(value)));
             }
 
             draws = values[index] is not null;

@@ -19,7 +19,10 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
         var alarms = snapshot.Alarms.Select(alarm => alarm.Text);
         if (snapshot.Alarms.Any(alarm => alarm.Kind == VoterMajority.AlarmKind))
         {
-            return new(Tone.Bad, $"{snapshot.Node}, which draws this page, is cut off, or most of the others are down.", [.. alarms, .. NotReady(snapshot)]);
+            return new(
+                Tone.Bad,
+                $"{snapshot.Node}, which draws this page, is cut off, or most of the others are down.",
+                [.. alarms, .. NotReady(snapshot)]);
         }
 
         if (ill is [])

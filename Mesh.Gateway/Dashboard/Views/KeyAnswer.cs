@@ -92,7 +92,8 @@ public sealed record KeyCandidate(string Place, string Node, bool IsChosen, stri
             : candidate.Draining ? "draining"
             : candidate.KeyShare < 1 ? $"new: gets {Figures.Percent(candidate.KeyShare)} of its keys yet"
             : candidate.Suspicion.State == FailureDetection.SuspicionState.Unlinked ? "not linked yet" : "well",
-        candidate.Suspicion.IsSuspect || candidate.Ejected ? Tone.Doubtful : candidate.Draining || candidate.KeyShare < 1 ? Tone.Passing : Tone.Well,
+        candidate.Suspicion.IsSuspect || candidate.Ejected ? Tone.Doubtful
+            : candidate.Draining || candidate.KeyShare < 1 ? Tone.Passing : Tone.Well,
         candidate.InFlight,
         Figures.Time(candidate.RoundTrip));
 }

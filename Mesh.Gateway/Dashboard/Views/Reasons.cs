@@ -32,9 +32,11 @@ internal static class Reasons
         var (who, isOne) = (Figures.Names(by), by.Length == 1);
         return cause switch
         {
-            _ when cause == Word(SuspicionCause.ConnectionLost) => isOne ? $"{who} lost its connection to it" : $"{who} lost their connections to it",
+            _ when cause == Word(SuspicionCause.ConnectionLost) =>
+                isOne ? $"{who} lost its connection to it" : $"{who} lost their connections to it",
             _ when cause == Word(SuspicionCause.PingUnanswered) => $"{who} got no answer from it in time",
-            _ when cause == Word(SuspicionCause.PhiAboveThreshold) => isOne ? $"{who} hears it later than it should" : $"{who} hear it later than they should",
+            _ when cause == Word(SuspicionCause.PhiAboveThreshold) =>
+                isOne ? $"{who} hears it later than it should" : $"{who} hear it later than they should",
             _ when cause == Word(SuspicionCause.NeverConnected) => $"{who} could not connect to it yet",
             _ when cause == Word(SuspicionCause.Unreachable) => $"{who} can't reach it",
             _ => isOne ? $"{who} suspects it ({cause})" : $"{who} suspect it ({cause})",

@@ -20,7 +20,12 @@ internal static class RingDrawings
     internal static RingDrawing? Of(ClusterSnapshot snapshot, ServiceSnapshot service, Ring? before = null) =>
         service.Ring.Members.IsEmpty
             ? null
-            : Of(service.Name, service.Ring, service.RingVersion, before, snapshot.Nodes.ToDictionary(node => node.Name, StringComparer.Ordinal));
+            : Of(
+                service.Name,
+                service.Ring,
+                service.RingVersion,
+                before,
+                snapshot.Nodes.ToDictionary(node => node.Name, StringComparer.Ordinal));
 
     /// <summary>Draws a planned ring.</summary>
     internal static RingDrawing OfPlan(string service, RingPlan plan) =>
@@ -88,7 +93,8 @@ internal static class RingDrawings
         var (least, most) = (parts.MinBy(part => part.Share)!, parts.MaxBy(part => part.Share)!);
         var ill = parts.Where(part => part.Look.Tone != Tone.Well).Select(part => $"{part.Name} is {part.Look.Word}").ToArray();
         return $"The ring of {service} has {Figures.Count(ring.Members.Length, "node")}. "
-            + $"The largest share is {most.Name}'s, {Figures.Percent(most.Share)}; the smallest {least.Name}'s, {Figures.Percent(least.Share)}. "
+            + $"The largest share is {most.Name}'s, {Figures.Percent(most.Share)}; the smallest {least.Name}'s, "
+            + $"{Figures.Percent(least.Share)}. "
             + (ill is [] ? "All of them are well. " : $"{Figures.Names(ill)}. ")
             + "The table of members has the same in numbers.";
     }

@@ -30,7 +30,8 @@ public static class Sparkline
         {
             var x = Width - 1 - ((shown.Length - 1 - index) * (Width - 2.0) / (Values - 1));
             var level = double.IsFinite(shown[index]) ? Math.Clamp(shown[index] / most, 0, 1) : 1;
-            text.Append(index == 0 ? "" : " ").Append(Figures.Place(x)).Append(',').Append(Figures.Place(Height - 1.5 - (level * (Height - 3))));
+            text.Append(index == 0 ? "" : " ").Append(Figures.Place(x)).Append(',')
+                .Append(Figures.Place(Height - 1.5 - (level * (Height - 3))));
         }
 
         return text.ToString();

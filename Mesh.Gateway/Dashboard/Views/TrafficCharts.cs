@@ -80,7 +80,9 @@ internal static class TrafficCharts
         var (all, well) = (points[^1].Outcomes.Sum(), Of(points[^1], Outcome.Replied));
         var failed = points.Sum(point => point.Outcomes.Sum() - Of(point, Outcome.Replied) - Of(point, Outcome.Refused));
         return $"{Figures.Rate(all)} requests a second now, {Figures.Rate(well)} of them with a reply; "
-            + (failed < 0.5 ? "none failed in the time shown." : $"{Figures.Count((int)Math.Round(failed), "request")} failed in the time shown.");
+            + (failed < 0.5
+                ? "none failed in the time shown."
+                : $"{Figures.Count((int)Math.Round(failed), "request")} failed in the time shown.");
     }
 
     private static IEnumerable<ImmutableArray<string>> Rows(

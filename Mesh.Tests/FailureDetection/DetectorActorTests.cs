@@ -3,8 +3,8 @@ using Akka.TestKit.Xunit2;
 using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Telemetry;
-using Mesh.Tests.Links;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.FailureDetection;

@@ -3,9 +3,9 @@ using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.Tests.Links;
 using Mesh.Tests.Services;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Mesh.Transport;
 using Microsoft.Extensions.Time.Testing;
 

@@ -3,8 +3,8 @@ using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.Tests.Links;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;

@@ -1,8 +1,8 @@
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.Tests.Links;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;

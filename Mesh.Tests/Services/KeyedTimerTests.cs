@@ -5,8 +5,8 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
-using Mesh.Tests.Links;
 using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;

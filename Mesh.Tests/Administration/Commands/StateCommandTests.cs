@@ -1,0 +1,180 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Mesh.Membership;
+using Mesh.Storage;
+using Mesh.Storage.Sqlite;
+using Mesh.Telemetry;
+using Mesh.Tests.Routing;
+using Mesh.Tests.Support;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Mesh.Tests.Administration;
+
+/// <summary>The <c>state</c> commands over a store that nobody else uses.</summary>
+public sealed class StateCommandTests : IAsyncLifetime
+{
+    private static readonly DateTimeOffset Due = new(2027, 1, 2, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
+    private readonly RoutingRig _rig = new();
+    private StateStore _store = null!;
+    private InspectionNode _node = null!;
+
+    public async Task InitializeAsync()
+    {
+        var number = 0;
+        _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), new StoreOptions { NewClaim = () => ++number }, default);
+        var node = new NodeStore(
+            new StateOptions(StateStoreKind.Sqlite, _directory), new NodeContext("node1", TimeProvider.System, NullLogger.Instance), 1_000, () => MeshView.Empty);
+        node.Use(_store);
+        _node = await InspectionNode.StartAsync(services => services.AddSingleton(node).AddSingleton(new MeshClient(_rig.Router)));
+    }
+
+    public async Task DisposeAsync()
+    {
+        await _node.DisposeAsync();
+        await _store.DisposeAsync();
+        Directory.Delete(_directory, recursive: true);
+    }
+
+    [Fact]
+    public async Task AKeyAndParkedMessagesAreShownForPeopleAndForPrograms()
+    {
+        await FillAsync();
+
+        foreach (var (name, line) in new[] { ("state-show", "show account anna"), ("state-show-messages", "show account ben -n 1"), ("state-parked", "parked") })
+        {
+            Golden.Is($"{name}.txt", await OutputAsync(line));
+            Golden.Is($"{name}.json", await OutputAsync($"{line} --json"));
+        }
+
+        Assert.Equal("No message to cart is parked.\n", await OutputAsync("parked cart"));
+        Assert.Equal(new(1, "", "pbm: Nothing is stored of account/nobody.\n"), await RunAsync("show account nobody"));
+    }
+
+    [Fact]
+    public async Task AParkedMessageIsTriedAgainOrDropped()
+    {
+        await FillAsync();
+
+        Assert.Equal(
+            new(1, "", "pbm: This would be lost for good: deposit {\"cents\":1}, to account/ben. --yes deletes it.\n"), await RunAsync("drop 1"));
+        Assert.Equal("Message 1 to account/ben is deleted.\n", await OutputAsync("drop 1 --yes"));
+        Assert.Equal(new(1, "", "pbm: There is no parked message 1.\n"), await RunAsync("drop 1 --yes"));
+        Assert.Equal(new(1, "", "pbm: There is no parked message 3.\n"), await RunAsync("retry 3")); // it waits for its turn
+        Assert.Equal(new(1, "", "pbm: No message to cart is parked.\n"), await RunAsync("retry cart"));
+        Assert.Equal("1 message is tried again within seconds.\n", await OutputAsync("retry account"));
+        Assert.Equal("No message is parked.\n", await OutputAsync("parked"));
+    }
+
+    [Fact]
+    public async Task TheStateOfAKeyIsDropped()
+    {
+        await FillAsync();
+
+        var (exitCode, _, error) = await RunAsync("drop account anna");
+        Assert.Equal(1, exitCode);
+        Assert.StartsWith("pbm: This would be lost for good: the state of account/anna, {", error, StringComparison.Ordinal);
+        Assert.Equal("The state of account/anna is deleted.\n", await OutputAsync("drop account anna --yes"));
+        Assert.Equal(new(1, "", "pbm: account/anna has no state.\n"), await RunAsync("drop account anna --yes"));
+        Assert.Contains("REMINDER", await OutputAsync("show account anna"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task WhatWasExportedCanBeImported()
+    {
+        await FillAsync();
+        var all = await OutputAsync("export");
+        Golden.Is("state-export.txt", all);
+        Assert.Equal(all, await OutputAsync("export --json"));
+        Assert.Equal(["account", "account", "3"], Lines(await OutputAsync("export account ben")).TakeLast(3).Select(line => $"{line["service"] ?? line["messages"]}"));
+        using var file = new TemporaryFile(all);
+
+        Assert.Equal(
+            new(1, "", "pbm: account/anna is stored already. Nothing was imported.\n"), await RunAsync($"import {file.Path}"));
+        Assert.Equal("Stored: 2 keys, 3 messages.\n", await OutputAsync($"import {file.Path} --replace"));
+
+        Assert.Equal(WithoutVersions(all), WithoutVersions(await OutputAsync("export")));
+    }
+
+    [Fact]
+    public async Task AFileOfAnyLengthIsImportedInPartsOfWholeLines()
+    {
+        var state = new string('x', 1_000_000);
+        var lines = Enumerable.Range(1, 5).Select(number => $$$"""{"service":"account","key":"k{{{number}}}","state":{"text":"{{{state}}}"}}""");
+        using var file = new TemporaryFile(string.Join('\n', [.. lines, """{"service":"account"}"""]));
+
+        var run = await RunAsync($"import {file.Path}");
+
+        Assert.Equal("Stored: 3 keys, 0 messages.\n", run.Output);
+        Assert.Equal(
+            "pbm: Line 3 has no \"key\" as it is wanted: a text.\npbm: The first 3 lines of the file are done; lines are counted from there.\n", run.Error);
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains(state, await OutputAsync("export account k3"), StringComparison.Ordinal);
+        Assert.Equal(1, (await RunAsync("show account k4")).ExitCode);
+    }
+
+    [Theory]
+    [InlineData("show account", 2, "KEY is missing: the key")]
+    [InlineData("show account anna -n 0", 1, "-n is \"0\"; a whole number from 1 to 1000 is wanted.")]
+    [InlineData("drop one", 1, "WHAT is \"one\"; the number of a message is wanted, or a service and a KEY.")]
+    [InlineData("import none.jsonl", 2, "Cannot read the file \"none.jsonl\": Could not find file")]
+    public async Task BadInputIsExplained(string line, int exitCode, string error)
+    {
+        var run = await RunAsync(line);
+
+        Assert.Equal((exitCode, ""), (run.ExitCode, run.Output));
+        Assert.StartsWith($"pbm: {error}", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ANodeWithoutAStoreSaysSo()
+    {
+        await using var other = await InspectionNode.StartAsync();
+
+        Assert.Equal(
+            new(1, "", "pbm: node1 has no store: no node keeps the state of typed services in one (mesh.state).\n"),
+            await ClientRun.Of($"{other.Address} state show account anna"));
+        Assert.Contains("create table mesh_state", (await ClientRun.Of($"{other.Address} state schema")).Output, StringComparison.Ordinal);
+    }
+
+    private static IEnumerable<JsonNode> Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonNode.Parse(line)!);
+
+    private static IEnumerable<string> WithoutVersions(string lines) => Lines(lines).Select(line =>
+    {
+        line.AsObject().Remove("version");
+        return line.ToJsonString();
+    });
+
+    private async Task FillAsync()
+    {
+        var anna = new DurableKey("account", "anna");
+        var claimed = await _store.ClaimAsync(anna, default);
+        await _store.CommitAsync(
+            new KeyCommit
+            {
+                Before = new KeyVersion(anna, claimed.Claim, 0),
+                State = Encoding.UTF8.GetBytes("{\"name\":\"Ännä \\\"A\\\" \\u0007\u202e\",\n \"cents\": 1.10, \"orders\":[]}"),
+                Reminders = Encoding.UTF8.GetBytes("""{"statement":{"due":"2027-01-02T12:00:00+00:00","method":"sendStatement","arguments":{"copies":2}}}"""),
+                Wake = Due,
+                Sent = [.. Enumerable.Range(1, 3).Select(cents => new OutgoingMessage(
+                    new DurableKey("account", "ben"), "deposit", Encoding.UTF8.GetBytes($"{{\"cents\":{cents}}}")))],
+            },
+            default);
+        foreach (var message in (await _store.TakeAsync(new DurableKey("account", "ben"), default)).Take(2))
+        {
+            await _store.PostponeAsync(new DurableKey("account", "ben"), message.Name, 20, null, default);
+        }
+    }
+
+    private Task<ClientRun> RunAsync(string line) => ClientRun.Of($"{_node.Address} state {line}");
+
+    private async Task<string> OutputAsync(string line)
+    {
+        var run = await RunAsync(line);
+        Assert.Equal((0, ""), (run.ExitCode, run.Error));
+        return run.Output;
+    }
+}

@@ -1,0 +1,87 @@
+using System.Text;
+using Mesh.Administration;
+using Mesh.Pbm;
+using Mesh.Storage;
+
+namespace Mesh.Tests.Administration;
+
+/// <summary>The lines of <c>state export</c>, and how pbm reads a file of them.</summary>
+public sealed class StateLineTests
+{
+    private static readonly DateTimeOffset Time = new(2027, 1, 2, 12, 0, 0, 678, TimeSpan.Zero);
+
+    private const string Reminders = """{"expiry":{"due":"2027-01-02T12:00:00.678+00:00","method":"expire","arguments":{}}}""";
+
+    [Theory]
+    [InlineData("""{"a":1.10,"a":1e400,"b":"\ud800 \\\" { } \n é"}""", """{"a":1.10,"a":1e400,"b":"\ud800 \\\" { } \n é"}""")]
+    [InlineData("{ \"a\" :\r\n\t[ 1 , \" 2 \\\\\" ] }", """{"a":[1," 2 \\"]}""")]
+    public void StateStaysToTheByteButForBlanksBetweenValues(string stored, string written)
+    {
+        var line = StateLine.Of(new KeyItem(new("account", "a \"\u0001\n"), new(7, 3, Encoding.UTF8.GetBytes(stored), Encoding.UTF8.GetBytes(Reminders), Time)));
+
+        Assert.DoesNotContain('\n', line);
+        Assert.Contains($"\"state\":{written}", line, StringComparison.Ordinal);
+        var read = Assert.IsType<KeyItem>(StateLine.Read(line).Item);
+        Assert.Equal(new("account", "a \"\u0001\n"), read.Key);
+        Assert.Equal((7, 3, written), (read.Stored.Version, read.Stored.Shape, Encoding.UTF8.GetString(read.Stored.State!)));
+        Assert.Equal((Reminders, Time), (Encoding.UTF8.GetString(read.Stored.Reminders!), read.Stored.Wake));
+    }
+
+    [Fact]
+    public void AMessageIsReadAsItWasWritten()
+    {
+        foreach (var (due, isParked, id) in new[] { ((DateTimeOffset?)null, false, (Guid?)Guid.NewGuid()), (Time, false, null), (null, true, null) })
+        {
+            var line = StateLine.Of(new MessageItem(new("account", "ben"), new(17, "deposit", "{\"cents\":5}"u8.ToArray(), 4) { Id = id }, due, isParked));
+            var read = Assert.IsType<MessageItem>(StateLine.Read(line).Item);
+            Assert.Equal((due, isParked, id), (read.Due, read.IsParked, read.Message.Id));
+            Assert.Equal(("deposit", "{\"cents\":5}", 4), (read.Message.Method, Encoding.UTF8.GetString(read.Message.Body), read.Message.Tries));
+        }
+    }
+
+    [Theory]
+    [InlineData("account", "is no JSON: ")]
+    [InlineData("[]", "is no JSON object.")]
+    [InlineData("""{"service":"account"}""", "has no \"key\" as it is wanted: a text.")]
+    [InlineData("""{"service":"account","key":"a","key":"b"}""", "has \"key\" twice.")]
+    [InlineData("""{"service":"account","key":"a","version":-1}""", "has no \"version\" as it is wanted: a whole number from 0 to ")]
+    [InlineData("""{"service":"account","key":"a","stat":{}}""", "has a member \"stat\", which does not belong there, or is from a later version of Mesh.")]
+    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "has reminders that nobody could run: ")]
+    [InlineData("""{"service":"account","key":"\u0000"}""", "has a key that can't be stored: ")]
+    [InlineData("""{"service":"account","key":"\ud800"}""", "has a text with half a surrogate pair.")]
+    [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "has no \"due\" as it is wanted: a time such as ")]
+    public void EveryOtherLineIsRefusedWithItsFault(string line, string fault) =>
+        Assert.StartsWith(fault, Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void AFileWithoutItsEndIsNoticed()
+    {
+        var key = """{"service":"account","key":"a"}""";
+
+        Assert.Equal("it has no last line with counts", IncompleteOf(key));
+        Assert.Equal("it has 1 keys and 0 messages, and had 2 and 0 when it was made", IncompleteOf($"{key}\n{StateLine.End(2, 0)}"));
+        Assert.Null(IncompleteOf($"{key}\n{StateLine.End(1, 0)}\n"));
+
+        static string? IncompleteOf(string text)
+        {
+            var reader = new StateReader(new StringReader(text));
+            Assert.Single(reader.Read());
+            return reader.Incomplete;
+        }
+    }
+
+    [Fact]
+    public void AFileIsCutAfterLinesAndNowhereElse()
+    {
+        var lines = Enumerable.Range(1, 40).Select(number => new string((char)('a' + (number % 26)), number * 10_000)).ToArray();
+        var text = string.Join('\n', lines);
+
+        var parts = LineParts.Of(new StringReader(text), "x").ToArray();
+
+        Assert.Equal(text, string.Concat(parts));
+        Assert.All(parts[..^1], part => Assert.InRange(part.Length, LineParts.Usual, LineParts.Usual + 400_001));
+        Assert.All(parts[..^1], part => Assert.EndsWith("\n", part, StringComparison.Ordinal));
+        Assert.Equal([""], LineParts.Of(new StringReader(""), "x"));
+        Assert.Contains("has a line of more than", Assert.Throws<PbmException>(() => LineParts.Of(new StringReader(new string('x', 17 << 20)), "x").ToArray()).Message, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,143 @@
+using System.Runtime.CompilerServices;
+using Mesh.Hosting;
+using Mesh.Tests.Support;
+using Mesh.TypedServices;
+
+namespace Mesh.Tests.Hosting;
+
+/// <summary>Which store the settings of <c>mesh.state</c> come to.</summary>
+public sealed class StateOptionsTests
+{
+    private const string Database = "Host=db;Username=shop;Password=hush";
+
+    private static NodeEnvironment Machine { get; } = TestDeployment.Box with
+    {
+        Program = new RunningProgram("Shop", "/srv/shop", IsTest: false),
+        Exists = _ => false,
+    };
+
+    [Theory]
+    [InlineData("", nameof(StateStoreKind.Sqlite), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
+    [InlineData("mesh.state.store = memory", nameof(StateStoreKind.Memory), "")]
+    [InlineData("mesh.state.store = sqlite", nameof(StateStoreKind.Sqlite), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
+    [InlineData("mesh.state.directory = /data", nameof(StateStoreKind.Sqlite), "/data")]
+    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(StateStoreKind.Postgres), Database)]
+    [InlineData($"mesh.state {{ store = memory, directory = /data, postgres = \"{Database}\" }}", nameof(StateStoreKind.Memory), "")]
+    [InlineData($"mesh.state {{ store = sqlite, directory = /data, postgres = \"{Database}\" }}", nameof(StateStoreKind.Sqlite), "/data")]
+    public void OneLineChoosesAStore(string hocon, string kind, string location)
+    {
+        var state = StateOf(hocon, Machine);
+
+        Assert.Equal((kind, location, hocon.Length == 0), ($"{state.Kind}", state.Location, state.IsDefault));
+    }
+
+    [Theory]
+    [InlineData("hostname = 10.0.0.1", "nodes on several machines need a database")]
+    [InlineData("hostname = box.example", "nodes on several machines need a database")]
+    [InlineData("hostname = localhost", null)]
+    public void AloneOnAMachineAClusterHasAFileByDefault(string hocon, string? whyNot)
+    {
+        var state = StateOf($"mesh.node.{hocon}", Machine);
+
+        Assert.Equal(whyNot, state.WhyInMemory);
+        Assert.Equal(whyNot is null ? StateStoreKind.Sqlite : StateStoreKind.Memory, state.Kind);
+    }
+
+    /// <summary>The unit is installed before anybody knows whether there will be one machine or more.</summary>
+    [Theory]
+    [InlineData("", nameof(StateStoreKind.Sqlite), "/var/lib/mesh")]
+    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\"] }", nameof(StateStoreKind.Sqlite), "/var/lib/mesh")]
+    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\", \"node2.example:4053\"] }", nameof(StateStoreKind.Memory), "")]
+    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(StateStoreKind.Postgres), Database)]
+    [InlineData("mesh.state.directory = /data", nameof(StateStoreKind.Sqlite), "/data")]
+    public void TheSystemdUnitFitsOneMachineAndSeveral(string hocon, string kind, string location)
+    {
+        var unit = File.ReadLines(Path.Combine(Path.GetDirectoryName(Here())!, "../../../deploy/systemd/mesh.service"));
+        var variables = unit.Single(line => line.StartsWith("Environment=", StringComparison.Ordinal))["Environment=".Length..].Split(' ')
+            .Select(variable => variable.Replace("%S", "/var/lib", StringComparison.Ordinal).Split('='))
+            .Where(variable => variable[0].StartsWith("MESH_STATE_", StringComparison.Ordinal))
+            .Select(variable => (variable[0], (string?)variable[1]));
+
+        var state = StateOf(hocon, Machine, [.. variables]);
+
+        Assert.Equal((kind, location, false), ($"{state.Kind}", state.Location, state.IsDefault));
+        Assert.Equal(kind == nameof(StateStoreKind.Memory), state.WhyInMemory is not null);
+    }
+
+    [Fact]
+    public void AContainerHasNoneNorATest()
+    {
+        Assert.Equal("the files of a container end with it", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyInMemory);
+
+        var test = StateOf("", Machine with { Program = Machine.Program with { IsTest = true } });
+        Assert.Equal((StateStoreKind.Memory, null), (test.Kind, test.WhyInMemory));
+        Assert.True(RunningProgram.Current.IsTest);
+    }
+
+    [Fact]
+    public void WithoutAHomeStateIsInMemory() =>
+        Assert.StartsWith("there is no directory for it", StateOf("", Machine, ("HOME", null)).WhyInMemory, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("port = 4063, seeds = [\"127.0.0.1:4053\", \"127.0.0.1:4063\", \"127.0.0.1:4073\"]", "127.0.0.1-4053")]
+    [InlineData("port = 4063, seeds = [\"localhost:4063\", \"localhost:4053\"], hostname = localhost", "127.0.0.1-4053")]
+    [InlineData("port = 4063", "127.0.0.1-4063")]
+    public void NodesOfOneClusterShareADirectory(string node, string name) =>
+        Assert.Equal($"/home/anna/.local/state/mesh/Shop/{name}", StateOf($"mesh.node {{ {node} }}", Machine).Location);
+
+    [Theory]
+    [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/one/Shop/obj", "Shop-[0-9a-f]{8}")]
+    [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/two/Shop/obj", "Shop")]
+    [InlineData("/opt/shop/2026-12-21/", "/src/one/Shop/obj", "Shop")]
+    [InlineData("/usr/local/bin/", "/src/one/Shop/obj", "Shop")]
+    public void EachWorkingCopyOfAProgramHasADirectoryAndAllThatWereInstalledShareOne(string folder, string exists, string name) =>
+        Assert.Matches($"^{name}$", new RunningProgram("Shop", folder, IsTest: false).PlaceName(path => path == exists));
+
+    [Fact]
+    public void WorkingCopiesDifferAndTheirBuildsDoNot()
+    {
+        string[] folders = ["/src/one/bin/Debug/net10.0", "/src/one/bin/Release/net10.0", "/src/two/bin/Debug/net10.0"];
+
+        var names = folders.Select(folder => new RunningProgram("Shop", folder, IsTest: false).PlaceName(_ => true)).ToArray();
+
+        Assert.Equal(names[0], names[1]);
+        Assert.NotEqual(names[0], names[2]);
+    }
+
+    [Fact]
+    public void WhatANodeOfFormerVersionsHasStoredIsFound()
+    {
+        const string Former = "/home/anna/.local/state/mesh/box";
+        var machine = Machine with { Exists = path => path == $"{Former}/state.db" };
+
+        Assert.Equal(Former, StateOf("mesh.state.store = sqlite", machine).Location);
+        Assert.NotEqual(Former, StateOf("", machine).Location); // it may be another program's
+    }
+
+    [Fact]
+    public void SoDoesAVariable() => Assert.Equal(
+        Database, TestDeployment.Options("mesh.state.store = postgres", ("MESH_STATE_POSTGRES", Database)).State.Location);
+
+    [Theory]
+    [InlineData("mesh.state.store = sqlite", "mesh.state.directory is \"\"; it must be a directory, because neither XDG_STATE_HOME nor HOME is set.")]
+    [InlineData("mesh.state.store = postgres", "mesh.state.postgres is empty; one like")]
+    [InlineData("mesh.state.postgres = \"Password=hush\"", "mesh.state.postgres is no connection string of Npgsql; one like")]
+    [InlineData("mesh.state.postgres = \"Host=db;Passwort=hush\"", "mesh.state.postgres is no connection string of Npgsql; one like")]
+    [InlineData($"mesh.state {{ directory = /data, postgres = \"{Database}\" }}", "mesh.state.directory and mesh.state.postgres both have a value;")]
+    public void WhatIsWrongIsSaidWithoutAPassword(string hocon, string fault)
+    {
+        var found = Assert.Single(TestDeployment.Faults(hocon));
+
+        Assert.StartsWith(fault, found, StringComparison.Ordinal);
+        Assert.DoesNotContain("hush", found, StringComparison.Ordinal);
+    }
+
+    private static string Here([CallerFilePath] string path = "") => path;
+
+    private static StateOptions StateOf(string hocon, NodeEnvironment machine, params (string Name, string? Value)[] variables)
+    {
+        var (options, faults) = TestDeployment.Read(hocon, machine, [.. variables, ("HOME", "/home/anna")]);
+        Assert.Empty(faults);
+        return options!.State;
+    }
+}

@@ -1,0 +1,192 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Mesh.Membership;
+using Mesh.Storage;
+using static Mesh.Tests.Membership.BootstrapStateTests;
+
+namespace Mesh.Tests.Membership;
+
+/// <summary>What node a answers to others. Unless a test sets something else, it is in a cluster with b.</summary>
+public sealed class JoinPolicyTests
+{
+    private static readonly ClusterStatus Well = new(new ClusterId(7), true, 2);
+
+    private static readonly JoiningNode Self = new(1, 1, "points-per-weight=256", List(3), "a", At('a'), 11);
+
+    private static readonly JoiningNode Newcomer = Self with { Name = "w", Address = At('w'), Incarnation = 12 };
+
+    [Fact]
+    public void AMemberTellsOfItsCluster() => Assert.Equal((new InCluster(11, Well), null), Member().Answer(Newcomer));
+
+    [Fact]
+    public void ANodeInNoneTellsItsSeeds() => Assert.Equal((new InNone(Self.Seeds, null), null), Outside().Answer(Newcomer));
+
+    [Fact]
+    public void ANodeThatIsAboutToJoinIsCountedByNobodyElse() =>
+        Assert.Null((Outside() with { IsCommitted = true }).Answer(Newcomer).Answer);
+
+    [Fact]
+    public void EveryReasonIsToldAtOnceWithValueFoundAndWanted()
+    {
+        var odd = new JoiningNode(2, 3, "points-per-weight=128", List(2), "b", At('c'), 5);
+
+        var refused = Assert.IsType<Refused>(Member().Answer(odd).Answer);
+
+        Assert.True(refused.ByMember);
+        Assert.Equal(
+            [
+                "this program speaks versions 2 to 3 of the data plane; it must speak one of 1 to 1, as a at a:1 does.",
+                "the settings that all nodes share are points-per-weight=128; they must be points-per-weight=256, as on a at a:1.",
+                "mesh.node.seeds is [a:1, b:1]; it must be [a:1, b:1, c:1], in this order, as on a at a:1.",
+                "mesh.node.name is b; it must be another than that of b at b:1, which is well.",
+            ],
+            refused.Reasons.AsEnumerable());
+    }
+
+    [Fact]
+    public void ARefusalByANodeInNoneSaysThatItIsNoCluster()
+    {
+        var refused = Assert.IsType<Refused>(Outside().Answer(Newcomer with { Name = "a" }).Answer);
+
+        Assert.False(refused.ByMember);
+        Assert.Equal(["mesh.node.name is a; it must be another than that of a at a:1, which is well."], refused.Reasons.AsEnumerable());
+    }
+
+    [Fact]
+    public void ANodeWithAnotherDatabaseIsRefusedAndBothAreNamed()
+    {
+        var (own, other) = (new DatabaseId(Guid.NewGuid(), "shop at db1:5432"), new DatabaseId(Guid.NewGuid(), "shpo at db1:5432"));
+        var policy = Member() with { Self = Self with { Database = own } };
+
+        var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = other }).Answer);
+
+        Assert.Equal(
+            "mesh.state.postgres names the database shpo at db1:5432; it must name that of the cluster, shop at db1:5432, as on a at a:1. Keys of this "
+            + "node would seem to be empty.",
+            Assert.Single(refused.Reasons));
+        Assert.IsType<InCluster>(policy.Answer(Newcomer).Answer); // of 0.9.0, or without a store
+        Assert.IsType<InCluster>(policy.Answer(Newcomer with { Database = own with { Name = "shop at replica:5432" } }).Answer);
+        Assert.IsType<InCluster>(Member().Answer(Newcomer with { Database = other }).Answer);
+    }
+
+    [Fact]
+    public void ADatabaseOfTheSameNameThatIsAnotherOneIsRefused()
+    {
+        var own = new DatabaseId(Guid.NewGuid(), "shop at localhost:5432");
+        var policy = Member() with { Self = Self with { Database = own } };
+
+        var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = own with { Id = Guid.NewGuid() } }).Answer);
+
+        Assert.Equal(
+            "the database shop at localhost:5432 is not the one that a at a:1 has opened: it was made anew since, or each machine has its own. Keys of "
+            + "this node would seem to be empty.",
+            Assert.Single(refused.Reasons));
+    }
+
+    [Theory]
+    [InlineData('w', "abc", false)]
+    [InlineData('w', "cab", false)] // a worker forms no cluster, so that the order does not matter
+    [InlineData('w', "ab", true)] // but it counts votes by its own list, like every node
+    [InlineData('w', "abcd", true)]
+    [InlineData('b', "abc", false)]
+    [InlineData('b', "bac", true)]
+    [InlineData('b', "ab", true)]
+    [InlineData('c', "ab", true)] // a seed for the others, but not for itself
+    [InlineData('d', "abcd", true)] // a seed only for itself
+    public void VotersNameTheSameSeedsInTheSameOrderAndOthersInAny(char address, string seeds, bool refused)
+    {
+        var asker = Newcomer with { Address = At(address), Seeds = [.. seeds.Select(At)] };
+
+        Assert.Equal(refused, Member().Answer(asker).Answer is Refused);
+    }
+
+    [Theory] // the numbers of the lists of the asker and of the one that it asks
+    [InlineData(0L, 3L, false)] // it learns the newer one
+    [InlineData(3L, 0L, false)] // and this one does
+    [InlineData(3L, 3L, true)]
+    [InlineData(0L, 0L, true)]
+    [InlineData(null, 0L, true)]
+    [InlineData(null, 3L, true)] // it can't learn
+    public void WhoHasAnOlderListLearnsTheNewerOne(long? asker, long own, bool refused)
+    {
+        var policy = Member() with { Self = Self with { List = own } };
+
+        var answer = policy.Answer(Newcomer with { List = asker, Seeds = List(2) }).Answer;
+
+        Assert.Equal(refused, answer is Refused);
+        Assert.Equal(own > 0 && !refused ? new VoterList(own, Self.Seeds) : null, (answer as InCluster)?.Voters);
+    }
+
+    [Theory]
+    [InlineData(1, 1, false)]
+    [InlineData(1, 9, false)]
+    [InlineData(0, 1, false)]
+    [InlineData(2, 2, true)]
+    [InlineData(0, 0, true)]
+    public void VersionsMustMeet(int min, int max, bool refused) => Assert.Equal(
+        refused, Member().Answer(Newcomer with { MinVersion = (ushort)min, MaxVersion = (ushort)max }).Answer is Refused);
+
+    [Fact]
+    public void TheSameNameAtTheSameAddressIsARestart() =>
+        Assert.IsType<InCluster>(Member().Answer(Newcomer with { Name = "b", Address = At('b') }).Answer);
+
+    [Theory] // the member that has the name, as node a sees it
+    [InlineData(MemberStatus.Up, true, false, true, false)] // healthy: no
+    [InlineData(MemberStatus.Joining, true, false, true, false)]
+    [InlineData(MemberStatus.Up, true, true, false, false)] // a suspicion may pass
+    [InlineData(MemberStatus.Up, false, true, false, true)] // lost: it can be downed
+    [InlineData(MemberStatus.Up, false, false, false, true)]
+    [InlineData(MemberStatus.Down, false, true, false, false)] // already down
+    [InlineData(MemberStatus.Leaving, true, false, false, false)] // releases its name soon
+    public void ANameIsRefusedWhileItsHolderIsWellAndWaitedForOtherwise(
+        MemberStatus status, bool reachable, bool suspect, bool refused, bool downed)
+    {
+        var holder = MemberAt("b", 'b') with { Status = status, Reachable = reachable };
+        var gate = Member() with { Members = [MemberAt("a", 'a'), holder], IsSuspect = member => suspect && member.Name == "b" };
+
+        var (answer, down) = gate.Answer(Newcomer with { Name = "b" });
+
+        Assert.Equal(refused, answer is Refused);
+        Assert.Equal(!refused, answer is Wait);
+        Assert.Equal(downed ? holder.Address : null, down);
+    }
+
+    [Fact]
+    public void AMemberWithoutAMajorityOfVotersInSightDownsNobody()
+    {
+        var lost = MemberAt("b", 'b') with { Reachable = false };
+        var gate = Member() with { Members = [MemberAt("a", 'a'), lost], Status = Well with { HasQuorum = false } };
+
+        var (answer, down) = gate.Answer(Newcomer with { Name = "b" });
+
+        Assert.IsType<Wait>(answer);
+        Assert.Null(down);
+    }
+
+    [Theory] // own quorum, other's quorum, own id, other's id
+    [InlineData(true, false, 2, 1, false)]
+    [InlineData(false, true, 1, 2, true)]
+    [InlineData(true, true, 1, 2, false)]
+    [InlineData(true, true, 2, 1, true)]
+    [InlineData(false, false, 1, 2, false)]
+    [InlineData(false, false, 2, 1, true)]
+    [InlineData(false, true, 1, 1, false)] // the same cluster
+    public void OfTwoClustersTheOneWithoutAQuorumEndsElseTheOneOfTheLargerId(
+        bool own, bool other, ulong ownId, ulong otherId, bool ends)
+    {
+        var (one, two) = (new ClusterStatus(new(ownId), own, own ? 2 : 1), new ClusterStatus(new(otherId), other, other ? 2 : 1));
+
+        Assert.Equal(ends, ClusterMergePolicy.Judge(one, two) is not null);
+        Assert.Equal(ownId != otherId && !ends, ClusterMergePolicy.Judge(two, one) is not null);
+    }
+
+    private static JoinPolicy Member() => new(Self, [MemberAt("a", 'a'), MemberAt("b", 'b')], Well, null, false, _ => false);
+
+    private static JoinPolicy Outside() => new(Self, [], null, null, false, _ => false);
+
+    private static MeshMember MemberAt(string name, char address)
+    {
+        var node = new UniqueAddress(new Address("akka.tcp", "mesh", $"{address}", 1), address);
+        return new(name, node, MemberStatus.Up, true, [], [], 1, 2, true, "1");
+    }
+}

@@ -11,7 +11,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Gateway;
 
-/// <summary>The gateway as a guest in somebody's own application.</summary>
+/// <summary>The gateway embedded in a user's application.</summary>
 public sealed class MapMeshTests
 {
     private static readonly (string, string) Browser = ("Accept", "text/html");

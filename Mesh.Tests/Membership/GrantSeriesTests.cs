@@ -51,7 +51,7 @@ public sealed class GrantSeriesTests
         _lease.Granted(1, At(11), At(11.01), new(Voter, 2));
         Assert.Equal(epoch + 1, _lease.Reads.EpochAt(At(11.1)));
 
-        _lease.Granted(1, At(11.5), At(11.51), new(Voter with { Incarnation = 2 }, 2)); // a restarted voter does not know what it has told
+        _lease.Granted(1, At(11.5), At(11.51), new(Voter with { Incarnation = 2 }, 2)); // a restarted voter does not know what it has reported
         Assert.Equal(epoch + 2, _lease.Reads.EpochAt(At(11.6)));
     }
 

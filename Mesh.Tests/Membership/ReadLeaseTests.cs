@@ -35,7 +35,7 @@ public sealed class ReadLeaseTests
     public void ItOutlastsThreePingsAndNotTheLease(double lease, double pingInterval, double duration) =>
         Assert.Equal(At(duration), ReadLease.DurationFor(At(lease), At(pingInterval)));
 
-    /// <summary>What each voter has told, as the time of the last grant and the time of the question; how many are a veto; the last gap.</summary>
+    /// <summary>What each voter has reported, as the time of the last grant and the time of the question; how many are a veto; the last gap.</summary>
     public static TheoryData<(double GrantedBefore, double AskedAt)[], int, double?> Gaps => new()
     {
         { [], 1, null },

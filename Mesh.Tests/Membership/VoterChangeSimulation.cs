@@ -59,7 +59,7 @@ internal sealed partial class VoterChangeSimulation
     /// <summary>How many lists were agreed on, besides the configured one.</summary>
     public int Changes => _agreed.Count - 1;
 
-    /// <summary>How often a node had no lease by the word of others, and had one a moment before.</summary>
+    /// <summary>How often a node had no lease according to others, and had one a moment before.</summary>
     public int Fenced { get; private set; }
 
     /// <summary>Runs the simulation. Returns what went wrong, or null.</summary>

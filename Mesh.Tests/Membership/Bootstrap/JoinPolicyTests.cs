@@ -152,7 +152,7 @@ public sealed class JoinPolicyTests
     }
 
     [Fact]
-    public void AMemberWithoutAMajorityOfVotersInSightDownsNobody()
+    public void AMemberThatReachesNoMajorityOfVotersDownsNobody()
     {
         var lost = MemberAt("b", 'b') with { Reachable = false };
         var gate = Member() with { Members = [MemberAt("a", 'a'), lost], Status = Well with { HasQuorum = false } };

@@ -108,15 +108,15 @@ internal sealed class RelayRig
 
     private void Send(NodeIdentity from, NodeIdentity to, StateKey[] matters)
     {
-        foreach (var matter in matters)
+        foreach (var key in matters)
         {
-            if (matter.Service == StateKey.TheNode && _nodes[from].RelayedNode(matter) is { } node)
+            if (key.Service == StateKey.TheNode && _nodes[from].RelayedNode(key) is { } node)
             {
-                Put(to, matter.Origin, states => states.Receive(from, node));
+                Put(to, key.Origin, states => states.Receive(from, node));
             }
-            else if (_nodes[from].RelayedRing(matter) is { } ring)
+            else if (_nodes[from].RelayedRing(key) is { } ring)
             {
-                Put(to, matter.Origin, states => states.Receive(from, ring));
+                Put(to, key.Origin, states => states.Receive(from, ring));
             }
         }
     }

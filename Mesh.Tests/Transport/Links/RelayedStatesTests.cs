@@ -33,7 +33,7 @@ public sealed class RelayedStatesTests
 
         Assert.Equal(Ring, _states.RingOf(Origin, "s")?.State);
         Assert.Equal(["ring of origin", "origin"], _received);
-        Assert.Equal([new StateKey(Origin, ""), new StateKey(Origin, "s")], _states.TakePendingRelays().OrderBy(matter => matter.Service));
+        Assert.Equal([new StateKey(Origin, ""), new StateKey(Origin, "s")], _states.TakePendingRelays().OrderBy(key => key.Service));
         Assert.Empty(_states.TakePendingRelays());
     }
 

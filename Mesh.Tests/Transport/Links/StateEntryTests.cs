@@ -44,9 +44,9 @@ public sealed class StateEntryTests
         var all = Fences(NodeState.MaxFences, NodeIdentity.MaxNameBytes);
         var state = new NodeState(false, 1, all);
 
-        var told = Written(state).Fences;
+        var update = Written(state).Fences;
 
-        Assert.Equal(all.Take(told.Length), told);
+        Assert.Equal(all.Take(update.Length), update);
         Assert.InRange(NodeStateEntry.RelayedSizeOf(state), Wire.MaxEntry - 400, Wire.MaxEntry);
     }
 
@@ -54,11 +54,11 @@ public sealed class StateEntryTests
     [InlineData(-1, 0)]
     [InlineData(0.1, 1)]
     [InlineData(4_000.5, 4_001)]
-    public void ALeaseIsNeverSaidToEndTooEarly(double milliseconds, int told)
+    public void ALeaseIsNeverSaidToEndTooEarly(double milliseconds, int update)
     {
         var fence = new Fence(new NodeIdentity("n", 1), TimeSpan.FromMilliseconds(milliseconds));
 
-        Assert.Equal(TimeSpan.FromMilliseconds(told), Assert.Single(Written(new NodeState(false, 1, [fence])).Fences).LapsesIn);
+        Assert.Equal(TimeSpan.FromMilliseconds(update), Assert.Single(Written(new NodeState(false, 1, [fence])).Fences).LapsesIn);
     }
 
     [Theory]

@@ -31,7 +31,7 @@ public sealed class VoucherTests
         Assert.Equal(counts, voucher.Counts);
 
         lease.Granted(index, TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(2), new(Sender, 2));
-        Assert.False(voucher.Counts); // others may rely on a silence since what it has told
+        Assert.False(voucher.Counts); // others may rely on a silence since what it has reported
 
         voucher.Learn(new(Sender, 2), list: 0);
         Assert.Equal(counts, voucher.Counts);

@@ -27,14 +27,14 @@ internal static class WireValues
     public static Gen<Versioned<RingState>> Ring { get; } = RingOf(0);
 
     public static Gen<RelayedState<RingState>> RelayedRing { get; } =
-        Gen.Select(Node, RingOf(1), (origin, told) => new RelayedState<RingState>(origin, told));
+        Gen.Select(Node, RingOf(1), (origin, update) => new RelayedState<RingState>(origin, update));
 
     public static Gen<Versioned<NodeState>> NodeState { get; } = Gen.Select(
         Gen.Bool, Gen.Int[1, 8], Gen.Select(NodeOf(20), Gen.Int[0, 3_600_000], (node, ms) => new Fence(node, TimeSpan.FromMilliseconds(ms))).Array[0, 50], Number,
         (draining, doubt, fences, number) => new Versioned<NodeState>(new(draining, doubt, [.. fences]), number));
 
     public static Gen<RelayedState<NodeState>> RelayedNodeState { get; } =
-        Gen.Select(Node, NodeState, (origin, told) => new RelayedState<NodeState>(origin, told));
+        Gen.Select(Node, NodeState, (origin, update) => new RelayedState<NodeState>(origin, update));
 
     public static Gen<(ulong SentAt, bool Granted)> Pong { get; } =
         Gen.Select(Gen.Long[0, EntryReader.MaxMicroseconds], Gen.Bool, (sentAt, granted) => ((ulong)sentAt, granted));

@@ -38,8 +38,8 @@ internal static class MessageValues
         Gen.Select(
             Gen.UShort, Gen.UShort, Words(0), Seeds, Words(1), Address, Gen.Int,
             (min, max, settings, seeds, name, address, incarnation) => (BootstrapMessage)new ClusterQuery(new(min, max, settings, seeds, name, address, incarnation))),
-        Gen.Select(Gen.Int, Standing, (incarnation, standing) => (BootstrapMessage)new InCluster(incarnation, standing)),
-        Gen.Select(Gen.Int, Standing, (incarnation, standing) => (BootstrapMessage)new ClusterAnnouncement(incarnation, standing)),
+        Gen.Select(Gen.Int, Statuses, (incarnation, status) => (BootstrapMessage)new InCluster(incarnation, status)),
+        Gen.Select(Gen.Int, Statuses, (incarnation, status) => (BootstrapMessage)new ClusterAnnouncement(incarnation, status)),
         Gen.Select(Seeds, Gen.Null(Address), (seeds, vote) => (BootstrapMessage)new InNone(seeds, vote)),
         Gen.Select(Gen.Bool, Words(0).Array[0, 16], (byMember, reasons) => (BootstrapMessage)new Refused(byMember, [.. reasons])),
         Words(0).Select(reason => (BootstrapMessage)new Wait(reason)));
@@ -65,7 +65,7 @@ internal static class MessageValues
 
     private static Gen<ImmutableArray<HostPort>> Seeds => Address.Array[0, 16].Select(seeds => seeds.ToImmutableArray());
 
-    private static Gen<ClusterStatus> Standing => Gen.Select(
+    private static Gen<ClusterStatus> Statuses => Gen.Select(
         Gen.ULong, Gen.Bool, Gen.Int[0, 255], Gen.Bool, (id, quorum, voters, forming) => new ClusterStatus(new ClusterId(id), quorum, voters, forming));
 
     private static Gen<ImmutableSortedDictionary<string, string>> Pairs => Gen.Select(Texts.OfAll(0, 20), Texts.OfAll(0, 20), (name, value) => (Name: name, Value: value))

@@ -12,7 +12,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh;
 
 /// <summary>
-/// A cluster of real nodes in the memory of a test: without ports, and under the test's own clock. Any number of them may run in one process.
+/// A cluster of real nodes in the memory of a test: without ports, and under the test's own clock. Any number of them may run in one
+/// process.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -20,12 +21,12 @@ namespace Mesh;
 /// <c>Advance</c> returns, up to where it waits for something else.
 /// </para>
 /// <para>
-/// Heartbeats, leases and elections follow a second clock. It stands still, except while a method of this class changes the cluster; then it
+/// Heartbeats, leases and elections follow a second clock. It is stopped, except while a method of this class changes the cluster; then it
 /// advances as fast as the nodes can follow. So a busy machine makes no node suspect another.
 /// </para>
 /// <para>
-/// State, messages and reminders of typed services are in a store in the test's memory, which outlives the nodes. <c>mesh.state.store = memory</c>
-/// in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as clusters without a store have it.
+/// State, messages and reminders of typed services are in a store in the test's memory, which outlives the nodes.
+/// <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as in clusters without a store.
 /// </para>
 /// </remarks>
 [Experimental("MESH001")]
@@ -40,11 +41,13 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <summary>Enough for links to be suspect, and too little to remove a member.</summary>
     private static readonly TimeSpan NoticedAfter = TimeSpan.FromSeconds(2);
 
-    /// <summary>How long the clock waits, in real time, for what it has set off. A service may block its thread.</summary>
-    private static readonly TimeSpan SettlePatience = TimeSpan.FromSeconds(1);
+    /// <summary>
+    /// How long the clock waits, in real time, for the work that its timers have triggered. A service may block its thread.
+    /// </summary>
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>How long services may take, in real time, to finish when their node stops.</summary>
-    private static readonly TimeSpan DrainPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DrainTimeout = TimeSpan.FromSeconds(1);
 
     private readonly MeshTestOptions _options;
     private readonly ClusterLog _log;
@@ -89,7 +92,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     /// <summary>Starts a cluster; completes when each node accepts requests.</summary>
     /// <param name="nodes">The number of nodes, 1 or more. They are called <c>node1</c>, <c>node2</c>, …</param>
-    /// <param name="clock">The test's clock: a <c>FakeTimeProvider</c>, or any other. Services get it as their <see cref="TimeProvider"/>.</param>
+    /// <param name="clock">
+    /// The test's clock: a <c>FakeTimeProvider</c>, or any other. Services get it as their <see cref="TimeProvider"/>.
+    /// </param>
     /// <param name="configure">Adds the services, to each node.</param>
     /// <param name="options">Optional settings.</param>
     /// <exception cref="MeshConfigurationException">The nodes can't start so; lists every fault.</exception>
@@ -140,15 +145,16 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return services.GetValueOrDefault(service) is { Members: { IsEmpty: false } members } known
             ? Find(members[known.Ring.OwnerAt(Ring.PositionOf(key))].Name)
             : throw new ArgumentException(
-                $"No node offers '{service}'. The cluster has {(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "no services")}.",
+                $"No node offers '{service}'. The cluster has "
+                + $"{(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "no services")}.",
                 nameof(service));
     }
 
     /// <summary>
-    /// Ends the node that owns a key as SIGKILL does, without a word to anybody: nothing is saved, nothing is disposed of, and its timers
-    /// never fire. Completes when the others have found out, and the key has a new owner.
+    /// Ends the node that owns a key as SIGKILL does, without notice to other nodes: nothing is saved, nothing is disposed of, and its
+    /// timers never fire. Completes when the others have found out, and the key has a new owner.
     /// </summary>
-    /// <remarks>Code of a service that awaits something at that moment goes on when that completes; its answer reaches nobody.</remarks>
+    /// <remarks>Service code that is awaiting something at that moment continues when that completes; its answer is lost.</remarks>
     /// <param name="service">The service's name.</param>
     /// <param name="key">The key.</param>
     /// <returns>The node that was killed.</returns>
@@ -219,7 +225,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return Pass(NoticedAfter);
     }
 
-    /// <summary>Mends the network between two nodes. Completes when both have noticed.</summary>
+    /// <summary>Restores the network between two nodes. Completes when both have noticed.</summary>
     /// <param name="name">The name of a node.</param>
     /// <param name="other">The name of the other one; null for all others, and for <see cref="Client"/>.</param>
     /// <exception cref="ArgumentException">No node of that name runs.</exception>
@@ -234,8 +240,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Completes when all that the test has begun waits: for a timer, or for what only the test can bring about. Await it between a call that
-    /// is to wait for the clock, and moving the clock: the call takes a moment to reach its service.
+    /// Completes when all work that the test has started is waiting: for a timer, or for something that only the test can cause. Await it
+    /// between a call that will wait for the clock, and moving the clock: the call takes a moment to reach its service.
     /// </summary>
     /// <exception cref="TimeoutException">A service still runs: it may block its thread.</exception>
     public async Task Settle()
@@ -247,8 +253,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets time pass for heartbeats, leases and elections, without moving the test's clock. Only tests that <see cref="Cut"/> the network need
-    /// it.
+    /// Lets time pass for heartbeats, leases and elections, without moving the test's clock. Only tests that <see cref="Cut"/> the network
+    /// need it.
     /// </summary>
     /// <param name="time">How much.</param>
     /// <exception cref="TimeoutException">The nodes took too long in real time.</exception>
@@ -293,7 +299,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private async Task StopAllAsync(params MeshTestNode[] nodes)
     {
         // First without the cluster's time, which would be over before a service has saved what it has.
-        await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainPatience)).ConfigureAwait(false);
+        await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainTimeout)).ConfigureAwait(false);
         var stopped = Task.WhenAll(nodes.Select(node => Task.Run(node.StopAsync)));
         await PassAsync(() => stopped.IsCompleted ? null : "Nodes did not stop.", "the end of nodes", LongestChange).ConfigureAwait(false);
         await stopped.ConfigureAwait(false);
@@ -310,12 +316,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Called when the test's clock has set something off.</summary>
+    /// <summary>Called when the test's clock has fired a timer.</summary>
     private void WaitForServices()
     {
-        if (!_work.WaitUntilQuiet(SettlePatience))
+        if (!_work.WaitUntilQuiet(SettleTimeout))
         {
-            _log.Add($"The clock goes on, although a service still runs after {SettlePatience.TotalSeconds} s.");
+            _log.Add($"The clock goes on, although a service still runs after {SettleTimeout.TotalSeconds} s.");
         }
     }
 
@@ -331,7 +337,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private MeshTestNode Find(string name) => Nodes.FirstOrDefault(node => node.Name == name)
         ?? throw new ArgumentException($"No node '{name}' runs. Those that do: {string.Join(", ", Nodes)}.", nameof(name));
 
-    private int NumberOf(string name) => Enumerable.Range(1, _nodes.Length).FirstOrDefault(number => NodeFactory.NameOf(number) == name) is var number and > 0
+    private int NumberOf(string name) =>
+        Enumerable.Range(1, _nodes.Length).FirstOrDefault(number => NodeFactory.NameOf(number) == name) is var number and > 0
         && !_nodes[number - 1].IsRunning
             ? number
             : throw new ArgumentException($"'{name}' is no node that has ended.", nameof(name));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using Mesh.Primitives;
 
 namespace Mesh.FailureDetection;
@@ -8,7 +9,7 @@ namespace Mesh.FailureDetection;
 /// </summary>
 internal sealed class StarvationProbe(TimeProvider clock, TimeSpan tick) : IThreadPoolWorkItem
 {
-    private TimeSpan _lookedAt;
+    private TimeSpan _measuredAt;
     private TimeSpan _paused;
     private long _queuedAt; // ticks; 0 while no item is in the pool
     private long _waited; // ticks that the last item waited
@@ -17,15 +18,15 @@ internal sealed class StarvationProbe(TimeProvider clock, TimeSpan tick) : IThre
     public event Action<Starvation>? Measured;
 
     /// <summary>Begins to measure: what delayed this node until now, such as its own start, does not count.</summary>
-    public void Start() => (_lookedAt, _paused) = (clock.Monotonic(), GC.GetTotalPauseDuration());
+    public void Start() => (_measuredAt, _paused) = (clock.Monotonic(), GC.GetTotalPauseDuration());
 
     /// <summary>Returns the delays of this node since the last call, or since <see cref="Start"/>.</summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="dueAt">When this call was due.</param>
     public Starvation Measure(TimeSpan now, TimeSpan dueAt)
     {
-        var late = now - (dueAt > _lookedAt ? dueAt : _lookedAt) - tick; // timers may be a little late, and several calls late together
-        _lookedAt = now;
+        var late = now - (dueAt > _measuredAt ? dueAt : _measuredAt) - tick; // timers may be a little late, and several calls late together
+        _measuredAt = now;
         var before = _paused;
         _paused = GC.GetTotalPauseDuration();
         var starvation = new Starvation(late > TimeSpan.Zero ? late : TimeSpan.Zero, Waited(now), _paused - before);
@@ -63,8 +64,10 @@ internal readonly record struct Starvation(TimeSpan Late, TimeSpan PoolWait, Tim
 {
     public TimeSpan Worst => Max(Late, Max(PoolWait, Paused));
 
-    public override string ToString() => FormattableString.Invariant(
-        $"{Late.TotalMilliseconds:0} ms late, {PoolWait.TotalMilliseconds:0} ms behind in the pool, {Paused.TotalMilliseconds:0} ms in garbage collections");
+    public override string ToString() => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{Late.TotalMilliseconds:0} ms late, {PoolWait.TotalMilliseconds:0} ms behind in the pool, "
+        + $"{Paused.TotalMilliseconds:0} ms in garbage collections");
 
     private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

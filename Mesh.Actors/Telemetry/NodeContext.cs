@@ -19,7 +19,8 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     public TimeProvider Clock { get; } = clock;
 
     /// <summary>
-    /// Measures requests and the keys that they use: deadlines, pauses, passivation. The same as <see cref="Clock"/> except in the test kit.
+    /// Measures requests and the keys that they use: deadlines, pauses, passivation. The same as <see cref="Clock"/> except in the test
+    /// kit.
     /// </summary>
     public TimeProvider RequestClock { get; init; } = clock;
 
@@ -28,7 +29,7 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>The same log, for events that may recur in quick succession.</summary>
     public ThrottledLog ThrottledLog { get; } = new(log, clock);
 
-    /// <summary>Whether the node has requests to look after.</summary>
+    /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 
     public Safeguards Safeguards { get; } = safeguards ?? Safeguards.All;

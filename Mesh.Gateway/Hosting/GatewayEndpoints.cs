@@ -79,17 +79,17 @@ internal static class GatewayEndpoints
     /// Builds the gateway as a part of an application that is not Mesh's. It takes no requests by their host names, because those are the
     /// application's.
     /// </summary>
-    internal static RequestDelegate BuildGuest(this WebApplication app)
+    internal static RequestDelegate BuildEmbedded(this WebApplication app)
     {
         var spans = app.Services.GetRequiredService<GatewaySpans>();
         app.Use(next => context => IsTracedByHost() ? next(context) : spans.TraceAsync(context, next));
         app.UseFarewell();
         app.UseMiddleware<ErrorResponses>();
-        app.UseGuestGuard();
+        app.UseEmbeddedGuard();
         app.UseHostGuard();
         UseRoutes(app);
         app.UseMeshAccess();
-        MapRoutes(app, trustsLoopback: false); // who comes through a proxy on this machine looks as if they were here
+        MapRoutes(app, trustsLoopback: false); // callers behind a proxy on this machine would look local
         app.UseEndpoints(_ => { }); // nothing starts this application, which would add them
         return ((IApplicationBuilder)app).Build();
     }

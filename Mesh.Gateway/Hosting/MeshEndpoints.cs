@@ -18,11 +18,14 @@ public static class MeshEndpoints
     /// </summary>
     /// <param name="endpoints">The application, whose host has a node: see <see cref="MeshHostBuilderExtensions.AddMesh"/>.</param>
     /// <param name="prefix">The path.</param>
-    /// <returns>The one endpoint that all of it is for the application. Policies that are added to it hold besides the gateway's own.</returns>
+    /// <returns>
+    /// The single endpoint under which the application sees all these routes. Policies added to it apply in addition to the gateway's own.
+    /// </returns>
     /// <remarks>
-    /// The settings are those of <c>mesh.gateway</c>, without host, ports and TLS, which are the application's. As long as nobody has a token
-    /// (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), only callers on this machine are served, and only in the environment Development
-    /// while the application listens on loopback addresses alone; <c>mesh.gateway.anonymous = on</c> lets everybody do everything.
+    /// The settings are those of <c>mesh.gateway</c>, without host, ports and TLS, which are the application's. As long as no tokens are
+    /// configured (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), only callers on this machine are served, and only in the
+    /// environment Development while the application listens on loopback addresses alone; <c>mesh.gateway.anonymous = on</c> lets everybody
+    /// do everything.
     /// </remarks>
     /// <exception cref="ArgumentException">The prefix is empty, or has parameters.</exception>
     /// <exception cref="InvalidOperationException">The host has no node.</exception>
@@ -34,40 +37,43 @@ public static class MeshEndpoints
         prefix = $"/{prefix.Trim('/')}";
         if (prefix == "/" || prefix.AsSpan().ContainsAny("{}*?#"))
         {
-            throw new ArgumentException($"The prefix is \"{prefix}\"; it must be a path of its own without parameters, such as /mesh.", nameof(prefix));
+            throw new ArgumentException(
+                $"The prefix is \"{prefix}\"; it must be a path of its own without parameters, such as /mesh.", nameof(prefix));
         }
 
         var host = endpoints.ServiceProvider;
         var deployment = host.GetService<Deployment>()
             ?? throw new InvalidOperationException("This host has no node: call AddMesh of its builder before.");
         var (gateway, node) = Read(deployment.Settings);
-        var app = GuestServices.Build(host, gateway, node);
-        var guest = new GuestGateway(app);
+        var app = EmbeddedServices.Build(host, gateway, node);
+        var embedded = new EmbeddedGateway(app);
         var tools = host.GetRequiredService<UpstreamTools>();
         tools.Prober = app.Services.GetRequiredService<IInstanceProber>;
         tools.Resolver = app.Services.GetRequiredService<INameResolver>;
 
-        var route = endpoints.Map($"{prefix}/{{**{GuestGateway.Rest}}}", guest.AnswerAsync)
+        var route = endpoints.Map($"{prefix}/{{**{EmbeddedGateway.Rest}}}", embedded.AnswerAsync)
             .WithDisplayName("Mesh")
             .WithMetadata(new DisableRequestTimeoutAttribute()) // requests have deadlines, and streams of events have no end
-            .WithMetadata(guest)
+            .WithMetadata(embedded)
             .ExcludeFromDescription();
 
         var lifetime = host.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStarted.Register(() => GuestAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, guest)));
+        lifetime.ApplicationStarted.Register(() =>
+            EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
         lifetime.ApplicationStopped.Register(() => _ = app.DisposeAsync().AsTask());
         return route;
     }
 
-    private static Endpoint? RouteOf(IServiceProvider host, GuestGateway guest) =>
-        host.GetService<EndpointDataSource>()?.Endpoints.FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<GuestGateway>() == guest);
+    private static Endpoint? RouteOf(IServiceProvider host, EmbeddedGateway embedded) =>
+        host.GetService<EndpointDataSource>()?.Endpoints
+            .FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<EmbeddedGateway>() == embedded);
 
     private static (GatewayOptions Gateway, string Node) Read(Config deployment)
     {
         var settings = new SettingsReader(deployment, Config.Empty);
 
         // Browsers share cookies between ports, and the dashboard names its own by the gateway's: this one is the node's alone.
-        var gateway = GatewayOptions.ReadGuest(settings, settings.Number("mesh.node.port", 1, 65_535));
+        var gateway = GatewayOptions.ReadEmbedded(settings, settings.Number("mesh.node.port", 1, 65_535));
         if (!settings.Faults.IsEmpty)
         {
             throw new MeshConfigurationException(settings.Faults);

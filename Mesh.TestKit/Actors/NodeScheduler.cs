@@ -7,7 +7,7 @@ using Mesh.Primitives;
 namespace Mesh.TestKit.Actors;
 
 /// <summary>
-/// Akka's scheduler of a node. Whose timer it is decides the clock: the test's for the actors of services, the cluster's for all others.
+/// Akka's scheduler of a node. A timer's receiver decides the clock: the test's for the actors of services, the cluster's for all others.
 /// Created by Akka.
 /// </summary>
 internal sealed class NodeScheduler(Config config, ILoggingAdapter log) : SchedulerBase(config, log)
@@ -37,7 +37,8 @@ internal sealed class NodeScheduler(Config config, ILoggingAdapter log) : Schedu
     protected override void InternalScheduleOnce(TimeSpan delay, IRunnable action, ICancelable cancelable) =>
         InternalScheduleOnce(delay, action.Run, cancelable);
 
-    protected override void InternalScheduleRepeatedly(TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
+    protected override void InternalScheduleRepeatedly(
+        TimeSpan initialDelay, TimeSpan interval, IRunnable action, ICancelable cancelable) =>
         InternalScheduleRepeatedly(initialDelay, interval, action.Run, cancelable);
 
     /// <summary>Returns the clock for messages to an actor.</summary>

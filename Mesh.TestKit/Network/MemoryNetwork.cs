@@ -6,14 +6,16 @@ using Microsoft.AspNetCore.Connections;
 namespace Mesh.TestKit.Network;
 
 /// <summary>The connections between the nodes of one cluster, in memory. They can be cut. Thread-safe.</summary>
-/// <param name="work">Counts the bytes that are under way.</param>
+/// <param name="work">Counts the bytes that are in transit.</param>
 internal sealed class MemoryNetwork(PendingWork work)
 {
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<int, IControlPlane> _controlPlanes = new(); // by port
     private readonly ConcurrentDictionary<int, Func<ConnectionContext, Task>> _dataPlanes = new();
     private readonly HashSet<(int, int)> _cuts = []; // by the ports of control planes, the lower first
-    private readonly HashSet<IBreakable> _connections = new(ReferenceEqualityComparer.Instance); // associations are equal if their addresses are
+
+    // Associations are equal if their addresses are.
+    private readonly HashSet<IBreakable> _connections = new(ReferenceEqualityComparer.Instance);
 
     /// <summary>A data plane has the port behind that of its control plane.</summary>
     public static int DataPortOf(int port) => port + 1;

@@ -29,14 +29,14 @@ public sealed class GrantSeriesTests
         var first = SeriesAt(1);
         Assert.Equal(first, SeriesAt(3)); // nobody knows of the two seconds
 
-        Assert.Equal(At(2), Assert.Single(_grantor.TellSilentAt(At(5))).For);
+        Assert.Equal(At(2), Assert.Single(_grantor.ReportSilentAt(At(5))).For);
         Assert.Null(_grantor.SeriesOf(X));
         Assert.Equal(first + 1, SeriesAt(5));
 
-        _grantor.TellSilenceOf(X, ReadLeaseDuration, At(6)); // too short to prove anything
+        _grantor.ReportSilenceOf(X, ReadLeaseDuration, At(6)); // too short to prove anything
         Assert.Equal(first + 1, SeriesAt(6));
 
-        _grantor.TellSilenceOf(X, ReadLeaseDuration, At(8));
+        _grantor.ReportSilenceOf(X, ReadLeaseDuration, At(8));
         Assert.Equal(first + 2, SeriesAt(8));
     }
 
@@ -51,7 +51,7 @@ public sealed class GrantSeriesTests
         _lease.Granted(1, At(11), At(11.01), new(Voter, 2));
         Assert.Equal(epoch + 1, _lease.Reads.EpochAt(At(11.1)));
 
-        _lease.Granted(1, At(11.5), At(11.51), new(Voter with { Incarnation = 2 }, 2)); // a restarted voter does not know what it has told
+        _lease.Granted(1, At(11.5), At(11.51), new(Voter with { Incarnation = 2 }, 2)); // a restarted voter does not know what it has reported
         Assert.Equal(epoch + 2, _lease.Reads.EpochAt(At(11.6)));
     }
 

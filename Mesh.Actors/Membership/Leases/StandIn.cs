@@ -1,6 +1,8 @@
 namespace Mesh.Membership;
 
-/// <summary>Decides whether a silent node has lost its right to answer from memory, so that another one may stand in for it. Pure.</summary>
+/// <summary>
+/// Decides whether a silent node has lost its right to answer from memory, so that another one may stand in for it. Pure.
+/// </summary>
 internal static class StandIn
 {
     /// <summary>Returns the last moment at which a node certainly had no <see cref="ReadLease"/>; null if none is known.</summary>
@@ -26,7 +28,7 @@ internal static class StandIn
     }
 }
 
-/// <summary>A voter's answer to the question when it last granted a lease to a node; in times of the node that asked.</summary>
-/// <param name="GrantedBefore">It has granted none since then.</param>
-/// <param name="AskedAt">It answered after this.</param>
+/// <summary>A voter's report of its last grant to a node, on the clock of the node that asked.</summary>
+/// <param name="GrantedBefore">The voter has granted none since this time.</param>
+/// <param name="AskedAt">When the request was sent; the voter answered later.</param>
 internal readonly record struct VoterSilence(TimeSpan GrantedBefore, TimeSpan AskedAt);

@@ -35,13 +35,13 @@ internal sealed class PeerReport
     public bool WasMember { get; set; }
 
     /// <summary>The peer's state about itself; null if none was received.</summary>
-    public Received<NodeState>? Node => Volatile.Read(ref _node)?.Heard;
+    public Received<NodeState>? Node => Volatile.Read(ref _node)?.Value;
 
     /// <summary>The states of the peer's rings.</summary>
     public IEnumerable<Received<RingState>> Rings => _rings.Values;
 
     /// <summary>Returns the state of a service's ring; null if none was received.</summary>
-    public Received<RingState>? RingOf(string service) => _rings.TryGetValue(service, out var heard) ? heard : null;
+    public Received<RingState>? RingOf(string service) => _rings.TryGetValue(service, out var received) ? received : null;
 
     /// <summary>
     /// Stores a received state, unless a newer one is known. A state with a known version
@@ -49,29 +49,29 @@ internal sealed class PeerReport
     /// </summary>
     /// <returns>The previous state.</returns>
     /// <exception cref="WireProtocolException">The peer reported more services than a node can offer.</exception>
-    public Received<RingState>? Receive(in Versioned<RingState> told, TimeSpan now, bool isDirect)
+    public Received<RingState>? Receive(in Versioned<RingState> update, TimeSpan now, bool isDirect)
     {
-        var before = RingOf(told.State.Service);
+        var before = RingOf(update.State.Service);
         if (before is null && _rings.Count >= MaxRings)
         {
             throw new WireProtocolException($"a node told of more than {MaxRings} services");
         }
 
-        if (Accepts(told.Number, before?.Number, isDirect, now))
+        if (Accepts(update.Number, before?.Number, isDirect, now))
         {
-            _rings[told.State.Service] = new Received<RingState>(told.State, now, told.Number);
+            _rings[update.State.Service] = new Received<RingState>(update.State, now, update.Number);
         }
 
         return before;
     }
 
     /// <inheritdoc cref="Receive(in Versioned{RingState}, TimeSpan, bool)"/>
-    public Received<NodeState>? Receive(in Versioned<NodeState> told, TimeSpan now, bool isDirect)
+    public Received<NodeState>? Receive(in Versioned<NodeState> update, TimeSpan now, bool isDirect)
     {
         var before = Node;
-        if (Accepts(told.Number, before?.Number, isDirect, now))
+        if (Accepts(update.Number, before?.Number, isDirect, now))
         {
-            Volatile.Write(ref _node, new Box(new Received<NodeState>(told.State, now, told.Number)));
+            Volatile.Write(ref _node, new Box(new Received<NodeState>(update.State, now, update.Number)));
         }
 
         return before;
@@ -111,5 +111,5 @@ internal sealed class PeerReport
     private static TimeSpan? MomentOf(long ticks) => ticks == Never ? null : new TimeSpan(ticks);
 
     // A struct of this size can't be replaced atomically.
-    private sealed record Box(Received<NodeState> Heard);
+    private sealed record Box(Received<NodeState> Value);
 }

@@ -33,7 +33,7 @@ internal sealed partial class StateGossip(TimeProvider clock)
     public event Action? Changed;
 
     /// <summary>The ring states that this node publishes.</summary>
-    public ImmutableArray<RingState> OwnRings => [.. _own.Rings.Select(told => told.State)];
+    public ImmutableArray<RingState> OwnRings => [.. _own.Rings.Select(update => update.State)];
 
     /// <summary>The state that this node publishes about itself.</summary>
     public NodeState Own => _own.Node.State;
@@ -67,42 +67,42 @@ internal sealed partial class StateGossip(TimeProvider clock)
 
     /// <summary>Returns a peer's latest state of a service's ring; null if none was received.</summary>
     public Received<RingState>? RingOf(NodeIdentity peer, string service) =>
-        _peers.TryGetValue(peer, out var heard) ? heard.RingOf(service) : null;
+        _peers.TryGetValue(peer, out var report) ? report.RingOf(service) : null;
 
     /// <summary>Returns a peer's latest state about itself; null if none was received.</summary>
-    public Received<NodeState>? NodeOf(NodeIdentity peer) => _peers.TryGetValue(peer, out var heard) ? heard.Node : null;
+    public Received<NodeState>? NodeOf(NodeIdentity peer) => _peers.TryGetValue(peer, out var report) ? report.Node : null;
 
     /// <summary>Returns when a peer itself last sent anything, not relayed by others; null if it never did.</summary>
-    public TimeSpan? LastReceivedAt(NodeIdentity peer) => _peers.TryGetValue(peer, out var heard) ? heard.DirectAt : null;
+    public TimeSpan? LastReceivedAt(NodeIdentity peer) => _peers.TryGetValue(peer, out var report) ? report.DirectAt : null;
 
     /// <summary>Receives a state from the peer's own connection.</summary>
     /// <exception cref="WireProtocolException">The peer reported more services than a node can offer.</exception>
-    public void Receive(NodeIdentity peer, in Versioned<RingState> told) => Receive(peer, new RelayedState<RingState>(peer, told));
+    public void Receive(NodeIdentity peer, in Versioned<RingState> update) => Receive(peer, new RelayedState<RingState>(peer, update));
 
     /// <summary>Receives a state from the peer's own connection.</summary>
-    public void Receive(NodeIdentity peer, in Versioned<NodeState> told) => Receive(peer, new RelayedState<NodeState>(peer, told));
+    public void Receive(NodeIdentity peer, in Versioned<NodeState> update) => Receive(peer, new RelayedState<NodeState>(peer, update));
 
     /// <summary>Forgets incarnations that are not members and have sent nothing for <see cref="KeptFor"/>.</summary>
     /// <param name="members">All current members.</param>
     public void RetainMembers(FrozenSet<NodeIdentity> members)
     {
-        NodeIdentity[] met;
+        NodeIdentity[] newMembers;
         lock (_gate)
         {
             TrackRemoved(members);
             var oldest = clock.Monotonic() - KeptFor;
-            foreach (var (peer, heard) in _peers)
+            foreach (var (peer, report) in _peers)
             {
-                if (!members.Contains(peer) && heard.LastReceivedAt < oldest)
+                if (!members.Contains(peer) && report.LastReceivedAt < oldest)
                 {
                     Forget(peer);
                 }
             }
 
-            met = RebuildDigest(members);
+            newMembers = RebuildDigest(members);
         }
 
-        Array.ForEach(met, RaiseReceived);
+        Array.ForEach(newMembers, RaiseReceived);
         SignalPendingRelays();
     }
 

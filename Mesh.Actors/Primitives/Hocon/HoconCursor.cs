@@ -161,7 +161,7 @@ internal sealed partial class HoconCursor(string text)
 
     private int LineEnd => text.AsSpan(_at).IndexOfAny('\n', '\r') is var length and >= 0 ? _at + length : text.Length;
 
-    /// <summary>Whether the content so far is that of a path as Windows writes it: <c>C:\temp</c> means no tabulator.</summary>
+    /// <summary>Whether the content so far is that of a path as Windows writes it: <c>C:\temp</c> contains no tab.</summary>
     private static bool IsDrive(StringBuilder content) => content.Length == 2 && content[1] == ':' && char.IsAsciiLetter(content[0]);
 
     private char? Escaped()
@@ -169,7 +169,8 @@ internal sealed partial class HoconCursor(string text)
         const int Digits = 4;
         var letter = Next();
         if (letter == 'u' && _at + Digits <= text.Length && ushort.TryParse(
-            text.AsSpan(_at, Digits), System.Globalization.NumberStyles.AllowHexSpecifier, System.Globalization.CultureInfo.InvariantCulture, out var code))
+            text.AsSpan(_at, Digits), System.Globalization.NumberStyles.AllowHexSpecifier,
+            System.Globalization.CultureInfo.InvariantCulture, out var code))
         {
             _at += Digits;
             return (char)code;

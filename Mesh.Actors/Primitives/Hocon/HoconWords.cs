@@ -8,7 +8,7 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
 {
     internal const string KeyWithoutValue = "has a key without a value";
     private const string NoUtf8 = "has a character that is no UTF-8; the file must be saved as UTF-8";
-    private const string Reserved = "$^?!@*&\\`"; // HOCON keeps them for later, except in quotes
+    private const string Reserved = "$^?!@*&\\`"; // HOCON reserves them, except in quotes
     private static readonly ImmutableArray<string> Roots = ["mesh.", "akka.", "petabridge."];
 
     /// <summary>Reads a key; null if it has a fault.</summary>
@@ -76,14 +76,16 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
 
         if (!isNamed)
         {
-            faults.Add(cursor.Line, parts.Count > 0 ? "has a key that ends with a '.'" : $"has a '{cursor.Current}' without a key before it");
+            faults.Add(
+                cursor.Line, parts.Count > 0 ? "has a key that ends with a '.'" : $"has a '{cursor.Current}' without a key before it");
             return null;
         }
 
         parts.Add(part.ToString());
 
         // JSON has no other way to write a path.
-        return isRoot && isQuoted && parts is [var path] && Roots.Any(root => path.StartsWith(root, StringComparison.Ordinal)) && !path.Contains("..", StringComparison.Ordinal)
+        return isRoot && isQuoted && parts is [var path] && Roots.Any(root => path.StartsWith(root, StringComparison.Ordinal))
+            && !path.Contains("..", StringComparison.Ordinal)
             ? [.. path.TrimEnd('.').Split('.')]
             : parts;
     }
@@ -137,16 +139,18 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
         return hasText ? text.ToString() : null;
     }
 
-    /// <summary>Whether the character here can stand outside quotes.</summary>
+    /// <summary>Whether the character here is allowed outside quotes.</summary>
     private bool IsPlain(string where)
     {
         var letter = cursor.Current;
         var fault = letter switch
         {
-            '$' when cursor.IsAt("${") => $"has {cursor.Reference()} as a part of a {(where == "key" ? where : "value")}; it must be the whole value of its key",
+            '$' when cursor.IsAt("${") =>
+                $"has {cursor.Reference()} as a part of a {(where == "key" ? where : "value")}; it must be the whole value of its key",
             '{' or '[' => $"has a '{letter}' behind a {where}; a comma or a new line must come first",
             '=' or ':' => $"has a '{letter}' in a {where}; it must be in quotes there",
-            '\u201C' or '\u201D' or '\u201E' or '\u2018' or '\u2019' or '\u00AB' or '\u00BB' => $"has {letter} for a quote; it must be '\"'",
+            '\u201C' or '\u201D' or '\u201E' or '\u2018' or '\u2019' or '\u00AB' or '\u00BB' =>
+                $"has {letter} for a quote; it must be '\"'",
             '\uFFFD' => NoUtf8,
             _ when Reserved.Contains(letter, StringComparison.Ordinal) => $"has a '{letter}' in a {where}; it must be in quotes there",
             _ => null,

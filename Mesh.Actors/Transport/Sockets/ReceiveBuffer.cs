@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Mesh.Transport;
 
-/// <summary>The bytes of a connection that were received and not consumed yet. Holds no memory while there are none. Not thread-safe.</summary>
+/// <summary>
+/// The bytes of a connection that were received and not consumed yet. Holds no memory while there are none. Not thread-safe.
+/// </summary>
 internal sealed class ReceiveBuffer
 {
     private const int MinBytes = 64 * 1_024;
@@ -17,7 +19,7 @@ internal sealed class ReceiveBuffer
 
     public ReadOnlySequence<byte> Unconsumed => new(_bytes, _start, _end - _start);
 
-    /// <summary>Returns space behind the bytes; a short one would cost more calls than it saves copying.</summary>
+    /// <summary>Returns free space after the bytes; never a short span, which would cost more calls than it saves in copying.</summary>
     public Span<byte> Space()
     {
         if (_bytes.Length - _end < MinBytes / 4)

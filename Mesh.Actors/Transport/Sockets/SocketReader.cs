@@ -7,8 +7,8 @@ namespace Mesh.Transport;
 
 /// <summary>
 /// Reads a socket. The code that awaits the bytes continues on the thread that received them. Before the peer is known, one thread waits
-/// for all such connections (<see cref="Lobby"/>); after <see cref="UseThread"/>, each has its own, or waits as other sockets of .NET do
-/// if there are too many.
+/// for all such connections (<see cref="UnidentifiedConnections"/>); after <see cref="UseThread"/>, each has its own, or waits as other
+/// sockets of .NET do if there are too many.
 /// </summary>
 /// <remarks>For one caller at a time.</remarks>
 internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeReader, IValueTaskSource<ReadResult>
@@ -22,7 +22,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     private volatile bool _isCancelled;
     private bool _hasEnded; // the peer sends no more
 
-    /// <summary>Whether the socket has something to receive, or is closed.</summary>
+    /// <summary>The socket that it reads.</summary>
     public Socket Socket => socket;
 
     /// <summary>Whether a thread waits for this connection alone.</summary>
@@ -68,7 +68,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     public override void CancelPendingRead()
     {
         _isCancelled = true;
-        Interlocked.MemoryBarrier(); // either the read that begins at this moment sees this, or it is found here
+        Interlocked.MemoryBarrier(); // either a concurrent read sees the flag, or it is seen here
         EndIfCancelled();
     }
 
@@ -92,7 +92,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
         return _turn.TryGoOn(turn.Number);
     }
 
-    /// <summary>Waits for bytes, by a thread that gets this turn.</summary>
+    /// <summary>Starts waiting for bytes, on a thread that gets this turn.</summary>
     public void Wait(ReadingTurn turn)
     {
         if (HasThread)
@@ -101,7 +101,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
         }
         else if (_threads is null)
         {
-            Lobby.Add(turn);
+            UnidentifiedConnections.Add(turn);
         }
         else
         {
@@ -141,7 +141,8 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
 
     private async Task WaitInPoolAsync(ReadingTurn turn)
     {
-        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding); // this thread may be the one that replaces blocked ones
+        // This thread may be the one that replaces blocked ones.
+        await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         do
         {
             try

@@ -15,11 +15,11 @@ internal static class RingStateEntry
 
     private const int MaxNameBytes = 63;
 
-    public static int Write(Versioned<RingState> told, Span<byte> space)
+    public static int Write(Versioned<RingState> update, Span<byte> space)
     {
         var writer = new EntryWriter(space);
         writer.WriteByte((byte)EntryKind.RingState);
-        Write(ref writer, told);
+        Write(ref writer, update);
         return writer.Written;
     }
 
@@ -39,7 +39,9 @@ internal static class RingStateEntry
         var service = entry.ReadPlainText(MaxNameBytes);
         var (digest, term, released) = (entry.ReadUInt64(), entry.ReadUInt64(), entry.ReadByte());
         return NameRules.IsService(service) && term <= long.MaxValue && released <= 1
-            ? new(new RingState(service, digest, (long)term, released == 1) { Busy = entry.Remaining > 0 ? ReadBusy(ref entry) : null }, number)
+            ? new(
+                new RingState(service, digest, (long)term, released == 1) { Busy = entry.Remaining > 0 ? ReadBusy(ref entry) : null },
+                number)
             : throw new WireProtocolException(
                 $"'{service}', term {term} and {released} are no service's name, no term, or neither released nor not");
     }
@@ -53,14 +55,14 @@ internal static class RingStateEntry
             : throw new WireProtocolException($"what {relayed.Origin} says of '{relayed.Report.State.Service}' must not be relayed");
     }
 
-    private static void Write(ref EntryWriter writer, in Versioned<RingState> told)
+    private static void Write(ref EntryWriter writer, in Versioned<RingState> update)
     {
-        writer.WriteUInt64(told.Number);
-        writer.WriteText(told.State.Service);
-        writer.WriteUInt64(told.State.Digest);
-        writer.WriteUInt64((ulong)told.State.Term);
-        writer.WriteByte(told.State.Released ? (byte)1 : (byte)0);
-        if (told.State.Busy is { } busy) // nodes up to 0.9.0 ignore it
+        writer.WriteUInt64(update.Number);
+        writer.WriteText(update.State.Service);
+        writer.WriteUInt64(update.State.Digest);
+        writer.WriteUInt64((ulong)update.State.Term);
+        writer.WriteByte(update.State.Released ? (byte)1 : (byte)0);
+        if (update.State.Busy is { } busy) // nodes up to 0.9.0 ignore it
         {
             writer.WriteByte((byte)busy.Positions.Length);
             foreach (var position in busy.Positions)
@@ -79,6 +81,7 @@ internal static class RingStateEntry
         }
 
         return BusyKeys.Of(positions)
-            ?? throw new WireProtocolException($"a node is at work for {positions.Length} keys of others; it names {BusyKeys.Most} at most");
+            ?? throw new WireProtocolException(
+                $"a node is at work for {positions.Length} keys of others; it names {BusyKeys.Most} at most");
     }
 }

@@ -59,7 +59,7 @@ internal sealed partial class DurableKeyHandler<TState>
         Task Look()
         {
             Volatile.Write(ref _isQueued, 0);
-            return _looks.AskAsync();
+            return _mailboxTurns.AskAsync();
         }
     }
 }

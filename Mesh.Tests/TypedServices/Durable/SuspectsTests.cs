@@ -6,10 +6,11 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.TypedServices.Durable;
 
 /// <summary>Keys whose mail may have ended a process wait for each other without asking the store.</summary>
-public sealed class SuspectsTests : IAsyncLifetime
+public sealed class SuspectsTests : IAsyncLifetime, IDisposable
 {
     private readonly FakeTimeProvider _clock = new();
     private readonly List<(int Key, TaskCompletionSource End)> _looks = [];
+    private readonly CancellationTokenSource _stopping = new(); // as a key has one: each wait then ends on the thread that ends it
     private StateStore _store = null!;
     private Suspects _suspects = null!;
 
@@ -21,6 +22,8 @@ public sealed class SuspectsTests : IAsyncLifetime
     }
 
     public async Task DisposeAsync() => await _store.DisposeAsync();
+
+    public void Dispose() => _stopping.Dispose();
 
     [Fact]
     public Task NoKeyLooksWhileASuspectRunsAndThenTwoAtATimeInTheirOrder() => Task.Run(() =>
@@ -57,7 +60,7 @@ public sealed class SuspectsTests : IAsyncLifetime
                     _looks.Add((key, new()));
                     return _looks[^1].End.Task;
                 },
-                default);
+                _stopping.Token);
         }
     }
 }

@@ -92,7 +92,7 @@ internal sealed class InboundLink : IEntrySink
                     entry.ReadUInt64(), PingEntry.AsksForSilent(ref entry), PingEntry.ReadList(ref entry), PingEntry.ReadReport(ref entry));
                 break;
             case EntryKind.Request when IsGreeted:
-                _requests.OnRequest(RequestEntry.Read(ref entry), ref entry);
+                _requests.OnRequest(ref entry);
                 break;
             case EntryKind.Cancel when IsGreeted:
                 _plane.Services.Cancel(_requests, entry.ReadUInt64());

@@ -22,32 +22,29 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
     public TimeSpan CountFrom { get; set; }
 
     /// <exception cref="WireProtocolException">Its payload doesn't have the announced length.</exception>
-    public void OnRequest(in RequestHead head, ref EntryReader entry)
+    public void OnRequest(ref EntryReader entry)
     {
-        var deadline = CountFrom + TimeSpan.FromMicroseconds((long)head.TimeLeftMicroseconds);
-        var request = new IncomingRequest(head.Id, this, head.Service, head.Key, default, deadline)
+        var request = RequestEntry.Read(ref entry, this, CountFrom, out var payload);
+        if (request.IsConfirmed && !Voucher.Counts)
         {
-            RequestId = head.RequestId,
-            MayHaveRun = head.Flags.HasFlag(EntryFlags.MayHaveRun),
-            IsConfirmed = head.Flags.HasFlag(EntryFlags.IsVouchedFor) && Voucher.Counts,
-            Trace = head.Trace,
-            Chain = head.Chain,
-        };
-        var limit = plane.Options.Requests.MaxPayloadBytes;
-        Interlocked.Increment(ref _unanswered);
-        if (head.PayloadBytes > limit)
-        {
-            request.Answer(AttemptReply.Rejected(
-                Reason.TooLarge, $"the payload has {head.PayloadBytes} bytes; the limit here is {limit}."));
+            request = request with { IsConfirmed = false };
         }
 
-        if (head.InParts)
+        var limit = plane.Options.Requests.MaxPayloadBytes;
+        Interlocked.Increment(ref _unanswered);
+        if (payload.Bytes > limit)
         {
-            _assemblies.Begin(head.Id, request, head.PayloadBytes, keep: head.PayloadBytes <= limit);
+            request.Answer(AttemptReply.Rejected(
+                Reason.TooLarge, $"the payload has {payload.Bytes} bytes; the limit here is {limit}."));
         }
-        else if (head.PayloadBytes <= limit)
+
+        if (payload.InParts)
         {
-            Add(request with { Payload = entry.Take(head.PayloadBytes).ToArray() });
+            _assemblies.Begin(request.Id, request, payload.Bytes, keep: payload.Bytes <= limit);
+        }
+        else if (payload.Bytes <= limit)
+        {
+            Add(request with { Payload = entry.Take(payload.Bytes).ToArray() });
         }
     }
 

@@ -69,7 +69,13 @@ internal static class RequestEntry
         return writer.Written;
     }
 
-    public static RequestHead Read(ref EntryReader entry)
+    /// <summary>Reads a request up to its payload.</summary>
+    /// <param name="entry">The entry, after its kind.</param>
+    /// <param name="sink">Gets the reply.</param>
+    /// <param name="frameOpenedAt">What the time left is relative to, on this node's clock.</param>
+    /// <param name="payload">The length of the payload, and whether it follows in entries of its own.</param>
+    /// <returns>The request, which is confirmed if its sender has vouched for it.</returns>
+    public static IncomingRequest Read(ref EntryReader entry, IReplySink sink, TimeSpan frameOpenedAt, out (int Bytes, bool InParts) payload)
     {
         var id = entry.ReadUInt64();
         var flags = (EntryFlags)entry.ReadByte();
@@ -81,7 +87,16 @@ internal static class RequestEntry
             : null;
         var trace = flags.HasFlag(EntryFlags.HasTrace) ? TraceField.Read(ref entry) : null;
         var chain = flags.HasFlag(EntryFlags.HasCallChain) ? CallChainField.Read(ref entry) : null;
-        return new RequestHead(id, flags, timeLeft, service, key, requestId, entry.ReadInt32(), trace, chain);
+        payload = (entry.ReadInt32(), flags.HasFlag(EntryFlags.InParts));
+        var deadline = frameOpenedAt + TimeSpan.FromMicroseconds((long)timeLeft);
+        return new IncomingRequest(id, sink, service, flags.HasFlag(EntryFlags.HasKey) ? key : null, Payload: default, deadline)
+        {
+            RequestId = requestId,
+            MayHaveRun = flags.HasFlag(EntryFlags.MayHaveRun),
+            IsConfirmed = flags.HasFlag(EntryFlags.IsVouchedFor),
+            Trace = trace,
+            Chain = chain,
+        };
     }
 
     private static EntryFlags FlagsOf(InFlightRequest request, bool inParts) =>

@@ -56,8 +56,8 @@ internal static class EntryMeaning
                 StateDigestEntry.ReadBuckets(ref entry);
                 break;
             case EntryKind.Request:
-                var request = RequestEntry.Read(ref entry);
-                return (request.Id, request.InParts, request.PayloadBytes);
+                var request = RequestEntry.Read(ref entry, sink: null!, default, out var payload);
+                return (request.Id, payload.InParts, payload.Bytes);
             case EntryKind.Reply:
                 var reply = ReplyEntry.Read(ref entry);
                 return (reply.Id, reply.InParts, reply.PayloadBytes);

@@ -64,10 +64,10 @@ public sealed class CallChainFieldTests
         return space[..RequestEntry.Write(request, default, space, version)];
     }
 
-    private static RequestHead Read(byte[] written)
+    private static IncomingRequest Read(byte[] written)
     {
         var entry = new EntryReader(written.AsSpan(1));
-        var head = RequestEntry.Read(ref entry);
+        var head = RequestEntry.Read(ref entry, sink: null!, default, out _);
         Assert.Equal(3, entry.Remaining); // the payload
         return head;
     }

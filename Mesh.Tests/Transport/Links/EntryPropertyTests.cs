@@ -111,14 +111,14 @@ public sealed class EntryPropertyTests
     public void ARequest() => WireValues.Request.Sample(request =>
     {
         var inline = request.Payload.Length <= Wire.MaxInline ? request.Payload.ToArray() : [];
-        var (head, payload) = Again(
+        var (head, announced, payload) = Again(
             request,
             RequestEntry.SizeOf(request),
             static (it, space) => RequestEntry.Write(it, default, space),
-            static (ref entry) => (RequestEntry.Read(ref entry), entry.Take(entry.Remaining).ToArray()));
+            static (ref entry) => (RequestEntry.Read(ref entry, sink: null!, default, out var announced), announced, entry.Take(entry.Remaining).ToArray()));
         Assert.Equal((request.WireId, request.Service, request.Key, request.RequestId), (head.Id, head.Service, head.Key, head.RequestId));
-        Assert.Equal((request.Deadline, request.Payload.Length), (TimeSpan.FromMicroseconds(head.TimeLeftMicroseconds), head.PayloadBytes));
-        Assert.Equal(inline.Length != request.Payload.Length, head.InParts);
+        Assert.Equal((request.Deadline, request.Payload.Length), (head.Deadline, announced.Bytes));
+        Assert.Equal(inline.Length != request.Payload.Length, announced.InParts);
         Assert.Equal(inline, payload);
     });
 

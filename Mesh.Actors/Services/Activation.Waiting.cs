@@ -30,7 +30,7 @@ internal sealed partial class Activation
     /// <returns>Whether to sweep again; otherwise <see cref="TryEnter"/> reports when to resume.</returns>
     public bool Sweep(TimeSpan now, List<KeyedCall> expired, List<KeyedCall> cyclic)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             var isStoring = _running is not null && Handler.AwaitsStore;
             (_storing, _storingSince) = isStoring ? (_running, _running == _storing ? _storingSince : now) : (null, default);
@@ -64,7 +64,7 @@ internal sealed partial class Activation
     /// <summary>Returns the running call if it ignores that its deadline has passed, whatever it waits for.</summary>
     public KeyedCall? OverdueAt(TimeSpan now)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             return _running is { } running && IsOverdue(running, now) ? running : null;
         }

@@ -14,7 +14,7 @@ namespace Mesh.Services;
     "Reliability", "CA1001", Justification = "Its source has no timer and is linked to none: it holds nothing to free.")]
 internal sealed partial class Activation(string key, ulong position, int limit, TimeSpan createdAt)
 {
-    private readonly Lock _gate = new();
+    private InlineLock _gate;
     private KeyedCall? _running;
     private KeyedCall? _first; // of those that wait, linked by their own fields, so that waiting allocates nothing
     private KeyedCall? _last;
@@ -56,7 +56,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     {
         get
         {
-            lock (_gate)
+            using (_gate.Enter())
             {
                 return _isCancelled ? new CancellationToken(canceled: true) : (_work ??= new()).Token;
             }
@@ -69,7 +69,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     public Entry TryEnter(KeyedCall call, out bool isCrowded)
     {
         isCrowded = false;
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_isClosed)
             {
@@ -100,7 +100,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     public KeyedCall? EndCall(TimeSpan now, out bool isOver)
     {
         Volatile.Write(ref _lastUsed, now.Ticks);
-        lock (_gate)
+        using (_gate.Enter())
         {
             _isStuck = false;
             _running = _first;
@@ -117,7 +117,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <summary>Adds a call that only reads.</summary>
     public Entry TryEnterInterleaved()
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             if (_isClosed || _readers >= limit)
             {
@@ -133,7 +133,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     public void EndReader(TimeSpan now)
     {
         Volatile.Write(ref _lastUsed, now.Ticks);
-        lock (_gate)
+        using (_gate.Enter())
         {
             _readers--;
         }
@@ -143,7 +143,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <returns>Whether none did. True once.</returns>
     public bool Close(DeactivationReason reason)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             (StopReason, _isClosed) = (reason, true);
             return TryEnd();
@@ -155,7 +155,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     public List<KeyedCall> CloseAndTakeWaiting(out bool isOver)
     {
         var taken = new List<KeyedCall>(0);
-        lock (_gate)
+        using (_gate.Enter())
         {
             _isClosed = true;
             while (_first is { } call)
@@ -174,7 +174,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <param name="forgets">Whether that may be lost.</param>
     public bool TryClose(bool forgets = false)
     {
-        lock (_gate)
+        using (_gate.Enter())
         {
             // What a call has left is seen here: it ends after that.
             return !_isClosed && (_isClosed = _running is null && _readers == 0 && (forgets || Handler.IsEmpty));
@@ -185,7 +185,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     public void Cancel()
     {
         CancellationTokenSource? work;
-        lock (_gate)
+        using (_gate.Enter())
         {
             _isCancelled = true;
             work = _work;

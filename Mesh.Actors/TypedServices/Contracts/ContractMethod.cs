@@ -28,6 +28,9 @@ internal sealed record ContractMethod(
     /// <summary>Whether it returns a <see cref="Task"/>, not a <see cref="ValueTask"/>.</summary>
     public bool ReturnsTask { get; } = typeof(Task).IsAssignableFrom(Info.ReturnType);
 
+    /// <summary>Its place among the methods of its contract.</summary>
+    public int Index { get; init; }
+
     /// <summary>How JSON has its arguments and its result.</summary>
     public required JsonSerializerOptions Json { get; init; }
 

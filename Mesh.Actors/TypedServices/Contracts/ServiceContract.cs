@@ -16,6 +16,7 @@ internal sealed class ServiceContract
 
     public ServiceContract(string name, Type type, ImmutableArray<ContractMethod> methods, JsonSerializerOptions json)
     {
+        methods = [.. methods.Select((method, index) => method with { Index = index })];
         (Name, Type, Methods, Json) = (name, type, methods, json);
         _byName = methods
             .SelectMany(method => method.Names.Select(alias => (alias, method)))

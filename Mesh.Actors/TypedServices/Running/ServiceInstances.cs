@@ -28,8 +28,8 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <summary>Whether something is to be disposed of after a request.</summary>
     public bool NeedDisposal => _isDisposable || _scopes is not null;
 
-    /// <summary>Creates the object for a request of a service without state, if nothing needs disposal.</summary>
-    public object Create(in Request request) => _create(provider, ArgumentsOf(request, state: null, outlivesRequest: false));
+    /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
+    public object Create(in Request request, RequestState? state) => _create(provider, ArgumentsOf(request, state, outlivesRequest: false));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>

@@ -1,5 +1,3 @@
-using System.Collections.Frozen;
-using System.Reflection;
 using System.Text;
 using Mesh.Contracts;
 
@@ -12,12 +10,9 @@ namespace Mesh.TypedServices;
 /// <param name="clock">Measures how long streams wait.</param>
 internal sealed class TypedService(ServiceClass service, ServiceInstances instances, int maxReplyBytes, TimeProvider clock) : IKeyRequests
 {
-    private readonly FrozenDictionary<MethodInfo, ServiceMethod> _methods =
-        service.Contract.Methods.Where(method => !method.IsStream).ToFrozenDictionary(method => method.Info, ServiceMethod.Of);
-
-    private readonly FrozenDictionary<MethodInfo, StreamMethod> _streams =
-        service.Contract.Methods.Where(method => method.IsStream).ToFrozenDictionary(method => method.Info, StreamMethod.Of);
-
+    // Each has the methods of its kind at their index.
+    private readonly ServiceMethod?[] _methods = [.. service.Contract.Methods.Select(one => one.IsStream ? null : ServiceMethod.Of(one))];
+    private readonly StreamMethod?[] _streams = [.. service.Contract.Methods.Select(one => one.IsStream ? StreamMethod.Of(one) : null)];
     private readonly OpenStreams _open = new(clock);
 
     public ServiceClass Class => service;
@@ -73,9 +68,9 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         }
 
         var kept = state?.Begin(method.IsReadOnly);
-        return method.IsStream ? OpenAsync(_streams[method.Info], request, arguments, format, kept, cancellation)
-            : kept is null && !instances.NeedDisposal ? Run(_methods[method.Info], request, arguments, format, cancellation)
-            : RunAsync(_methods[method.Info], request, arguments, format, kept, cancellation);
+        return method.IsStream
+            ? OpenAsync(_streams[method.Index]!, request, arguments, format, kept, cancellation)
+            : Run(_methods[method.Index]!, request, arguments, format, kept, cancellation);
     }
 
     /// <summary>How long a part of a stream may wait for an item: well within the deadline of its request.</summary>
@@ -116,17 +111,26 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         }
     }
 
-    /// <summary>Runs a method that leaves nothing to do after it: most return at once, and need no state machine.</summary>
+    /// <summary>Runs a method. Most return at once, and need no state machine.</summary>
     private ValueTask<Reply> Run(
-        ServiceMethod method, in Request request, object?[] arguments, MeshFormatAttribute? format, CancellationToken cancellation)
+        ServiceMethod method,
+        in Request request,
+        object?[] arguments,
+        MeshFormatAttribute? format,
+        RequestState? state,
+        CancellationToken cancellation)
     {
         ValueTask<ReadOnlyMemory<byte>> result;
         try
         {
-            result = method.CallAsync(instances.Create(request), arguments, format, cancellation);
+            result = instances.NeedDisposal
+                ? CallAndDisposeAsync(method, request, arguments, format, state, cancellation)
+                : method.CallAsync(instances.Create(request, state), arguments, format, cancellation);
             if (result.IsCompletedSuccessfully)
             {
-                return new(Reply.With(result.Result));
+                var reply = Commit(method, result.Result, state, cancellation);
+                state?.End();
+                return new(reply);
             }
         }
         catch (Exception fault) // its callers expect it from the task
@@ -134,53 +138,29 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             result = ValueTask.FromException<ReadOnlyMemory<byte>>(fault);
         }
 
-        return ReplyAsync(result);
+        return ReplyAsync(method, result, state, cancellation);
     }
 
-    private static async ValueTask<Reply> ReplyAsync(ValueTask<ReadOnlyMemory<byte>> result)
+    private async ValueTask<ReadOnlyMemory<byte>> CallAndDisposeAsync(
+        ServiceMethod method, Request request, object?[] arguments, MeshFormatAttribute? format, RequestState? state, CancellationToken cancellation)
+    {
+        var instance = await instances.CreateAsync(request, state).ConfigureAwait(false);
+        try
+        {
+            return await method.CallAsync(instance.Service, arguments, format, cancellation).ConfigureAwait(false);
+        }
+        finally
+        {
+            await instance.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<Reply> ReplyAsync(
+        ServiceMethod method, ValueTask<ReadOnlyMemory<byte>> result, RequestState? state, CancellationToken cancellation)
     {
         try
         {
-            return Reply.With(await result.ConfigureAwait(false));
-        }
-        catch (Exception fault) when (AnswerOf(fault) is { } answer)
-        {
-            return answer;
-        }
-    }
-
-    private async ValueTask<Reply> RunAsync(
-        ServiceMethod method,
-        Request request,
-        object?[] arguments,
-        MeshFormatAttribute? format,
-        RequestState? state,
-        CancellationToken cancellation)
-    {
-        try
-        {
-            ReadOnlyMemory<byte> result;
-            var instance = await instances.CreateAsync(request, state).ConfigureAwait(false);
-            try
-            {
-                result = await method.CallAsync(instance.Service, arguments, format, cancellation).ConfigureAwait(false);
-            }
-            finally
-            {
-                await instance.DisposeAsync().ConfigureAwait(false);
-            }
-
-            if (state is not null && result.Length <= maxReplyBytes) // a larger one fails, and so must its changes
-            {
-                if (!method.Contract.IsReadOnly)
-                {
-                    cancellation.ThrowIfCancellationRequested(); // the method may have ignored it, but its caller got no result
-                }
-
-                state.Commit(); // throws if the method only reads, and has changed something
-            }
-
-            return Reply.With(result);
+            return Commit(method, await result.ConfigureAwait(false), state, cancellation);
         }
         catch (Exception fault) when (AnswerOf(fault) is { } answer)
         {
@@ -190,6 +170,22 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         {
             state?.End();
         }
+    }
+
+    /// <summary>Keeps the changes of a method that has returned.</summary>
+    private Reply Commit(ServiceMethod method, ReadOnlyMemory<byte> result, RequestState? state, CancellationToken cancellation)
+    {
+        if (state is not null && result.Length <= maxReplyBytes) // a larger one fails, and so must its changes
+        {
+            if (!method.Contract.IsReadOnly)
+            {
+                cancellation.ThrowIfCancellationRequested(); // the method may have ignored it, but its caller got no result
+            }
+
+            state.Commit(); // throws if the method only reads, and has changed something
+        }
+
+        return Reply.With(result);
     }
 
     /// <summary>What a caller gets for an exception that is an answer; null for any other.</summary>

@@ -45,10 +45,10 @@ public sealed class RoomTests
     [InlineData("Mesh.Gateway")]
     [InlineData("Mesh.Node")]
     [InlineData("Mesh.Pbm")]
-    [InlineData("Mesh.Faults")]
+    [InlineData("tools/Mesh.Faults")]
     [InlineData("Mesh.TestKit")]
     public void NorDoTheyInOtherProjects(string project) => Assert.Empty(CirclesIn(
-        SourceUses.Between(project.Replace("Mesh.Pbm", "pbm"), SourceUses.Read(ProjectOf(project)))));
+        SourceUses.Between(Path.GetFileName(project).Replace("Mesh.Pbm", "pbm"), SourceUses.Read(ProjectOf(project)))));
 
     [Fact]
     public void OneLineThatBreaksTheRuleIsFound()

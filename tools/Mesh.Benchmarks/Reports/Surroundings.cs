@@ -13,7 +13,7 @@ internal static class Surroundings
             + $" {RuntimeInformation.OSDescription}";
         yield return $"- runtime: {RuntimeInformation.FrameworkDescription}, {RuntimeInformation.RuntimeIdentifier}";
         yield return $"- build: {Build()}";
-        yield return $"- command: `dotnet run -c Release --project Mesh.Benchmarks -- {Arguments()}`";
+        yield return $"- command: `dotnet run -c Release --project tools/Mesh.Benchmarks -- {Arguments()}`";
     }
 
     private static string Processor() =>

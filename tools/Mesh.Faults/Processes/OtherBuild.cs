@@ -17,6 +17,7 @@ internal static class OtherBuild
         rm -rf "$1.source" "$1.part" && mkdir -p "$1.source"
         git -C "$2" archive "$3" | tar -x -C "$1.source"
         cd "$1.source"
+        [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
         dotnet publish Mesh.Faults --output "$1.part" {{Options}}
         mv "$1.part" "$1" && rm -rf "$1.source"
         """;
@@ -50,7 +51,7 @@ internal static class OtherBuild
         var output = Path.Combine(folder, "program");
         string[] arguments =
         [
-            "publish", Path.Combine(Source(), "Mesh.Faults"), "--artifacts-path", folder, "--output", output, $"-p:{property}",
+            "publish", Path.Combine(Source(), "tools", "Mesh.Faults"), "--artifacts-path", folder, "--output", output, $"-p:{property}",
             .. Options.Split(' '),
         ];
         await BuildAsync(property, new("dotnet", arguments)).ConfigureAwait(false);

@@ -37,7 +37,7 @@ internal static class Worker
         {
             var file = new Corpus(plan.Findings).Keep(target, "found", finding.Input);
             Console.Out.WriteLine($"{file}: {finding}");
-            Console.Out.WriteLine($"   again: dotnet run --project Mesh.Fuzz -- {name} --replay {file}, where base64 -d makes the file anew");
+            Console.Out.WriteLine($"   again: dotnet run --project tools/Mesh.Fuzz -- {name} --replay {file}, where base64 -d makes the file anew");
         }
 
         if (plan.Keep)

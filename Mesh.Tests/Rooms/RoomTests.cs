@@ -40,8 +40,8 @@ public sealed class RoomTests
     public void NoTwoFoldersUseEachOtherNotEvenByWayOfOthers() => Assert.Empty(CirclesIn(Uses.Value));
 
     [Theory]
-    [InlineData("Mesh.Identity")]
-    [InlineData("Mesh.Inspection")]
+    [InlineData("libraries/Mesh.Identity")]
+    [InlineData("libraries/Mesh.Inspection")]
     [InlineData("Mesh.Gateway")]
     [InlineData("Mesh.Node")]
     [InlineData("Mesh.Pbm")]

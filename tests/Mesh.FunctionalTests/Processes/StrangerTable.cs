@@ -12,7 +12,7 @@ internal static class StrangerTable
 
     private static IEnumerable<(string, string, string)> Read([CallerFilePath] string here = "")
     {
-        var lines = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "docs", "security.md"));
+        var lines = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "security.md"));
         var head = Array.FindIndex(lines, line => line.StartsWith(Head, StringComparison.Ordinal));
         var ports = Words(lines[head])[1..];
         return lines.Skip(head + 2)

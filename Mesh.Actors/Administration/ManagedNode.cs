@@ -4,7 +4,6 @@ using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Telemetry;
 using Mesh.Transport;
-using Mesh.Upstreams;
 
 namespace Mesh.Administration;
 
@@ -22,8 +21,6 @@ internal sealed class ManagedNode
     public required DataPlane Plane { get; init; }
 
     public required PeerLinks Links { get; init; }
-
-    public required UpstreamRegistry Upstreams { get; init; }
 
     /// <summary>Activity and events of the last minutes.</summary>
     public required NodeHistory History { get; init; }

@@ -7,7 +7,6 @@ using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Telemetry;
 using Mesh.Transport;
-using Mesh.Upstreams;
 
 namespace Mesh.Administration;
 
@@ -19,7 +18,6 @@ namespace Mesh.Administration;
 /// <param name="services">The services that it hosts.</param>
 /// <param name="router">Its routes.</param>
 /// <param name="loads">The load that it has measured of other nodes.</param>
-/// <param name="upstreams">The HTTP services that it forwards to.</param>
 internal sealed class MeshState(
     NodeContext node,
     Func<string, ServiceDefinition> definitionOf,
@@ -27,8 +25,7 @@ internal sealed class MeshState(
     PeerLinks links,
     ServiceHosts services,
     RequestRouter router,
-    LoadTable loads,
-    UpstreamRegistry upstreams) : IMeshState
+    LoadTable loads) : IMeshState
 {
     private StrongBox<ClusterId>? _clusterId;
     private MeshView _view = MeshView.Empty;
@@ -81,17 +78,20 @@ internal sealed class MeshState(
 
     public bool IsDraining => services.IsDraining;
 
-    public Readiness Readiness => ReadinessPolicy.Judge(
+    /// <summary>Returns the readiness checks of the node's features. Set while the node is created.</summary>
+    public Func<IEnumerable<ReadinessCheck>> FeatureChecks { get; set; } = static () => [];
+
+    public Readiness Readiness => new([.. CoreReadiness.Checks, .. FeatureChecks()]);
+
+    private Readiness CoreReadiness => ReadinessPolicy.Judge(
         View,
         [.. links.Active.Select(link => link.State)],
         plane.Leases.Own.StateAt(node.Clock.Monotonic()),
         services.IsDraining,
-        upstreams.IsLoaded,
         router.Routes.IsInCluster,
         plane.Leases.Own.Holds(node.Clock.Monotonic())
             ? string.Empty
-            : VoterText.List(plane.Leases.Own.SilentAt(node.Clock.Monotonic()), node.Clock.GetUtcNow()),
-        StoreFault);
+            : VoterText.List(plane.Leases.Own.SilentAt(node.Clock.Monotonic()), node.Clock.GetUtcNow()));
 
     public ImmutableArray<RingDigest> DigestsOf(string service)
     {

@@ -5,7 +5,7 @@ using Mesh.Membership;
 
 namespace Mesh.Administration;
 
-/// <summary>Decides whether a node accepts requests. Pure.</summary>
+/// <summary>Decides whether the core of a node accepts requests; features add checks of their own. Pure.</summary>
 internal static class ReadinessPolicy
 {
     /// <summary>
@@ -19,10 +19,8 @@ internal static class ReadinessPolicy
         ImmutableArray<PeerState> peers,
         LeaseState lease,
         bool isDraining = false,
-        bool knowsUpstreams = true,
         bool hasRoutes = true,
-        string silentVoters = "",
-        StoreFault? store = null) => new(
+        string silentVoters = "") => new(
     [
         new("drain", isDraining ? "this node is draining: it takes no new work." : null),
         new("member", view.Self is { Status: MemberStatus.Up }
@@ -31,8 +29,6 @@ internal static class ReadinessPolicy
         new("lease", lease.Holds ? null : $"no lease: {lease.Answering} of {lease.Voters} voters answer; a majority is wanted."
             + (silentVoters.Length == 0 ? string.Empty : $" Start these at their addresses, or repair the network to them: {silentVoters}.")),
         new("links", Missing(view, peers) is { Length: > 0 } missing ? $"there is no link to {string.Join(", ", missing)} yet." : null),
-        new("upstreams", knowsUpstreams ? null : "what the cluster knows of upstreams was not read yet."),
-        new("store", store is { OthersDoBetter: true } ? store.Why : null) { Warning = store is { OthersDoBetter: false } ? store.Why : null },
     ]);
 
     private static string[] Missing(MeshView view, ImmutableArray<PeerState> peers) =>

@@ -9,52 +9,35 @@ using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Telemetry;
 using Mesh.Transport;
-using Mesh.Upstreams;
 
 namespace Mesh.Hosting;
 
 /// <summary>The supervisor <c>/user/mesh</c>: starts the node's actors in order, and restarts those that fail.</summary>
 internal sealed class MeshActor : ReceiveActor, IWithTimers
 {
-    private static readonly TimeSpan AlarmPace = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AlarmInterval = TimeSpan.FromSeconds(30);
 
     private readonly MeshRuntime _runtime;
-    private readonly IInstanceProber? _prober;
-    private readonly INameResolver? _resolver;
-    private IActorRef _router = ActorRefs.Nobody;
-    private IActorRef _services = ActorRefs.Nobody;
-    private IActorRef _states = ActorRefs.Nobody;
-    private IActorRef _lease = ActorRefs.Nobody;
-    private IActorRef _agreement = ActorRefs.Nobody;
-    private IActorRef _upstreams = ActorRefs.Nobody;
-    private IActorRef _history = ActorRefs.Nobody;
-    private IActorRef _disputes = ActorRefs.Nobody;
-    private IActorRef _store = ActorRefs.Nobody;
-    private ImmutableSortedDictionary<string, ImmutableArray<Alarm>> _alarms = ImmutableSortedDictionary<string, ImmutableArray<Alarm>>.Empty;
+    private readonly ImmutableArray<(string Feature, FeatureActor Actor)> _features;
+    private readonly List<IActorRef> _viewReceivers = [];
+    private readonly List<IActorRef> _alarmReceivers = [];
+    private readonly SortedDictionary<string, ImmutableArray<Alarm>> _alarms = [];
     private readonly AlarmReminders _reminders = new();
+    private IActorRef _router = ActorRefs.Nobody;
 
     /// <param name="runtime">The node's parts.</param>
-    /// <param name="prober">Sends probes to instances of upstreams; null in a program that forwards nothing.</param>
-    /// <param name="resolver">Resolves DNS names of upstreams; null in a program that forwards nothing.</param>
-    public MeshActor(MeshRuntime runtime, IInstanceProber? prober, INameResolver? resolver)
+    /// <param name="features">The actors of its features, each with the name of its feature.</param>
+    public MeshActor(MeshRuntime runtime, ImmutableArray<(string Feature, FeatureActor Actor)> features)
     {
-        (_runtime, _prober, _resolver) = (runtime, prober, resolver);
+        (_runtime, _features) = (runtime, features);
         Receive<MeshView>(view =>
         {
             _runtime.Managed.StatusCounts.Update(_runtime.View.Members, view.Members);
             _runtime.State.View = view;
-            _services.Tell(view); // first, so that requests on new routes meet the new ring
-            _router.Tell(view);
-            _states.Tell(view);
-            _lease.Tell(view);
-            _agreement.Tell(view);
-            _upstreams.Tell(view);
-            _history.Tell(view);
-            _disputes.Tell(view);
-            _store.Tell(view);
+            _viewReceivers.ForEach(child => child.Tell(view));
         });
         Receive<AlarmsOf>(OnAlarms);
-        Receive<LookAtAlarms>(_ => OnLookAtAlarms());
+        Receive<PollAlarms>(_ => OnPollAlarms());
         Receive<GetRouter>(_ => Sender.Tell(_router));
         Receive<FindCluster>(_ => StartFormation());
     }
@@ -64,70 +47,20 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
     protected override void PreStart()
     {
         var self = Self;
-        Timers.StartPeriodicTimer("alarms", LookAtAlarms.Instance, AlarmPace);
-        _services = Context.ActorOf(Props.Create(() => new ServicesActor(_runtime.Services, _runtime.KeysOf, () => _runtime.View)), "services");
+        Timers.StartPeriodicTimer("alarms", PollAlarms.Instance, AlarmInterval);
+        var services = Context.ActorOf(
+            Props.Create(() => new ServicesActor(_runtime.Services, _runtime.KeysOf, () => _runtime.View)), "services");
         _router = Context.ActorOf(
             Props.Create(() => new RouterActor(
                 _runtime.Router, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),
             "router");
-        _states = Context.ActorOf(Props.Create(() => new StateGossipActor(_runtime.Plane, () => _runtime.Links.Active)), "states");
-        _history = Context.ActorOf(
-            Props.Create(() => new NodeHistoryActor(
-                _runtime.Node,
-                _runtime.Managed.History,
-                _runtime.Plane.Leases,
-                _runtime.Plane.States,
-                _runtime.Router,
-                _runtime.Services,
-                () => _runtime.Managed.Drain.Left)),
-            "chronicle");
-        _agreement = Context.ActorOf(
-            Props.Create(() => new RingAgreementActor(
-                _runtime.Node, _runtime.Plane.States, alarms => self.Tell(new AlarmsOf("rings", alarms), self))),
-            "agreement");
-        if (_runtime.Plane.Identity is { } identity)
-        {
-            var inquirer = new NodeQueryClient(Context.System, _runtime.State, _runtime.Queries);
-            _disputes = Context.ActorOf(
-                Props.Create(() => new DisputeActor(
-                    _runtime.Plane, identity, inquirer, _runtime.Lifecycle.LeaveFor, alarms => self.Tell(new AlarmsOf("certificates", alarms), self))),
-                "disputes");
-        }
-
-        if (_runtime.Store is { IsWatched: true } store)
-        {
-            var queryClient = new NodeQueryClient(Context.System, _runtime.State, _runtime.Queries);
-            Action<StoreFault?> setFault = fault => _runtime.State.StoreFault = fault;
-            _store = Context.ActorOf(
-                Props.Create(() => new StoreWatchActor(
-                    _runtime.Node,
-                    store,
-                    _runtime.Plane.Leases.Voters,
-                    queryClient,
-                    _runtime.Lifecycle.LeaveFor,
-                    setFault,
-                    alarms => self.Tell(new AlarmsOf("store", alarms), self))),
-                "store");
-        }
-
-        _lease = Context.ActorOf(
-            Props.Create(() => new LeaseActor(
-                _runtime.Node, _runtime.Plane.Leases, _runtime.Plane.States, _runtime.End, alarms => self.Tell(new AlarmsOf("voters", alarms), self))),
+        var states = Context.ActorOf(Props.Create(() => new StateGossipActor(_runtime.Plane, () => _runtime.Links.Active)), "states");
+        var publish = AlarmPublisher("voters");
+        var lease = Context.ActorOf(
+            Props.Create(() => new LeaseActor(_runtime.Node, _runtime.Plane.Leases, _runtime.Plane.States, _runtime.End, publish)),
             "lease");
-        if (_prober is { } prober)
-        {
-            _upstreams = Context.ActorOf(
-                Props.Create(() => new UpstreamsActor(
-                    _runtime.Node,
-                    _runtime.Options.UpstreamRouting,
-                    _runtime.Upstreams,
-                    prober,
-                    _resolver,
-                    () => _runtime.View,
-                    () => _runtime.State.Doubt)),
-                "upstreams");
-        }
-
+        _viewReceivers.AddRange([services, _router, states, lease]); // services first, so that requests on new routes meet the new ring
+        StartFeatures();
         Context.ActorOf(
             Props.Create(() => new DetectorActor(
                 _runtime.Node,
@@ -148,27 +81,43 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         }
     }
 
+    private void StartFeatures()
+    {
+        foreach (var (feature, actor) in _features)
+        {
+            var child = Context.ActorOf(actor.PropsOf(AlarmPublisher(feature)), actor.Name);
+            _viewReceivers.Add(child);
+            if (actor.ReceivesAlarms)
+            {
+                _alarmReceivers.Add(child);
+            }
+        }
+    }
+
+    private Action<ImmutableArray<Alarm>> AlarmPublisher(string source)
+    {
+        var self = Self;
+        return alarms => self.Tell(new AlarmsOf(source, alarms), self);
+    }
+
     private void OnAlarms(AlarmsOf alarms)
     {
-        _alarms = _alarms.SetItem(alarms.Source, alarms.All);
+        _alarms[alarms.Source] = alarms.All;
         _runtime.State.Alarms = [.. _alarms.Values.SelectMany(some => some)];
-        _history.Tell(new NodeHistoryActor.AlarmsChanged(_runtime.State.Alarms));
+        _alarmReceivers.ForEach(child => child.Tell(new AlarmsChanged(_runtime.State.Alarms)));
         Remind();
     }
 
-    /// <summary>Looks for what nobody reports when it changes, and logs what is still wrong.</summary>
-    private void OnLookAtAlarms()
+    /// <summary>Polls for what nobody reports when it changes, and logs what is still wrong.</summary>
+    private void OnPollAlarms()
     {
-        ImmutableArray<Alarm> parked = [.. ParkedMessages.AlarmsOf(_runtime.Backlog?.Current ?? [])];
-        if (!parked.Select(alarm => alarm.Subject).SequenceEqual(_alarms.GetValueOrDefault("messages", []).Select(alarm => alarm.Subject)))
+        foreach (var feature in _runtime.Features)
         {
-            OnAlarms(new("messages", parked));
-        }
-
-        ImmutableArray<Alarm> hung = [.. HungRequests.AlarmsOf(_runtime.Node.Name, _runtime.Services.All)];
-        if (!hung.Select(alarm => alarm.Text).SequenceEqual(_alarms.GetValueOrDefault("requests", []).Select(alarm => alarm.Text)))
-        {
-            OnAlarms(new("requests", hung));
+            var known = _alarms.GetValueOrDefault(feature.Name, []).Select(alarm => alarm.Text);
+            if (feature.PollAlarms()?.ToImmutableArray() is { } alarms && !alarms.Select(alarm => alarm.Text).SequenceEqual(known))
+            {
+                OnAlarms(new(feature.Name, alarms));
+            }
         }
 
         Remind();
@@ -205,12 +154,12 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>The current alarms of one of this actor's children.</summary>
+    /// <summary>The current alarms of one feature, or of the lease.</summary>
     private sealed record AlarmsOf(string Source, ImmutableArray<Alarm> All) : INoSerializationVerificationNeeded;
 
-    private sealed class LookAtAlarms : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class PollAlarms : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static LookAtAlarms Instance { get; } = new();
+        public static PollAlarms Instance { get; } = new();
     }
 
     /// <summary>Requests the routing actor.</summary>

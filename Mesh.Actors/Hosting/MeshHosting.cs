@@ -125,7 +125,7 @@ public static class MeshHosting
         services.AddSingleton<IMeshState>(provider => provider.GetRequiredService<MeshRuntime>().State);
         services.AddSingleton(provider => new MeshClient(provider.GetRequiredService<MeshRuntime>().Router));
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Router.Decisions);
-        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Upstreams);
+        services.AddSingleton(new UpstreamRegistry(new(options.Upstreams, deployment.Settings)));
         services.AddSingleton<UpstreamTools>();
         services.AddSingleton<INodeQueryClient>(provider => new NodeQueryClient(
             provider.GetRequiredService<ActorSystem>(),
@@ -243,10 +243,15 @@ public static class MeshHosting
             return;
         }
 
-        var tools = provider.GetRequiredService<UpstreamTools>();
-        var prober = provider.GetService<IInstanceProber>() ?? tools.Prober?.Invoke();
-        var resolver = provider.GetService<INameResolver>() ?? tools.Resolver?.Invoke();
-        var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, prober, resolver)), "mesh");
+        var context = new FeatureContext(new NodeQueryClient(system, runtime.State, runtime.Queries), runtime.Lifecycle.LeaveFor);
+        ImmutableArray<(string, FeatureActor)> features =
+        [
+            .. from feature in runtime.Features
+               let actor = feature.DescribeActor(context)
+               where actor is not null
+               select (feature.Name, actor),
+        ];
+        var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, features)), "mesh");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromSeconds(10)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         ClusterClientReceptionist.Get(system).RegisterService(router);

@@ -1,8 +1,8 @@
+using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
-using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.FailureDetection;
@@ -14,7 +14,6 @@ using Mesh.Services;
 using Mesh.Telemetry;
 using Mesh.Transport;
 using Mesh.TypedServices;
-using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -75,9 +74,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Self = new LocalPeer(options.Node.Name, Services, Router);
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
-        Upstreams = new UpstreamRegistry(new UpstreamDeclaration(options.Upstreams, provider.GetService<Deployment>()?.Settings ?? Config.Empty));
         Lifecycle = new NodeLifecycle(Node.Log);
-        State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads, Upstreams);
+        State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads);
         Managed = new ManagedNode
         {
             Context = Node,
@@ -86,7 +84,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Router = Router,
             Plane = Plane,
             Links = Links,
-            Upstreams = Upstreams,
             History = new NodeHistory(clock),
             Starvation = new StarvationProbe(clock, options.Detection.Tick),
             StatusCounts = new MemberStatusCounts(),
@@ -95,6 +92,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),
             Leave = Lifecycle.Leave,
         };
+        Features = NodeFeatures.Of(Managed, options, provider);
+        State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(clock, LocalNodeQueries.Of(Managed, Certificates, provider.GetRequiredService<Audit>, () => Store));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
@@ -127,8 +126,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     /// <summary>The load of each node for each service, as this node measures it.</summary>
     public LoadTable Loads { get; }
 
-    /// <summary>The HTTP services that requests are forwarded to.</summary>
-    public UpstreamRegistry Upstreams { get; }
+    public ImmutableArray<INodeFeature> Features { get; }
 
     public MeshState State { get; }
 
@@ -144,9 +142,6 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     /// <summary>Where its typed services keep their state; null in tests without one.</summary>
     public NodeStore? Store => _provider.GetService<NodeStore>(); // not before this runtime exists: it needs that
-
-    /// <summary>The messages that wait in that store; null in tests without one.</summary>
-    public StoreBacklog? Backlog => _provider.GetService<StoreBacklog>();
 
     /// <inheritdoc/>
     public ClusterId? ClusterId => State.ClusterId;

@@ -9,6 +9,7 @@ using Mesh.Gateway.Http;
 using Mesh.Hosting;
 using Mesh.Node.Telemetry;
 using Mesh.Transport;
+using Mesh.Upstreams;
 using Microsoft.AspNetCore.Hosting.Server;
 
 namespace Mesh.Node.Startup;
@@ -93,6 +94,9 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>The tokens that the node accepts.</summary>
     internal TokenStore Tokens => _app.Services.GetRequiredService<TokenStore>();
 
+    /// <summary>The HTTP services that the node forwards to.</summary>
+    internal UpstreamRegistry Upstreams => _app.Services.GetRequiredService<UpstreamRegistry>();
+
     /// <summary>The gateway's certificate; null without TLS.</summary>
     internal ServerCertificate? Certificate => _app.Services.GetService<ServerCertificate>();
 
@@ -109,7 +113,7 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         RaiseMinThreads(Plan.Options.Node.MinThreads);
         await _app.StartAsync().ConfigureAwait(false);
-        Runtime.Upstreams.OwnGateway = Plan.GatewayEntry;
+        Upstreams.OwnGateway = Plan.GatewayEntry;
         LogExposure();
         var shutdown = CoordinatedShutdown.Get(System);
         shutdown.AddTask(CoordinatedShutdown.PhaseClusterExiting, "close-gateway", CloseGatewayAsync);

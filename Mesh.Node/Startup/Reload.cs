@@ -67,7 +67,7 @@ internal sealed class Reload : IDisposable
     private static void Apply(NodeHost host, NodePlan plan, ILogger log)
     {
         host.Certificates.Check();
-        host.Runtime.Upstreams.Declare(plan.Options.Upstreams, plan.Config);
+        host.Upstreams.Declare(plan.Options.Upstreams, plan.Config);
         host.Tokens.Replace(plan.Options.Tokens);
         var hasCertificate = ReplaceCertificate(host, plan, log);
         log.ConfigurationTaken(plan.Options.Upstreams.Length, plan.Options.Tokens.Length);

@@ -27,21 +27,14 @@ public sealed class ReadinessPolicyTests
             new MeshView(1, Voter("a"), [Voter("a")], null, FrozenDictionary<string, ServiceView>.Empty), [], Held, true).Faults.AsEnumerable());
 
     [Fact]
-    public void ANodeThatWouldNotFindUpstreamsIsNotReady() => Assert.Equal(
-        ["what the cluster knows of upstreams was not read yet."],
-        ReadinessPolicy.Judge(
-            new MeshView(1, Voter("a"), [Voter("a")], null, FrozenDictionary<string, ServiceView>.Empty), [], Held, knowsUpstreams: false)
-            .Faults.AsEnumerable());
-
-    [Fact]
     public void EachCheckIsNamedAndTheyAreAlwaysTheSame()
     {
         var ready = Judge([Voter("a")], [], Held);
         var cut = Judge([Voter("a"), Voter("b")], [Peer("b", New) with { KnownFor = TimeSpan.Zero }], new LeaseState(Holds: false, Answering: 1, Voters: 3));
 
-        Assert.All(new[] { ready, cut }, one => Assert.Equal(["drain", "member", "lease", "links", "upstreams", "store"], one.Checks.Select(check => check.Name)));
+        Assert.All(new[] { ready, cut }, one => Assert.Equal(["drain", "member", "lease", "links"], one.Checks.Select(check => check.Name)));
         Assert.All(ready.Checks, check => Assert.True(check.Passes));
-        Assert.Equal([true, true, false, false, true, true], cut.Checks.Select(check => check.Passes));
+        Assert.Equal([true, true, false, false], cut.Checks.Select(check => check.Passes));
         Assert.Equal(cut.Faults.AsEnumerable(), cut.Checks.Select(check => check.Reason).OfType<string>());
     }
 

@@ -192,9 +192,6 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
                 .Concat(alarms.Where(alarm => before.All(old => old.Text != alarm.Text)).Select(alarm => EventText.Of(alarm, isOver: false))));
     }
 
-    /// <summary>The current alarms, sent whenever they change.</summary>
-    internal sealed record AlarmsChanged(ImmutableArray<Alarm> All) : INoSerializationVerificationNeeded;
-
     private sealed record LeaseIs(bool Holds) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed class Calm : INoSerializationVerificationNeeded, IDeadLetterSuppression

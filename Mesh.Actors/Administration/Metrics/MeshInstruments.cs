@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using Mesh.Transport;
 using Mesh.TypedServices;
+using Mesh.Upstreams;
 using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Administration;
@@ -10,7 +11,13 @@ internal sealed class MeshInstruments : IHostedService
 {
     /// <summary>Called by dependency injection.</summary>
     public MeshInstruments(
-        IMeterFactory meters, ManagedNode node, IEnumerable<IRefusingPort> ports, DroppedMessages dropped, NodeStore store, StoreBacklog backlog)
+        IMeterFactory meters,
+        ManagedNode node,
+        IEnumerable<IRefusingPort> ports,
+        DroppedMessages dropped,
+        NodeStore store,
+        StoreBacklog backlog,
+        UpstreamRegistry upstreams)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
@@ -20,7 +27,7 @@ internal sealed class MeshInstruments : IHostedService
         ClusterMeter.Create(meters.Create(MeshMeters.Cluster), node.State, node.StatusCounts);
         LeaseMeter.Create(meters.Create(MeshMeters.Cluster), node.Plane.Leases, node.Context.Clock);
         NodeMeter.Create(meters.Create(MeshMeters.Node), node.State, node.Starvation, [.. ports], dropped);
-        UpstreamMeter.Create(meters.Create(MeshMeters.Upstreams), node.Upstreams);
+        UpstreamMeter.Create(meters.Create(MeshMeters.Upstreams), upstreams);
     }
 
     public Task StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -75,7 +75,7 @@ internal sealed class ForwardingCluster : IAsyncDisposable
         }
 
         await Eventually.Async(
-            () => cluster.Nodes.Nodes.Take(nodes).All(node => node.Runtime.Upstreams.Gateways.Count(gateway => !gateway.Ports.IsEmpty) == nodes),
+            () => cluster.Nodes.Nodes.Take(nodes).All(node => node.Upstreams.Gateways.Count(gateway => !gateway.Ports.IsEmpty) == nodes),
             () => "no gateways",
             Patience);
         for (var number = 0; number < servers; number++)

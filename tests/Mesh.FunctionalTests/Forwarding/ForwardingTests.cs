@@ -241,7 +241,7 @@ public sealed class ForwardingTests
     /// <summary>Returns a key that an instance owns.</summary>
     private static string KeyOf(ForwardingCluster cluster, string id)
     {
-        var routes = cluster.Nodes[0].Runtime.Upstreams.Table.ByName["orders"];
+        var routes = cluster.Nodes[0].Upstreams.Table.ByName["orders"];
         return Enumerable.Range(0, 1_000).Select(number => $"key-{number}")
             .First(key => routes.Instances[routes.All.Ring.OwnerAt(Ring.PositionOf(key))].Id == id);
     }

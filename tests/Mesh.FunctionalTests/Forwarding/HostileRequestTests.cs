@@ -109,7 +109,7 @@ public sealed class HostileRequestTests(HostileRequestTests.OneNode node) : ICla
         using var put = await node.Cluster.PutAsync(
             "/v1/upstreams/broken/instances/a", $$"""{ "address": "http://127.0.0.1:{{port}}" }""");
         await Eventually.Async(
-            () => node.Cluster.Nodes[0].Runtime.Upstreams.Table.ByName.ContainsKey("broken"), () => "not there", TimeSpan.FromMinutes(1));
+            () => node.Cluster.Nodes[0].Upstreams.Table.ByName.ContainsKey("broken"), () => "not there", TimeSpan.FromMinutes(1));
 
         using var response = await node.Cluster.Gateway.GetAsync("/http/broken/");
 

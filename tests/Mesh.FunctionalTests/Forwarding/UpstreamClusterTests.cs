@@ -117,7 +117,7 @@ public sealed class UpstreamClusterTests
         Assert.Equal(HttpStatusCode.Conflict, (await cluster.Gateway.DeleteAsync("/v1/upstreams/orders/instances/a")).StatusCode);
         Assert.Equal(HttpStatusCode.Conflict, (await cluster.Gateway.DeleteAsync("/v1/upstreams/orders")).StatusCode);
 
-        var registry = cluster.Nodes[0].Runtime.Upstreams;
+        var registry = cluster.Nodes[0].Upstreams;
         registry.Declare([], registry.Declared.Settings);
         await Eventually.Async(() => registry.View.ByName.Count == 0, () => "still there", Patience);
     }

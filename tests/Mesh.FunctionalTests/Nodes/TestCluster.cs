@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Tests.Support;
+using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -126,6 +127,8 @@ internal sealed class TestNode : IAsyncDisposable
     public ActorSystem System => _host.Services.GetRequiredService<ActorSystem>();
 
     public MeshRuntime Runtime => _host.Services.GetRequiredService<MeshRuntime>();
+
+    public UpstreamRegistry Upstreams => Services.GetRequiredService<UpstreamRegistry>();
 
     public IServiceProvider Services => _host.Services;
 

@@ -1,0 +1,14 @@
+using Akka.Actor;
+using Mesh.Administration;
+
+namespace Mesh.Hosting;
+
+/// <summary>With TLS: finds the node at fault when one refuses another's certificate.</summary>
+internal sealed class CertificateDisputeFeature(ManagedNode node) : INodeFeature
+{
+    public string Name => "certificates";
+
+    public FeatureActor? DescribeActor(FeatureContext context) => node.Plane.Identity is { } identity
+        ? new("disputes", publish => Props.Create(() => new DisputeActor(node.Plane, identity, context.Queries, context.Leave, publish)))
+        : null;
+}

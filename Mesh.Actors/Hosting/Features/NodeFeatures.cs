@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using Mesh.Administration;
+using Mesh.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>The features of a node.</summary>
+internal static class NodeFeatures
+{
+    /// <summary>Creates them, in the order of their readiness checks.</summary>
+    /// <param name="node">The core of the node.</param>
+    /// <param name="options">Its options.</param>
+    /// <param name="services">What depends on the node itself, such as its store, can be resolved only after this call.</param>
+    public static ImmutableArray<INodeFeature> Of(ManagedNode node, MeshOptions options, IServiceProvider services) =>
+    [
+        new HistoryFeature(node),
+        new RingAgreementFeature(node),
+        new CertificateDisputeFeature(node),
+        new UpstreamsFeature(node, options.UpstreamRouting, services),
+        new StoreWatchFeature(node, services),
+        new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
+        new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),
+    ];
+
+    private sealed record PolledAlarms(string Name, Func<IEnumerable<Alarm>> Poll) : INodeFeature
+    {
+        public IEnumerable<Alarm> PollAlarms() => Poll();
+    }
+}

@@ -1,0 +1,14 @@
+using Akka.Actor;
+using Mesh.Administration;
+using Mesh.Membership;
+
+namespace Mesh.Hosting;
+
+/// <summary>Raises an alarm while nodes use different rings.</summary>
+internal sealed class RingAgreementFeature(ManagedNode node) : INodeFeature
+{
+    public string Name => "rings";
+
+    public FeatureActor DescribeActor(FeatureContext context) =>
+        new("agreement", publish => Props.Create(() => new RingAgreementActor(node.Context, node.Plane.States, publish)));
+}

@@ -1,0 +1,27 @@
+using Akka.Actor;
+using Mesh.Administration;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Takes a node out of service while its store takes no writes and the stores of other nodes do.</summary>
+internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider services) : INodeFeature
+{
+    public string Name => "store";
+
+    public ReadinessCheck Readiness => node.State.StoreFault switch
+    {
+        { OthersDoBetter: true } fault => new(Name, fault.Why),
+        var fault => new(Name, null) { Warning = fault?.Why },
+    };
+
+    public FeatureActor? DescribeActor(FeatureContext context)
+    {
+        Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
+        return services.GetService<NodeStore>() is { IsWatched: true } store
+            ? new(Name, publish => Props.Create(() => new StoreWatchActor(
+                node.Context, store, node.Plane.Leases.Voters, context.Queries, context.Leave, setFault, publish)))
+            : null;
+    }
+}

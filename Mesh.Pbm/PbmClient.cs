@@ -66,7 +66,8 @@ internal sealed class PbmClient(Terminal terminal, TextWriter error, TimeProvide
         }
 
         var limit = CommandLimits.ForConnecting(invocation.Timeout);
-        await using var connection = await NodeConnection.OpenAsync(invocation.Address, limit, clock, interrupted);
+        var palette = invocation.Help ? null : invocation.Words.FirstOrDefault();
+        await using var connection = await NodeConnection.OpenAsync(invocation.Address, limit, clock, interrupted, palette);
         if (invocation.Help || invocation.Words.IsEmpty)
         {
             help.About(invocation.Words, connection);

@@ -13,15 +13,16 @@ internal sealed record NodeConnection(NodeSession Session, ImmutableArray<Palett
     /// <param name="limit">Time limit for both together.</param>
     /// <param name="clock">The clock for that limit.</param>
     /// <param name="interrupted">Cancelled when the user interrupts.</param>
+    /// <param name="palette">The only palette that is needed; null for all.</param>
     /// <exception cref="PbmException">No session was established.</exception>
     public static async Task<NodeConnection> OpenAsync(
-        NodeAddress address, TimeSpan limit, TimeProvider clock, CancellationToken interrupted)
+        NodeAddress address, TimeSpan limit, TimeProvider clock, CancellationToken interrupted, string? palette = null)
     {
         using var late = new CancellationTokenSource(limit, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, interrupted);
         try
         {
-            return await DownloadAsync(address, either.Token);
+            return await DownloadAsync(address, palette, either.Token);
         }
         catch (OperationCanceledException) when (!interrupted.IsCancellationRequested)
         {
@@ -33,12 +34,12 @@ internal sealed record NodeConnection(NodeSession Session, ImmutableArray<Palett
 
     public ValueTask DisposeAsync() => Session.DisposeAsync();
 
-    private static async Task<NodeConnection> DownloadAsync(NodeAddress address, CancellationToken cancellation)
+    private static async Task<NodeConnection> DownloadAsync(NodeAddress address, string? palette, CancellationToken cancellation)
     {
         var session = await NodeSession.OpenAsync(address, ClientName.Value, cancellation);
         try
         {
-            return new(session, await session.DownloadAsync(cancellation));
+            return new(session, await session.DownloadAsync(palette, cancellation));
         }
         catch
         {

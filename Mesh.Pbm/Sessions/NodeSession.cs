@@ -63,11 +63,11 @@ internal sealed class NodeSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Downloads the node's palettes.</summary>
+    /// <summary>Downloads the node's palettes; with a name, perhaps only that one: see <see cref="PalettesRequest.Palette"/>.</summary>
     /// <exception cref="PbmException">The palettes could not be downloaded, or are invalid.</exception>
-    public async Task<ImmutableArray<PaletteDescription>> DownloadAsync(CancellationToken cancellation)
+    public async Task<ImmutableArray<PaletteDescription>> DownloadAsync(string? palette, CancellationToken cancellation)
     {
-        await SendAsync(new PalettesRequest(), cancellation);
+        await SendAsync(new PalettesRequest { Palette = palette }, cancellation);
         var palettes = ImmutableArray.CreateBuilder<PaletteDescription>();
         while (true)
         {

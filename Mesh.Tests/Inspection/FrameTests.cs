@@ -16,6 +16,7 @@ public sealed class FrameTests
         new HelloAccepted(1, "node1"),
         new HelloRefused("no room"),
         new PalettesRequest(),
+        new PalettesRequest { Palette = "mesh" },
         new Palettes(
         [
             new("actor", "Actors.",
@@ -50,6 +51,12 @@ public sealed class FrameTests
 
         Assert.IsType(message.GetType(), await read);
     }
+
+    [Theory]
+    [InlineData("""{"palettesRequest":{}}""")]
+    [InlineData("""{"palettesRequest":{"ofALaterVersion":"mesh"}}""")]
+    public void AMemberThatOnlyOneSideKnowsIsNoFault(string json) =>
+        Assert.Equal(new PalettesRequest(), Read(Framed(Encoding.UTF8.GetBytes(json))));
 
     [Fact]
     public void NoTypeNameTravels()

@@ -44,6 +44,24 @@ public sealed class SessionTests : IAsyncLifetime
     public async Task APaletteOfAServiceAuthorIsOfferedBesideTheBuiltInOnes() =>
         Assert.Contains("\ntest: What only this test needs.\n", (await ClientRun.Of(_node.Address)).Output);
 
+    [Theory]
+    [InlineData("test", "test")]
+    [InlineData("tset", "actor cluster log mesh state test uptime")] // so that the client can list them
+    [InlineData(null, "actor cluster log mesh state test uptime")]
+    public async Task AClientGetsOnlyThePaletteThatItNamesIfThereIsOne(string? name, string expected)
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(new PalettesRequest { Palette = name });
+
+        var names = new List<string>();
+        while (await client.ReceiveAsync<Palettes>() is { Final: false } some)
+        {
+            names.AddRange(some.Items.Select(palette => palette.Name));
+        }
+
+        Assert.Equal(expected.Split(' '), names);
+    }
+
     [Fact]
     public async Task ManyLinesArriveInOrderWhateverTheFrames()
     {

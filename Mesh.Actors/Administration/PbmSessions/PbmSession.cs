@@ -141,8 +141,8 @@ internal sealed class PbmSession(
 
             switch (message)
             {
-                case PalettesRequest:
-                    await SendPalettesAsync(stop);
+                case PalettesRequest request:
+                    await SendPalettesAsync(request.Palette, stop);
                     break;
                 case FileText piece:
                     _files.Add(piece);
@@ -163,10 +163,12 @@ internal sealed class PbmSession(
         }
     }
 
-    private async Task SendPalettesAsync(CancellationToken stop)
+    private async Task SendPalettesAsync(string? name, CancellationToken stop)
     {
+        var named = palettes.Descriptions.FirstOrDefault(palette => palette.Name == name);
+
         // One palette per frame, so that the limit of a frame applies to each palette, not to their number.
-        foreach (var palette in palettes.Descriptions)
+        foreach (var palette in named is null ? palettes.Descriptions : [named])
         {
             await channel.SendAsync(new Palettes([palette], Final: false), stop);
         }

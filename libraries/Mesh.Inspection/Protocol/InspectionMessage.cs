@@ -46,7 +46,13 @@ public sealed record HelloAccepted(int Version, string NodeName) : InspectionMes
 public sealed record HelloRefused(string Reason) : InspectionMessage;
 
 /// <summary>Requests the palettes.</summary>
-public sealed record PalettesRequest : InspectionMessage;
+public sealed record PalettesRequest : InspectionMessage
+{
+    /// <summary>
+    /// The one palette that the client needs; null for all. A node that has no such palette sends all, as do nodes up to 0.11.0.
+    /// </summary>
+    public string? Palette { get; init; }
+}
 
 /// <summary>Some or all of the palettes.</summary>
 /// <param name="Items">The palettes of this frame.</param>

@@ -17,7 +17,7 @@ internal sealed record MembersDocument(
     long Version,
     string? Leader,
     ImmutableArray<MemberDocument> Members,
-    ImmutableArray<AlarmDocument> Alarms)
+    ImmutableArray<Alarm> Alarms)
 {
     internal static MembersDocument Of(IMeshState state)
     {
@@ -34,7 +34,7 @@ internal sealed record MembersDocument(
             view.Version,
             view.Leader?.ToString(),
             [.. view.Members.Select(member => Member(member, peers.GetValueOrDefault(member.Name)))],
-            [.. state.Alarms.Select(AlarmDocument.Of)]);
+            state.Alarms);
 
         MemberDocument Member(MeshMember member, PeerState? peer) =>
             MemberDocument.Of(member, peer, member.Name == state.NodeName ? state.Doubt : peer?.Doubt);

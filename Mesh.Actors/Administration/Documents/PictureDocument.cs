@@ -27,7 +27,7 @@ internal sealed record PictureDocument(
     ImmutableArray<string> NotReady,
     ImmutableArray<NodePictureDocument> Nodes,
     ImmutableArray<ServicePictureDocument> Services,
-    ImmutableArray<AlarmDocument> Alarms,
+    ImmutableArray<Alarm> Alarms,
     ImmutableArray<TrafficDocument> Traffic,
     ImmutableArray<HappeningDocument> Happenings)
 {
@@ -45,7 +45,7 @@ internal sealed record PictureDocument(
         picture.NotReady,
         [.. picture.Nodes.Select(node => NodePictureDocument.Of(node, isFirst))],
         [.. picture.Services.Select(ServicePictureDocument.Of)],
-        [.. picture.Alarms.Select(AlarmDocument.Of)],
+        picture.Alarms,
         [.. traffic.Select(TrafficDocument.Of)],
         [.. happenings.Select(HappeningDocument.Of)]);
 }

@@ -1,8 +1,11 @@
 using System.Runtime.CompilerServices;
+using System.Xml.Linq;
 
 namespace Mesh.Tests.Rooms;
 
-/// <summary>The folders of Mesh.Actors are layers: each may use only those that come before it in the list.</summary>
+/// <summary>
+/// The projects of the product are layers, and so are the folders of Mesh.Actors: each may use only those before it in its list.
+/// </summary>
 public sealed class RoomTests
 {
     /// <summary>From the lowest layer up, as <c>docs/ARCHITECTURE.md</c> describes them.</summary>
@@ -22,8 +25,41 @@ public sealed class RoomTests
         "Hosting",
     ];
 
+    /// <summary>Likewise; tests, tools and samples may use them all.</summary>
+    private static readonly string[] Projects =
+    [
+        "libraries/Mesh.Identity",
+        "libraries/Mesh.Inspection",
+        "libraries/Mesh.Storage",
+        "Mesh.Pbm",
+        "Mesh.Actors",
+        "Mesh.MessagePack",
+        "Mesh.TestKit",
+        "Mesh.Gateway",
+        "Mesh.Node",
+    ];
+
     private static readonly Lazy<Dictionary<string, string>> Sources = new(() => SourceUses.Read(ProjectOf("Mesh.Actors")));
     private static readonly Lazy<SourceUse[]> Uses = new(() => SourceUses.Between("Mesh.Actors", Sources.Value));
+
+    public static TheoryData<string> OtherProjects => [.. Projects.Except(["Mesh.Actors"]), "tools/Mesh.Faults"];
+
+    [Fact]
+    public void EachProjectOfTheProductIsListed() => Assert.Equal(
+        Projects.Append("Mesh.Tests").Select(project => ProjectOf(project)).Order(),
+        Directory.GetDirectories(ProjectOf("."))
+            .Concat(Directory.GetDirectories(ProjectOf("libraries")))
+            .Where(folder => Directory.EnumerateFiles(folder, "*.csproj").Any())
+            .Order());
+
+    [Fact]
+    public void AProjectReferencesOnlyThoseAboveIt() => Assert.Empty(
+        from project in Projects
+        let folder = ProjectOf(project)
+        from reference in XDocument.Load(Directory.GetFiles(folder, "*.csproj").Single()).Descendants("ProjectReference")
+        let used = Path.GetDirectoryName(Path.GetFullPath(reference.Attribute("Include")!.Value, folder))
+        where !Projects.TakeWhile(above => above != project).Any(above => ProjectOf(above) == used)
+        select $"{project} references {used}");
 
     [Fact]
     public void EachFolderIsARoom() => Assert.Equal(
@@ -40,13 +76,7 @@ public sealed class RoomTests
     public void NoTwoFoldersUseEachOtherNotEvenByWayOfOthers() => Assert.Empty(CirclesIn(Uses.Value));
 
     [Theory]
-    [InlineData("libraries/Mesh.Identity")]
-    [InlineData("libraries/Mesh.Inspection")]
-    [InlineData("Mesh.Gateway")]
-    [InlineData("Mesh.Node")]
-    [InlineData("Mesh.Pbm")]
-    [InlineData("tools/Mesh.Faults")]
-    [InlineData("Mesh.TestKit")]
+    [MemberData(nameof(OtherProjects))]
     public void NorDoTheyInOtherProjects(string project) => Assert.Empty(CirclesIn(
         SourceUses.Between(Path.GetFileName(project).Replace("Mesh.Pbm", "pbm"), SourceUses.Read(ProjectOf(project)))));
 

@@ -55,7 +55,7 @@ public static class MeshHosting
         return services
             .AddSingleton<PortGuard>()
             .AddSingleton<HeldPorts>()
-            .AddSingleton<IPostConfigureOptions<HostOptions>, StopPatience>()
+            .AddSingleton<IPostConfigureOptions<HostOptions>, ShutdownTimeoutSetup>()
             .AddHostedService<ExitCodeOnStop>();
     }
 
@@ -64,19 +64,19 @@ public static class MeshHosting
         this IServiceCollection services,
         Config hocon,
         Action<MeshBuilder>? configure,
-        Safeguards mechanisms)
+        Safeguards safeguards)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(hocon);
 
         var builder = new MeshBuilder { IsConfigured = true };
         configure?.Invoke(builder);
-        return services.AddMesh(new Deployment(hocon.WithFallback(builder.Settings)), builder, mechanisms);
+        return services.AddMesh(new Deployment(hocon.WithFallback(builder.Settings)), builder, safeguards);
     }
 
     /// <summary>Adds a node whose services and configuration are known.</summary>
     internal static IServiceCollection AddMesh(
-        this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards mechanisms)
+        this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards safeguards)
     {
         var hocon = deployment.Hocon;
         var (read, faults) = MeshOptionsReader.Read(hocon);
@@ -118,7 +118,7 @@ public static class MeshHosting
         services.AddSingleton(_ => FormerCluster.Judge(options, () => FormerCluster.ConnectionsOfThisMachine(options.Node)));
         services.AddSingleton(new TokenStore(options.Tokens));
         services.AddSingleton(options.Drain);
-        services.AddSingleton(mechanisms);
+        services.AddSingleton(safeguards);
         services.AddSingleton(deployment);
         services.AddSingleton<MeshRuntime>();
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Managed);

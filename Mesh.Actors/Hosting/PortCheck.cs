@@ -12,7 +12,7 @@ internal static class PortCheck
     /// How long a node waits for a port that a connection has: longer than the minute for which Linux keeps the port of a closed one. Its
     /// supervisor then starts it again.
     /// </summary>
-    internal static readonly TimeSpan Patience = TimeSpan.FromSeconds(75);
+    internal static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(75);
 
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
@@ -39,18 +39,18 @@ internal static class PortCheck
         Func<ImmutableArray<PortFault>> find, TimeProvider clock, Action<string> say)
     {
         var began = clock.GetTimestamp();
-        var told = new HashSet<string>();
+        var reported = new HashSet<string>();
         while (true)
         {
             var faults = find();
-            if (!MayPass(faults) || clock.GetElapsedTime(began) >= Patience)
+            if (!MayPass(faults) || clock.GetElapsedTime(began) >= MaxWait)
             {
                 return faults;
             }
 
-            foreach (var fault in faults.Where(fault => told.Add(fault.Port)))
+            foreach (var fault in faults.Where(fault => reported.Add(fault.Port)))
             {
-                say($"{fault.Text} Waiting for up to {Patience.TotalSeconds} s.");
+                say($"{fault.Text} Waiting for up to {MaxWait.TotalSeconds} s.");
             }
 
             await Task.Delay(Interval, clock).ConfigureAwait(false);

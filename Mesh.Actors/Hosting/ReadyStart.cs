@@ -5,15 +5,15 @@ namespace Mesh.Hosting;
 /// <summary>Lets the start of a host end when its node accepts requests, so that a test can begin at once.</summary>
 internal sealed class ReadyStart(IMeshState state, IHostApplicationLifetime lifetime) : IHostedService
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.ApplicationStopping);
-        patience.CancelAfter(Patience);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.ApplicationStopping);
+        timeout.CancelAfter(MaxWait);
         try
         {
-            await state.WaitUntilReadyAsync(patience.Token).ConfigureAwait(false);
+            await state.WaitUntilReadyAsync(timeout.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

@@ -9,8 +9,8 @@ namespace Mesh.Hosting;
 /// <summary>Gives typed services the store that the configuration names.</summary>
 internal static class StateHosting
 {
-    /// <summary>How long to wait for a key that was notified of its mail. A look that takes longer goes on.</summary>
-    private static readonly TimeSpan LookDeadline = TimeSpan.FromSeconds(2);
+    /// <summary>How long to wait for a key that was notified of its mail. If it takes longer, it goes on with its mail.</summary>
+    private static readonly TimeSpan NotifyDeadline = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
     internal static MeshOptions WithStore(this MeshOptions options)
@@ -58,7 +58,7 @@ internal static class StateHosting
             var options = runtime.Options;
             return new NodeStore(options.State, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
             {
-                Notices = new MailNotices(LookBy(runtime.Router, options.Requests)),
+                Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
             };
@@ -71,16 +71,16 @@ internal static class StateHosting
                 runtime.Node,
                 [.. runtime.Options.Services.Where(service => service.IsDurable).Select(service => service.Name)],
                 () => runtime.State.View,
-                LookBy(runtime.Router, runtime.Options.Requests));
+                NotifierOf(runtime.Router, runtime.Options.Requests));
         });
     }
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
-    private static LookAtMail LookBy(RequestRouter router, RequestLimits limits)
+    private static LookAtMail NotifierOf(RequestRouter router, RequestLimits limits)
     {
         var options = new RequestOptions
         {
-            Deadline = LookDeadline < limits.MaxDeadline ? LookDeadline : limits.MaxDeadline,
+            Deadline = NotifyDeadline < limits.MaxDeadline ? NotifyDeadline : limits.MaxDeadline,
             Idempotent = true,
             IsReadOnly = true,
             IsOfMesh = true,

@@ -13,17 +13,17 @@ internal sealed record LineView(string Row, int Column)
     /// <param name="width">Columns of the terminal; the last one stays free, because some terminals would wrap there.</param>
     public static LineView Of(string prompt, Line line, int width)
     {
-        var room = Math.Max(1, width - 1 - Columns(prompt));
+        var available = Math.Max(1, width - 1 - Columns(prompt));
         var before = TerminalText.Escape(line.Before);
         var start = 0;
-        while (Columns(before[start..]) > room)
+        while (Columns(before[start..]) > available)
         {
             start += char.IsSurrogatePair(before, start) ? 2 : 1;
         }
 
         before = before[start..];
         var after = TerminalText.Escape(line.Text[line.Cursor..]);
-        while (Columns(before + after) > room)
+        while (Columns(before + after) > available)
         {
             after = after[..^(after.Length > 1 && char.IsSurrogatePair(after, after.Length - 2) ? 2 : 1)];
         }

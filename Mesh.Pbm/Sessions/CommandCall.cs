@@ -68,10 +68,10 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
     /// <returns>Whether it arrived, so that the session can be used for another command.</returns>
     public async Task<bool> SettleAsync()
     {
-        using var patience = new CancellationTokenSource(CancelTimeout, clock);
+        using var timeout = new CancellationTokenSource(CancelTimeout, clock);
         try
         {
-            while (await session.ReceiveAsync(patience.Token) is CommandResponse { Final: false })
+            while (await session.ReceiveAsync(timeout.Token) is CommandResponse { Final: false })
             {
             }
 
@@ -108,10 +108,10 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
 
     private async Task CancelAsync()
     {
-        using var patience = new CancellationTokenSource(CancelTimeout, clock);
+        using var timeout = new CancellationTokenSource(CancelTimeout, clock);
         try
         {
-            await session.CancelAsync(patience.Token);
+            await session.CancelAsync(timeout.Token);
         }
         catch (Exception gone) when (gone is PbmException or OperationCanceledException)
         {

@@ -45,7 +45,7 @@ public sealed class PortCheckTests
 
         Assert.True(PortCheck.MayPass([.. await WaitAsync(() => [Held])]));
 
-        Assert.InRange(_clock.GetElapsedTime(began), PortCheck.Patience, PortCheck.Patience + TimeSpan.FromMinutes(5));
+        Assert.InRange(_clock.GetElapsedTime(began), PortCheck.MaxWait, PortCheck.MaxWait + TimeSpan.FromMinutes(5));
     }
 
     [Fact]

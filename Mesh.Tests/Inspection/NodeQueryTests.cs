@@ -55,14 +55,14 @@ public sealed class NodeQueryTests : Akka.TestKit.Xunit2.TestKit
     {
         var answer = NodeQueryClientExtensions.Read(new NodeAnswer("node2", NodeQueryStatus.Answered, Encoding.UTF8.GetBytes(json)), NodeQueryKinds.Opinions);
 
-        Assert.Equal((null, "its answer can't be read."), (answer.Said, answer.Fault));
+        Assert.Equal((null, "its answer can't be read."), (answer.Value, answer.Fault));
     }
 
     [Fact]
     public void AnInspectorTakesAFewInquiriesAtOnce()
     {
         var inspector = Inspector();
-        for (var i = 0; i < NodeQueryActor.MaxUnderWay; i++)
+        for (var i = 0; i < NodeQueryActor.MaxInFlight; i++)
         {
             inspector.Tell(new NodeQuery("slow", TimeSpan.FromSeconds(10), default), TestActor);
         }
@@ -72,7 +72,7 @@ public sealed class NodeQueryTests : Akka.TestKit.Xunit2.TestKit
         Assert.Equal("it answers 8 inquiries already; ask again.", Encoding.UTF8.GetString(refused.Body.Span));
 
         _release.SetResult();
-        ReceiveN(NodeQueryActor.MaxUnderWay);
+        ReceiveN(NodeQueryActor.MaxInFlight);
         inspector.Tell(new NodeQuery("echo", Patience, default), TestActor);
         Assert.Equal(NodeQueryStatus.Answered, ExpectMsg<NodeQueryAnswer>().End);
     }

@@ -154,7 +154,7 @@ public sealed class NodeHistoryTests
     private static HistoryAnswer? Read(string sample) => NodeQueryClientExtensions.Read(
         new NodeAnswer("node2", NodeQueryStatus.Answered, Encoding.UTF8.GetBytes(
             $$"""{"start":"a#1","seconds":1,"doubt":1,"starvedMs":0,"draining":false,"lease":{"holds":true,"answering":1,"voters":1},"opinions":[],"samples":[{{sample}}],"happenings":[],"more":false}""")),
-        NodeQueryKinds.History).Said;
+        NodeQueryKinds.History).Value;
 
     private static NodeTotals NodeTotals(
         double second, ImmutableArray<long> outcomes, ImmutableArray<ServiceCount> came, params (int Bucket, long Count)[] latencies)

@@ -32,7 +32,7 @@ public sealed class MessagePropertyTests
     public void AnInquiry() => MessageValues.Inquiry.Sample(query =>
     {
         var read = Again(query);
-        Assert.Equal((query.Kind, query.Patience), (read.Kind, read.Patience));
+        Assert.Equal((query.Kind, query.Timeout), (read.Kind, read.Timeout));
         Assert.Equal(query.Body.ToArray(), read.Body.ToArray());
     });
 

@@ -18,7 +18,7 @@ internal sealed class DisputeActor : ReceiveActor, IWithTimers
 {
     private const string AlarmKind = "certificate-refused";
 
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private readonly DataPlane _plane;
     private readonly TlsIdentity _identity;
@@ -32,22 +32,26 @@ internal sealed class DisputeActor : ReceiveActor, IWithTimers
 
     /// <param name="plane">Has the open disputes.</param>
     /// <param name="identity">This node's certificate.</param>
-    /// <param name="inquirer">Queries the other nodes.</param>
+    /// <param name="queryClient">Queries the other nodes.</param>
     /// <param name="leave">Makes this node drain, leave the cluster and stop, with an exit code and a reason.</param>
     /// <param name="publish">Receives all alarms of this kind whenever they change.</param>
     public DisputeActor(
-        DataPlane plane, TlsIdentity identity, INodeQueryClient inquirer, Action<int, string> leave, Action<ImmutableArray<Alarm>> publish)
+        DataPlane plane,
+        TlsIdentity identity,
+        INodeQueryClient queryClient,
+        Action<int, string> leave,
+        Action<ImmutableArray<Alarm>> publish)
     {
-        (_plane, _identity, _queryClient, _leave, _publish) = (plane, identity, inquirer, leave, publish);
+        (_plane, _identity, _queryClient, _leave, _publish) = (plane, identity, queryClient, leave, publish);
         Receive<MeshView>(OnView);
-        Receive<Look>(_ => OnLook());
+        Receive<Check>(_ => OnCheck());
         Receive<DisputeEvidence>(OnEvidence);
         Receive<Status.Failure>(_ => _isAsking = false); // the next check asks again
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer("look", Look.Instance, Pace);
+    protected override void PreStart() => Timers.StartPeriodicTimer("check", Check.Instance, Interval);
 
     private void OnView(MeshView view)
     {
@@ -58,7 +62,7 @@ internal sealed class DisputeActor : ReceiveActor, IWithTimers
         }
     }
 
-    private void OnLook()
+    private void OnCheck()
     {
         var open = Open();
         if (open.Length == 0)
@@ -134,8 +138,8 @@ internal sealed class DisputeActor : ReceiveActor, IWithTimers
         _alarms = alarms;
     }
 
-    private sealed class Look : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class Check : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static Look Instance { get; } = new();
+        public static Check Instance { get; } = new();
     }
 }

@@ -16,7 +16,7 @@ internal sealed record DisputeEvidence(
 {
     /// <summary>The current time by the clocks of the other nodes that reported it.</summary>
     public ImmutableArray<DateTimeOffset> Clocks { get; } =
-        [.. Answers.Select(answer => answer.Said?.Now).OfType<DateTimeOffset>()];
+        [.. Answers.Select(answer => answer.Value?.Now).OfType<DateTimeOffset>()];
 
     /// <summary>Median of all clocks, including this node's.</summary>
     public DateTimeOffset Median => Clocks.Add(Now).Order().ElementAt(Clocks.Length / 2);
@@ -44,7 +44,7 @@ internal sealed record DisputeEvidence(
     private bool Suffice(Func<MeshMember, bool> isCounted)
     {
         var ended = Answers
-            .Where(answer => answer.Said?.Terms.Any(term => term.Use == CertificateUse.Node && term.Until < Median) == true)
+            .Where(answer => answer.Value?.Terms.Any(term => term.Use == CertificateUse.Node && term.Until < Median) == true)
             .Select(answer => answer.Node)
             .ToHashSet(StringComparer.Ordinal);
         return View.Members.Count(member =>

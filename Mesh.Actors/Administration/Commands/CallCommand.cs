@@ -127,7 +127,7 @@ internal static class CallCommand
 
         var answer = await context.Services.GetRequiredService<INodeQueryClient>()
             .AskAsync(route.Chosen, NodeQueryKinds.Methods, new(service), context.Cancellation);
-        return answer.Said?.Find(name) is { } method
+        return answer.Value?.Find(name) is { } method
             ? (method, null)
             : (null, $"{route.Chosen} doesn't say what {name} returns: {answer.Fault ?? "it has no such method."}");
     }

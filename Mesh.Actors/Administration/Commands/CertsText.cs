@@ -20,7 +20,7 @@ internal static class CertsText
     /// <param name="warnBefore">How long before its expiry a certificate is highlighted.</param>
     public static Output Of(ImmutableArray<NodeAnswer<CertificatesAnswer>> answers, DateTimeOffset now, TimeSpan warnBefore)
     {
-        var nodes = answers.Where(one => one.Said is not null).Select(one => (Name: one.Node, one.Said!.Terms)).ToArray();
+        var nodes = answers.Where(one => one.Value is not null).Select(one => (Name: one.Node, one.Value!.Terms)).ToArray();
         var ending = nodes.Sum(node => ExpiryPolicy.Ending(node.Terms, now, warnBefore).Length);
         var shown = nodes.SelectMany(node => node.Terms.Where(term => term.Use != CertificateUse.Authority).Select(term => (node.Name, Term: term))).ToArray();
         var authorities = nodes.SelectMany(node => node.Terms.Where(term => term.Use == CertificateUse.Authority).Select(term => (node.Name, Term: term)))
@@ -66,7 +66,7 @@ internal static class CertsText
     /// <summary>Reports clocks that differ: a node with a wrong clock refuses valid certificates.</summary>
     private static IEnumerable<OutputPart> Clocks(ImmutableArray<NodeAnswer<CertificatesAnswer>> answers)
     {
-        var clocks = answers.Where(one => one.Said?.Now is not null).Select(one => (one.Node, Now: one.Said!.Now!.Value)).ToArray();
+        var clocks = answers.Where(one => one.Value?.Now is not null).Select(one => (one.Node, Now: one.Value!.Now!.Value)).ToArray();
         var median = clocks.Select(clock => clock.Now).Order().ElementAtOrDefault(clocks.Length / 2);
         return clocks.Where(clock => (clock.Now - median).Duration() > ClockTolerance).SelectMany(clock =>
             LabelledText.Paragraph(
@@ -95,10 +95,10 @@ internal static class CertsText
 
     private static CertificatesDocument Document(ImmutableArray<NodeAnswer<CertificatesAnswer>> answers, DateTimeOffset now) => new(
         [
-            .. answers.Where(one => one.Said is not null).Select(one => new NodeCertificatesDocument(
+            .. answers.Where(one => one.Value is not null).Select(one => new NodeCertificatesDocument(
                 one.Node,
-                one.Said!.Now is { } clock ? UtcText.Iso(clock) : null,
-                [.. one.Said!.Terms.Select(term => new CertificateDocument(term.Use, term.Name, UtcText.Iso(term.Until), DaysOf(term.Until - now)))])),
+                one.Value!.Now is { } clock ? UtcText.Iso(clock) : null,
+                [.. one.Value!.Terms.Select(term => new CertificateDocument(term.Use, term.Name, UtcText.Iso(term.Until), DaysOf(term.Until - now)))])),
         ],
         UnansweredNodes.Documents(answers));
 }

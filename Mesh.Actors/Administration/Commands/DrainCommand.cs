@@ -58,26 +58,26 @@ internal static class DrainCommand
         }
 
         var answer = await AskAsync(begin: true);
-        var now = answer.Said ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
+        var now = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
         yield return $"Draining {node}; under way: {now.UnderWay}.";
         while (!now.Done)
         {
             await Task.Delay(Progress, clock, context.Cancellation);
             answer = await AskAsync(begin: false);
-            if (answer.Said is { Done: false } said && said.UnderWay != now.UnderWay)
+            if (answer.Value is { Done: false } reply && reply.UnderWay != now.UnderWay)
             {
-                yield return $"Under way: {said.UnderWay}.";
+                yield return $"Under way: {reply.UnderWay}.";
             }
-            else if (answer.Said is null && queryClient.Nodes.Contains(node))
+            else if (answer.Value is null && queryClient.Nodes.Contains(node))
             {
                 yield return $"No word of {node}: {answer.Fault}";
             }
-            else if (answer.Said is null)
+            else if (answer.Value is null)
             {
                 break; // it has already left
             }
 
-            now = answer.Said ?? now;
+            now = answer.Value ?? now;
         }
 
         yield return now.Done

@@ -27,7 +27,7 @@ internal static class HotCommand
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
         var answers = await queryClient.AskAllAsync(
             NodeQueryKinds.Busiest, new BusiestKeysQuery(service, KeyTraffic.Capacity), context.Cancellation);
-        if (service is not null && answers.All(one => one.Said is not null && one.Said.Services.IsEmpty))
+        if (service is not null && answers.All(one => one.Value is not null && one.Value.Services.IsEmpty))
         {
             throw new CommandFailedException($"No node offers the service \"{TerminalText.Escape(service)}\"; \"mesh services\" shows those that there are.");
         }

@@ -18,7 +18,7 @@ internal sealed record HotKey(
     /// <summary>Merges the answers of all nodes; returns the busiest keys, busiest first.</summary>
     public static ImmutableArray<HotKey> Of(ImmutableArray<NodeAnswer<BusiestKeysAnswer>> answers, int count)
     {
-        var traffic = answers.SelectMany(one => (one.Said?.Services ?? []).Select(service => (one.Node, Traffic: service))).ToArray();
+        var traffic = answers.SelectMany(one => (one.Value?.Services ?? []).Select(service => (one.Node, Traffic: service))).ToArray();
         var totals = traffic.GroupBy(one => one.Traffic.Service).ToDictionary(group => group.Key, group => group.Sum(one => one.Traffic.PerSecond));
         return
         [

@@ -51,8 +51,8 @@ internal sealed record NodeRates(
     /// <summary>Compares the answers of all nodes that answered twice.</summary>
     public static ImmutableArray<NodeRates> Between(
         ImmutableArray<NodeAnswer<TrafficAnswer>> before, ImmutableArray<NodeAnswer<TrafficAnswer>> now) =>
-        [.. now.Select(one => Between(before.FirstOrDefault(other => other.Node == one.Node)?.Said, one)).OfType<NodeRates>()];
+        [.. now.Select(one => Between(before.FirstOrDefault(other => other.Node == one.Node)?.Value, one)).OfType<NodeRates>()];
 
     private static NodeRates? Between(TrafficAnswer? before, NodeAnswer<TrafficAnswer> now) =>
-        before is not null && now.Said is not null ? Between(now.Node, before, now.Said) : null;
+        before is not null && now.Value is not null ? Between(now.Node, before, now.Value) : null;
 }

@@ -23,11 +23,11 @@ internal static class SuspicionMatrix
         string[] observed =
         [
             .. answers.Select(one => one.Node)
-                .Concat(answers.SelectMany(one => one.Said?.Peers ?? []).Select(peer => peer.Node))
+                .Concat(answers.SelectMany(one => one.Value?.Peers ?? []).Select(peer => peer.Node))
                 .Distinct(StringComparer.Ordinal)
                 .Order(StringComparer.Ordinal),
         ];
-        var doubts = answers.Sum(one => one.Said?.Peers.Count(IsSuspect) ?? 0);
+        var doubts = answers.Sum(one => one.Value?.Peers.Count(IsSuspect) ?? 0);
         var fits = Fits(observed, answers);
         return new(
             JsonSerializer.SerializeToNode(Document(answers), StateJson.Readable.SuspicionsDocument),
@@ -41,7 +41,7 @@ internal static class SuspicionMatrix
 
     private static OutputPart Summary(int doubts, ImmutableArray<NodeAnswer<OpinionsAnswer>> answers)
     {
-        var asked = answers.Count(one => one.Said is not null);
+        var asked = answers.Count(one => one.Value is not null);
         var who = asked == 1 ? "1 node" : $"{asked} nodes";
         return doubts == 0
             ? Output.LineOf(new OutputSpan($"Nobody is suspect to any of {who} that answered.", Tone.Good))
@@ -52,7 +52,7 @@ internal static class SuspicionMatrix
     {
         var left = answers.Select(one => one.Node.Length).DefaultIfEmpty(0).Max();
         var cells = observed.Sum(name => BetweenColumns + Math.Max(name.Length, LongestCell(name, answers)));
-        return Math.Max(left, "OBSERVER".Length) + cells <= Width && answers.All(one => one.Said is not { LeftOut: > 0 });
+        return Math.Max(left, "OBSERVER".Length) + cells <= Width && answers.All(one => one.Value is not { LeftOut: > 0 });
     }
 
     private static int LongestCell(string observed, ImmutableArray<NodeAnswer<OpinionsAnswer>> answers) =>
@@ -74,9 +74,9 @@ internal static class SuspicionMatrix
             return new("-", Tone.Faint);
         }
 
-        return observer.Said?.Peers.FirstOrDefault(peer => peer.Node == observed) switch
+        return observer.Value?.Peers.FirstOrDefault(peer => peer.Node == observed) switch
         {
-            null => new("?", observer.Said is null ? Tone.Bad : Tone.Doubtful),
+            null => new("?", observer.Value is null ? Tone.Bad : Tone.Doubtful),
             { State: Unlinked } => new(Unlinked, Tone.Faint),
             { State: Suspect } peer => new($"! {Phi(peer)}", Tone.Bad),
             { Phi: >= Noteworthy } peer => new(Phi(peer), Tone.Doubtful),
@@ -87,7 +87,7 @@ internal static class SuspicionMatrix
     private static IEnumerable<OutputPart> Pairs(ImmutableArray<NodeAnswer<OpinionsAnswer>> answers)
     {
         var pairs = answers
-            .SelectMany(one => (one.Said?.Peers ?? []).Select(peer => (Observer: one.Node, Peer: peer)))
+            .SelectMany(one => (one.Value?.Peers ?? []).Select(peer => (Observer: one.Node, Peer: peer)))
             .Where(pair => IsSuspect(pair.Peer) || pair.Peer.Phi >= Noteworthy)
             .Select(pair => (ImmutableArray<OutputSpan>)
             [
@@ -113,14 +113,14 @@ internal static class SuspicionMatrix
         OutputPart[] lines =
         [
             .. from one in fits ? answers : []
-               from peer in one.Said?.Peers ?? []
+               from peer in one.Value?.Peers ?? []
                where IsSuspect(peer)
                orderby one.Node, peer.Node
                select Output.LineOf(new OutputSpan($"{one.Node} suspects {peer.Node}: {peer.Cause}.", Tone.Bad)),
             .. from one in answers
-               where one.Said is { Doubt: > 1 }
+               where one.Value is { Doubt: > 1 }
                select Output.LineOf(new OutputSpan(
-                   $"{one.Node} doubts itself: it is starved, and waits {one.Said!.Doubt} times as long.", Tone.Doubtful)),
+                   $"{one.Node} doubts itself: it is starved, and waits {one.Value!.Doubt} times as long.", Tone.Doubtful)),
         ];
         return lines is [] ? [] : [Output.LineOf(), .. lines];
     }
@@ -131,8 +131,8 @@ internal static class SuspicionMatrix
 
     private static SuspicionsDocument Document(ImmutableArray<NodeAnswer<OpinionsAnswer>> answers) => new(
         [
-            .. answers.Where(one => one.Said is not null)
-                .Select(one => new ObserverDocument(one.Node, one.Said!.Doubt, one.Said.Peers, one.Said.LeftOut)),
+            .. answers.Where(one => one.Value is not null)
+                .Select(one => new ObserverDocument(one.Node, one.Value!.Doubt, one.Value.Peers, one.Value.LeftOut)),
         ],
         UnansweredNodes.Documents(answers));
 }

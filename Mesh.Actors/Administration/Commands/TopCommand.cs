@@ -9,7 +9,7 @@ internal static class TopCommand
 {
     private const double LeastSeconds = 0.5;
     private const double MostSeconds = 60;
-    private const int MostPictures = 1_000_000;
+    private const int MaxSnapshots = 1_000_000;
 
     public static CommandDefinition Definition { get; } = new(
         "top",
@@ -48,6 +48,6 @@ internal static class TopCommand
             : throw new CommandFailedException($"--every is \"{given}\"; a number of seconds from 0.5 to 60 is wanted.");
 
     private static int? Count(string? given) => given is null ? null
-        : int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MostPictures ? count
-        : throw new CommandFailedException($"-n is \"{given}\"; a whole number from 1 to {MostPictures} is wanted.");
+        : int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MaxSnapshots ? count
+        : throw new CommandFailedException($"-n is \"{given}\"; a whole number from 1 to {MaxSnapshots} is wanted.");
 }

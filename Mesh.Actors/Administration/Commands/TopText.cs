@@ -20,10 +20,10 @@ internal static class TopText
         DateTimeOffset at, ImmutableArray<NodeAnswer<TrafficAnswer>> before, ImmutableArray<NodeAnswer<TrafficAnswer>> now)
     {
         var rates = NodeRates.Between(before, now);
-        var opinions = now.SelectMany(one => one.Said?.Opinions.Peers ?? [])
+        var opinions = now.SelectMany(one => one.Value?.Opinions.Peers ?? [])
             .GroupBy(peer => peer.Node)
             .ToDictionary(group => group.Key, group => group.MaxBy(peer => (peer.State == Suspect, peer.Phi ?? double.MaxValue))!);
-        string[] isNew = [.. now.Where(one => one.Said is not null && rates.All(rate => rate.Node != one.Node)).Select(one => one.Node)];
+        string[] isNew = [.. now.Where(one => one.Value is not null && rates.All(rate => rate.Node != one.Node)).Select(one => one.Node)];
         return new(
             JsonOf(Document(at, rates, opinions, now)),
             [

@@ -11,12 +11,12 @@ internal static class UnansweredNodes
         where TAnswer : class
     {
         OutputPart[] lines =
-            [.. answers.Where(one => one.Said is null).Select(one => Output.LineOf(new OutputSpan($"{one.Node}: {one.Fault}", Tone.Bad)))];
+            [.. answers.Where(one => one.Value is null).Select(one => Output.LineOf(new OutputSpan($"{one.Node}: {one.Fault}", Tone.Bad)))];
         return lines is [] ? [] : [Output.LineOf(), .. lines];
     }
 
     /// <summary>The same for JSON; empty when all have answered.</summary>
     public static ImmutableArray<UnansweredDocument> Documents<TAnswer>(IEnumerable<NodeAnswer<TAnswer>> answers)
         where TAnswer : class =>
-        [.. answers.Where(one => one.Said is null).Select(one => new UnansweredDocument(one.Node, one.Fault))];
+        [.. answers.Where(one => one.Value is null).Select(one => new UnansweredDocument(one.Node, one.Fault))];
 }

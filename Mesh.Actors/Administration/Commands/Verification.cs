@@ -20,15 +20,15 @@ internal sealed record DisputedKey(string Key, ImmutableArray<(string Node, stri
 /// <summary>
 /// Compares which owners the nodes assign to the same keys. Where they differ, it narrows the keys down to a single one.
 /// </summary>
-internal sealed class Verifier(INodeQueryClient inquirer, ImmutableArray<string> nodes, long seed)
+internal sealed class Verifier(INodeQueryClient queryClient, ImmutableArray<string> nodes, long seed)
 {
     public async Task<Verification> VerifyAsync(string service, int keys, CancellationToken cancellation)
     {
         var (from, count) = (0, keys);
         var answers = await AskAsync(service, from, count, cancellation).ConfigureAwait(false);
         var groups = answers
-            .Where(one => one.Said is not null)
-            .GroupBy(one => string.Join(' ', one.Said!.Blocks), one => one.Node)
+            .Where(one => one.Value is not null)
+            .GroupBy(one => string.Join(' ', one.Value!.Blocks), one => one.Node)
             .OrderByDescending(group => group.Count())
             .ThenBy(group => group.First(), StringComparer.Ordinal)
             .ToArray();
@@ -44,22 +44,22 @@ internal sealed class Verifier(INodeQueryClient inquirer, ImmutableArray<string>
             service,
             groups.Length == 0 ? 0 : groups[0].Count(),
             [.. groups.Skip(1).SelectMany(group => group).Order(StringComparer.Ordinal)],
-            [.. answers.Where(one => one.Said is null).Select(one => (one.Node, one.Fault!))],
+            [.. answers.Where(one => one.Value is null).Select(one => (one.Node, one.Fault!))],
             groups.Length > 1 && FirstDifference(disputed) is not null ? ExampleOf(from, disputed) : null);
     }
 
     private async Task<NodeAnswer<OwnersAnswer>[]> AskAsync(string service, int from, int count, CancellationToken cancellation) =>
-        await Task.WhenAll(nodes.Select(node => inquirer.AskAsync(
+        await Task.WhenAll(nodes.Select(node => queryClient.AskAsync(
             node, NodeQueryKinds.Owners, new OwnersQuery(service, seed, from, count), cancellation))).ConfigureAwait(false);
 
     private DisputedKey ExampleOf(int number, NodeAnswer<OwnersAnswer>[] answers) => new(
         OwnerDigests.KeyOf(seed, number),
-        [.. answers.Where(one => one.Said is not null).Select(one => (one.Node, one.Said!.FirstOwner))]);
+        [.. answers.Where(one => one.Value is not null).Select(one => (one.Node, one.Value!.FirstOwner))]);
 
     /// <summary>The first block that differs; null when there is none any more, because rings change meanwhile.</summary>
     private static int? FirstDifference(NodeAnswer<OwnersAnswer>[] answers)
     {
-        ImmutableArray<ulong>[] all = [.. answers.Where(one => one.Said is not null).Select(one => one.Said!.Blocks)];
+        ImmutableArray<ulong>[] all = [.. answers.Where(one => one.Value is not null).Select(one => one.Value!.Blocks)];
         for (var block = 0; block < all.Select(blocks => blocks.Length).DefaultIfEmpty(0).Max(); block++)
         {
             if (all.Select(blocks => block < blocks.Length ? blocks[block] : (ulong?)null).Distinct().Count() > 1)

@@ -29,19 +29,19 @@ internal static class VerifyCommand
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
 
         var known = await queryClient.AskAllAsync(NodeQueryKinds.Services, Nothing.Instance, context.Cancellation);
-        string[] all = [.. known.SelectMany(one => one.Said?.Names ?? []).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
+        string[] all = [.. known.SelectMany(one => one.Value?.Names ?? []).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
         var services = context.Arguments.Value("service") is { } only
             ? all.Contains(only, StringComparer.Ordinal) ? [only] : throw new CommandFailedException(Unknown(only, all))
             : all;
 
-        var verifier = new Verifier(queryClient, [.. known.Where(one => one.Said is not null).Select(one => one.Node)], seed);
+        var verifier = new Verifier(queryClient, [.. known.Where(one => one.Value is not null).Select(one => one.Node)], seed);
         var results = new List<Verification>();
         foreach (var service in services)
         {
             results.Add(await verifier.VerifyAsync(service, (int)keys, context.Cancellation));
         }
 
-        var silent = known.Where(one => one.Said is null).Select(one => (one.Node, one.Fault!));
+        var silent = known.Where(one => one.Value is null).Select(one => (one.Node, one.Fault!));
         var table = new VerificationTable((int)keys, seed, [.. results], [.. silent]);
         yield return table.Output();
         if (table.Fault() is { } fault)

@@ -61,7 +61,7 @@ internal sealed class VoterChanger(ManagedNode node, INodeQueryClient queries)
             var name = members.FirstOrDefault(member => Voters.AddressOf(member.Address) == voter)?.Name;
             var answer = name is null
                 ? null
-                : (await queries.AskAsync(name, NodeQueryKinds.Voters, new VoterQuery(question), cancellation).ConfigureAwait(false)).Said;
+                : (await queries.AskAsync(name, NodeQueryKinds.Voters, new VoterQuery(question), cancellation).ConfigureAwait(false)).Value;
             return new Vote(voter, name ?? voter.ToString(), answer);
         })).ConfigureAwait(false);
         _round = Math.Max(_round, votes.Max(vote => vote.Answer?.Promised.Round ?? 0));

@@ -19,7 +19,7 @@ internal static class VotersCommand
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <summary>How long a change may make no progress: it waits some seconds for leases by the former list to end.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     public static CommandDefinition Definition { get; } = new(
         "voters",
@@ -81,7 +81,7 @@ internal static class VotersCommand
                     yield return $"The voters are {VotersText.Names(node, now)}.";
                 }
             }
-            else if (clock.Monotonic() - triedSince >= Patience)
+            else if (clock.Monotonic() - triedSince >= MaxWait)
             {
                 throw new CommandFailedException(fault ?? "The voters did not change.");
             }
@@ -111,7 +111,7 @@ internal static class VotersCommand
     internal static string? ObjectionOf(ImmutableArray<NodeAnswer<VoterAnswer>> answers, string[] voters)
     {
         string[] old = [.. answers.Where(one => one.IsOfOtherVersion).Select(one => one.Node)];
-        string[] forgetful = [.. answers.Where(one => one.Said?.Fault is not null && voters.Contains(one.Node)).Select(one => $"{one.Node}: {one.Said!.Fault}")];
+        string[] forgetful = [.. answers.Where(one => one.Value?.Fault is not null && voters.Contains(one.Node)).Select(one => $"{one.Node}: {one.Value!.Fault}")];
         return old.Length > 0
                 ? $"{string.Join(", ", old)} {(old.Length == 1 ? "runs a version" : "run versions")} before 0.8.0, and would go on with the former voters. Upgrade first."
             : forgetful.Length > 0

@@ -31,21 +31,21 @@ internal sealed record PictureDocument(
     ImmutableArray<TrafficDocument> Traffic,
     ImmutableArray<HappeningDocument> Happenings)
 {
-    /// <param name="picture">The snapshot.</param>
+    /// <param name="snapshot">The snapshot.</param>
     /// <param name="traffic">Its new traffic points.</param>
     /// <param name="happenings">Its new and changed events.</param>
     /// <param name="isFirst">Whether to include the phi values of the last minute.</param>
     internal static PictureDocument Of(
-        ClusterSnapshot picture, IEnumerable<TrafficPoint> traffic, IEnumerable<NodeEvent> happenings, bool isFirst) => new(
-        picture.Number,
-        picture.At,
-        picture.Node,
-        picture.ClusterId,
-        picture.IsReady,
-        picture.NotReady,
-        [.. picture.Nodes.Select(node => NodePictureDocument.Of(node, isFirst))],
-        [.. picture.Services.Select(ServicePictureDocument.Of)],
-        picture.Alarms,
+        ClusterSnapshot snapshot, IEnumerable<TrafficPoint> traffic, IEnumerable<NodeEvent> happenings, bool isFirst) => new(
+        snapshot.Number,
+        snapshot.At,
+        snapshot.Node,
+        snapshot.ClusterId,
+        snapshot.IsReady,
+        snapshot.NotReady,
+        [.. snapshot.Nodes.Select(node => NodePictureDocument.Of(node, isFirst))],
+        [.. snapshot.Services.Select(ServicePictureDocument.Of)],
+        snapshot.Alarms,
         [.. traffic.Select(TrafficDocument.Of)],
         [.. happenings.Select(HappeningDocument.Of)]);
 }

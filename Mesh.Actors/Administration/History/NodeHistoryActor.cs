@@ -16,7 +16,7 @@ namespace Mesh.Administration;
 /// </summary>
 internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
 {
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>Starvation comes in bursts: bursts closer together than this are reported as one.</summary>
     private static readonly TimeSpan CalmAfter = TimeSpan.FromSeconds(5);
@@ -60,7 +60,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
         (_router, _services, _underWay) = (router, services, underWay);
         var self = Self;
         _onLease = holds => self.Tell(new LeaseIs(holds));
-        _onStates = () => self.Tell(LookAtItself.Instance);
+        _onStates = () => self.Tell(OwnStateChanged.Instance);
 
         Receive<Tick>(_ => OnTick());
         Receive<MeshView>(OnView);
@@ -68,7 +68,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
         Receive<LocalHealthChanged>(OnDoubt);
         Receive<Calm>(_ => OnCalm());
         Receive<LeaseIs>(lease => OnLease(lease.Holds));
-        Receive<LookAtItself>(_ => OnOwnState());
+        Receive<OwnStateChanged>(_ => OnOwnState());
         Receive<AlarmsChanged>(alarms => OnAlarms(alarms.All));
     }
 
@@ -83,7 +83,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
         _leases.Own.Changed += _onLease;
         _states.Changed += _onStates;
         _history.AddTotals(NodeTotals.Of(_router, _services, Now));
-        Timers.StartPeriodicTimer("tick", Tick.Instance, Pace);
+        Timers.StartPeriodicTimer("tick", Tick.Instance, Interval);
     }
 
     protected override void PostStop()
@@ -103,7 +103,7 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
     {
         _view = view;
         _history.Record(_membership.Update(view, Now));
-        if (!(Now - _ringsComparedAt < Pace))
+        if (!(Now - _ringsComparedAt < Interval))
         {
             RecordRingChanges();
         }
@@ -199,9 +199,9 @@ internal sealed class NodeHistoryActor : ReceiveActor, IWithTimers
         public static Calm Instance { get; } = new();
     }
 
-    private sealed class LookAtItself : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class OwnStateChanged : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static LookAtItself Instance { get; } = new();
+        public static OwnStateChanged Instance { get; } = new();
     }
 
     private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression

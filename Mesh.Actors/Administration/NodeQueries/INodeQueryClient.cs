@@ -10,34 +10,37 @@ internal interface INodeQueryClient
     /// <summary>Names of the nodes that can be queried, sorted.</summary>
     ImmutableArray<string> Nodes { get; }
 
-    /// <summary>Queries one node. Completes when it has answered or the query's patience is over, whichever comes first.</summary>
-    Task<NodeAnswer> AskAsync(string node, NodeQuery inquiry, CancellationToken cancellation);
+    /// <summary>Queries one node. Completes when it has answered or the query times out, whichever comes first.</summary>
+    Task<NodeAnswer> AskAsync(string node, NodeQuery query, CancellationToken cancellation);
 }
 
 /// <summary>Typed queries and answers.</summary>
 internal static class NodeQueryClientExtensions
 {
-    /// <summary>Queries all nodes in parallel. Completes with the slowest, at the latest when the kind's patience is over.</summary>
+    /// <summary>Queries all nodes in parallel. Completes with the slowest, at the latest at the kind's timeout.</summary>
     /// <returns>One answer per node, sorted by name.</returns>
     public static async Task<ImmutableArray<NodeAnswer<TAnswer>>> AskAllAsync<TQuestion, TAnswer>(
-        this INodeQueryClient inquirer,
+        this INodeQueryClient queryClient,
         NodeQueryKind<TQuestion, TAnswer> kind,
         TQuestion question,
         CancellationToken cancellation)
         where TAnswer : class =>
-        [.. await Task.WhenAll(inquirer.Nodes.Select(node => inquirer.AskAsync(node, kind, question, cancellation))).ConfigureAwait(false)];
+    [
+        .. await Task.WhenAll(queryClient.Nodes.Select(node => queryClient.AskAsync(node, kind, question, cancellation)))
+            .ConfigureAwait(false),
+    ];
 
     /// <summary>Queries one node.</summary>
     public static async Task<NodeAnswer<TAnswer>> AskAsync<TQuestion, TAnswer>(
-        this INodeQueryClient inquirer,
+        this INodeQueryClient queryClient,
         string node,
         NodeQueryKind<TQuestion, TAnswer> kind,
         TQuestion question,
         CancellationToken cancellation)
         where TAnswer : class
     {
-        var query = new NodeQuery(kind.Name, kind.Patience, JsonSerializer.SerializeToUtf8Bytes(question, NodeQueryJson.Of<TQuestion>()));
-        return Read(await inquirer.AskAsync(node, query, cancellation).ConfigureAwait(false), kind);
+        var query = new NodeQuery(kind.Name, kind.Timeout, JsonSerializer.SerializeToUtf8Bytes(question, NodeQueryJson.Of<TQuestion>()));
+        return Read(await queryClient.AskAsync(node, query, cancellation).ConfigureAwait(false), kind);
     }
 
     /// <summary>Deserializes the answer of a node.</summary>
@@ -47,7 +50,7 @@ internal static class NodeQueryClientExtensions
         switch (answer.End)
         {
             case NodeQueryStatus.NoAnswer:
-                return new(answer.Node, null, FormattableString.Invariant($"no answer within {kind.Patience.TotalSeconds:0.#} s."));
+                return new(answer.Node, null, FormattableString.Invariant($"no answer within {kind.Timeout.TotalSeconds:0.#} s."));
             case NodeQueryStatus.UnknownKind:
                 return new(answer.Node, null, "not known to this node, which is of another version.") { IsOfOtherVersion = true };
             case NodeQueryStatus.Failed:
@@ -56,8 +59,8 @@ internal static class NodeQueryClientExtensions
 
         try
         {
-            return JsonSerializer.Deserialize(answer.Body.Span, NodeQueryJson.Of<TAnswer>()) is { } said
-                ? new(answer.Node, said, null)
+            return JsonSerializer.Deserialize(answer.Body.Span, NodeQueryJson.Of<TAnswer>()) is { } reply
+                ? new(answer.Node, reply, null)
                 : new(answer.Node, null, "its answer is empty.");
         }
         catch (JsonException)

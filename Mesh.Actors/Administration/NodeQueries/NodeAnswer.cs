@@ -17,9 +17,9 @@ internal sealed record NodeAnswer(string Node, NodeQueryStatus End, ReadOnlyMemo
 
 /// <summary>One node's deserialized answer, or why there is none.</summary>
 /// <param name="Node">Its name.</param>
-/// <param name="Said">Its answer; null when there is none.</param>
+/// <param name="Value">Its answer; null when there is none.</param>
 /// <param name="Fault">Why there is none, as text to follow the node's name and a colon; null when there is one.</param>
-internal sealed record NodeAnswer<TAnswer>(string Node, TAnswer? Said, string? Fault)
+internal sealed record NodeAnswer<TAnswer>(string Node, TAnswer? Value, string? Fault)
     where TAnswer : class
 {
     /// <summary>Whether the node's version does not know the question.</summary>

@@ -9,45 +9,45 @@ internal sealed class NodeQueryActor : ReceiveActor
     public const string Name = "inspector";
 
     /// <summary>Most concurrent queries, so that many operators at once can't keep the node from its work.</summary>
-    public const int MaxUnderWay = 8;
+    public const int MaxInFlight = 8;
 
     private readonly NodeQueryHandler _handler;
     private readonly ThrottledLog _log;
-    private int _underWay;
+    private int _inFlight;
 
-    public NodeQueryActor(NodeQueryHandler desk, ThrottledLog log)
+    public NodeQueryActor(NodeQueryHandler handler, ThrottledLog log)
     {
-        _handler = desk;
+        _handler = handler;
         _log = log;
         Receive<NodeQuery>(OnQuery);
         Receive<Answered>(done =>
         {
-            _underWay--;
+            _inFlight--;
             if (done.Answer is { } answer)
             {
-                done.Asker.Tell(answer);
+                done.Sender.Tell(answer);
             }
         });
     }
 
-    private void OnQuery(NodeQuery inquiry)
+    private void OnQuery(NodeQuery query)
     {
-        if (_underWay == MaxUnderWay)
+        if (_inFlight == MaxInFlight)
         {
-            Sender.Tell(NodeQueryHandler.Failed($"it answers {MaxUnderWay} inquiries already; ask again."));
+            Sender.Tell(NodeQueryHandler.Failed($"it answers {MaxInFlight} inquiries already; ask again."));
             return;
         }
 
-        _underWay++;
-        var (asker, self) = (Sender, Self);
-        _ = Task.Run(() => self.Tell(new Answered(asker, Answer(inquiry))));
+        _inFlight++;
+        var (sender, self) = (Sender, Self);
+        _ = Task.Run(() => self.Tell(new Answered(sender, Answer(query))));
     }
 
-    private NodeQueryAnswer? Answer(NodeQuery inquiry)
+    private NodeQueryAnswer? Answer(NodeQuery query)
     {
         try
         {
-            return _handler.Answer(inquiry, CancellationToken.None);
+            return _handler.Answer(query, CancellationToken.None);
         }
         catch (OperationCanceledException)
         {
@@ -55,10 +55,10 @@ internal sealed class NodeQueryActor : ReceiveActor
         }
         catch (Exception fault)
         {
-            _log.Of(inquiry.Kind).InquiryFailed(fault, inquiry.Kind);
+            _log.Of(query.Kind).InquiryFailed(fault, query.Kind);
             return NodeQueryHandler.Failed($"it failed with {fault.GetType().Name}; its log says more.");
         }
     }
 
-    private sealed record Answered(IActorRef Asker, NodeQueryAnswer? Answer) : INoSerializationVerificationNeeded;
+    private sealed record Answered(IActorRef Sender, NodeQueryAnswer? Answer) : INoSerializationVerificationNeeded;
 }

@@ -6,7 +6,7 @@ using Mesh.Membership;
 namespace Mesh.Administration;
 
 /// <summary>Queries other nodes over the control plane, and this node directly.</summary>
-internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, NodeQueryHandler desk) : INodeQueryClient
+internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, NodeQueryHandler handler) : INodeQueryClient
 {
     /// <inheritdoc/>
     public ImmutableArray<string> Nodes =>
@@ -18,11 +18,11 @@ internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, Node
     ];
 
     /// <inheritdoc/>
-    public async Task<NodeAnswer> AskAsync(string node, NodeQuery inquiry, CancellationToken cancellation)
+    public async Task<NodeAnswer> AskAsync(string node, NodeQuery query, CancellationToken cancellation)
     {
         if (node == state.NodeName)
         {
-            return await AskHereAsync(inquiry, cancellation).ConfigureAwait(false);
+            return await AskHereAsync(query, cancellation).ConfigureAwait(false);
         }
 
         if (state.View.Members.FirstOrDefault(member => member.Name == node && CanBeAsked(member)) is not { } member)
@@ -33,7 +33,7 @@ internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, Node
         try
         {
             var actor = system.ActorSelection($"{member.Address}/user/mesh/{NodeQueryActor.Name}");
-            var answer = await actor.Ask<NodeQueryAnswer>(inquiry, inquiry.Patience, cancellation).ConfigureAwait(false);
+            var answer = await actor.Ask<NodeQueryAnswer>(query, query.Timeout, cancellation).ConfigureAwait(false);
             return new(node, answer.End, answer.Body);
         }
         catch (AskTimeoutException)
@@ -42,11 +42,11 @@ internal sealed class NodeQueryClient(ActorSystem system, IMeshState state, Node
         }
     }
 
-    private async Task<NodeAnswer> AskHereAsync(NodeQuery inquiry, CancellationToken cancellation)
+    private async Task<NodeAnswer> AskHereAsync(NodeQuery query, CancellationToken cancellation)
     {
         try
         {
-            var answer = await Task.Run(() => desk.Answer(inquiry, cancellation), cancellation).ConfigureAwait(false);
+            var answer = await Task.Run(() => handler.Answer(query, cancellation), cancellation).ConfigureAwait(false);
             return new(state.NodeName, answer.End, answer.Body);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)

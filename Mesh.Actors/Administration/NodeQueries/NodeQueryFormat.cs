@@ -8,11 +8,11 @@ internal static class NodeQueryFormat
 
     private const int MaxBytes = MaxBodyBytes + 1024;
     private const int MaxKindChars = 64;
-    private const string InquiryManifest = "inquiry-1";
+    private const string QueryManifest = "inquiry-1";
     private const string AnswerManifest = "inquiry-answer-1";
 
     /// <summary>The manifest of a message.</summary>
-    public static string ManifestOf(NodeQueryMessage message) => message is NodeQuery ? InquiryManifest : AnswerManifest;
+    public static string ManifestOf(NodeQueryMessage message) => message is NodeQuery ? QueryManifest : AnswerManifest;
 
     public static void Write(BinaryWriter writer, NodeQueryMessage message)
     {
@@ -20,7 +20,7 @@ internal static class NodeQueryFormat
         {
             case NodeQuery query:
                 writer.Write(query.Kind);
-                writer.Write(query.Patience.Ticks);
+                writer.Write(query.Timeout.Ticks);
                 writer.Write(query.Body.Span);
                 break;
             case NodeQueryAnswer answer:
@@ -34,7 +34,7 @@ internal static class NodeQueryFormat
     /// <exception cref="FormatException">The message is too long, or has an invalid value.</exception>
     public static NodeQueryMessage? Read(BinaryReader reader, string manifest)
     {
-        if (manifest is not (InquiryManifest or AnswerManifest))
+        if (manifest is not (QueryManifest or AnswerManifest))
         {
             return null;
         }
@@ -42,7 +42,7 @@ internal static class NodeQueryFormat
         var length = reader.BaseStream.Length;
         return length > MaxBytes
             ? throw new FormatException($"it has {length} bytes; at most {MaxBytes} are wanted")
-            : manifest == InquiryManifest
+            : manifest == QueryManifest
                 ? new NodeQuery(ReadKind(reader), new TimeSpan(reader.ReadInt64()), ReadBody(reader))
                 : new NodeQueryAnswer(ReadEnd(reader), ReadBody(reader));
     }

@@ -8,7 +8,7 @@ namespace Mesh.Administration;
 /// <summary>Answers queries about this node. Thread-safe.</summary>
 internal sealed class NodeQueryHandler
 {
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(10);
 
     private readonly TimeProvider _clock;
     private readonly FrozenDictionary<string, Handler> _handlers;
@@ -23,18 +23,18 @@ internal sealed class NodeQueryHandler
 
     /// <summary>Answers one query on the calling thread.</summary>
     /// <exception cref="OperationCanceledException">The caller has stopped waiting.</exception>
-    public NodeQueryAnswer Answer(NodeQuery inquiry, CancellationToken cancellation)
+    public NodeQueryAnswer Answer(NodeQuery query, CancellationToken cancellation)
     {
-        if (!_handlers.TryGetValue(inquiry.Kind, out var handler))
+        if (!_handlers.TryGetValue(query.Kind, out var handler))
         {
             return new(NodeQueryStatus.UnknownKind, default);
         }
 
-        using var patience = new CancellationTokenSource(Limited(inquiry.Patience), _clock);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellation);
+        using var timeout = new CancellationTokenSource(Limited(query.Timeout), _clock);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellation);
         try
         {
-            var body = handler.Answer(inquiry.Body, both.Token);
+            var body = handler.Answer(query.Body, both.Token);
             return body.Length <= NodeQueryFormat.MaxBodyBytes
                 ? new(NodeQueryStatus.Answered, body)
                 : Failed($"its answer has {body.Length} bytes; at most {NodeQueryFormat.MaxBodyBytes} are sent.");
@@ -52,8 +52,8 @@ internal sealed class NodeQueryHandler
     /// <summary>Creates the answer of a node that could not answer, with the reason.</summary>
     public static NodeQueryAnswer Failed(string why) => new(NodeQueryStatus.Failed, Encoding.UTF8.GetBytes(why));
 
-    private static TimeSpan Limited(TimeSpan patience) =>
-        patience < TimeSpan.Zero ? TimeSpan.Zero : patience > MaxPatience ? MaxPatience : patience;
+    private static TimeSpan Limited(TimeSpan timeout) =>
+        timeout < TimeSpan.Zero ? TimeSpan.Zero : timeout > MaxTimeout ? MaxTimeout : timeout;
 
     /// <summary>
     /// Answers queries of one kind. The message of a <see cref="CommandFailedException"/> becomes

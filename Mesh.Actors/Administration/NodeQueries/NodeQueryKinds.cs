@@ -5,38 +5,38 @@ namespace Mesh.Administration;
 /// <summary>All kinds of queries.</summary>
 internal static class NodeQueryKinds
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the node's opinions of its peers.</summary>
-    public static NodeQueryKind<Nothing, OpinionsAnswer> Opinions { get; } = new("opinions-1", Patience);
+    public static NodeQueryKind<Nothing, OpinionsAnswer> Opinions { get; } = new("opinions-1", DefaultTimeout);
 
     /// <summary>Returns the services that the node knows.</summary>
-    public static NodeQueryKind<Nothing, ServicesAnswer> Services { get; } = new("services-1", Patience);
+    public static NodeQueryKind<Nothing, ServicesAnswer> Services { get; } = new("services-1", DefaultTimeout);
 
     /// <summary>Returns the owners of random keys on the node's rings.</summary>
     public static NodeQueryKind<OwnersQuery, OwnersAnswer> Owners { get; } = new("owners-1", TimeSpan.FromSeconds(5));
 
     /// <summary>Makes the node drain, or returns its progress.</summary>
-    public static NodeQueryKind<DrainQuery, DrainAnswer> Drain { get; } = new("drain-1", Patience);
+    public static NodeQueryKind<DrainQuery, DrainAnswer> Drain { get; } = new("drain-1", DefaultTimeout);
 
     /// <summary>Returns the node's totals since it started.</summary>
-    public static NodeQueryKind<Nothing, TrafficAnswer> Traffic { get; } = new("traffic-1", Patience);
+    public static NodeQueryKind<Nothing, TrafficAnswer> Traffic { get; } = new("traffic-1", DefaultTimeout);
 
     /// <summary>Returns the busiest keys of the node's services.</summary>
-    public static NodeQueryKind<BusiestKeysQuery, BusiestKeysAnswer> Busiest { get; } = new("busiest-1", Patience);
+    public static NodeQueryKind<BusiestKeysQuery, BusiestKeysAnswer> Busiest { get; } = new("busiest-1", DefaultTimeout);
 
     /// <summary>Returns the methods of a typed service. A user waits for them while typing.</summary>
     public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", TimeSpan.FromMilliseconds(500));
 
     /// <summary>Returns the certificates that the node uses.</summary>
-    public static NodeQueryKind<Nothing, CertificatesAnswer> Certificates { get; } = new("certificates-1", Patience);
+    public static NodeQueryKind<Nothing, CertificatesAnswer> Certificates { get; } = new("certificates-1", DefaultTimeout);
 
     /// <summary>Returns whether the node reaches the store of its typed services.</summary>
     public static NodeQueryKind<Nothing, StoreAnswer> Store { get; } = new("store-1", TimeSpan.FromSeconds(1));
 
     /// <summary>Returns the node's voters, and has it vote on others.</summary>
-    public static NodeQueryKind<VoterQuery, VoterAnswer> Voters { get; } = new("voters-1", Patience);
+    public static NodeQueryKind<VoterQuery, VoterAnswer> Voters { get; } = new("voters-1", DefaultTimeout);
 
     /// <summary>Returns the node's recent activity and events, and its current state.</summary>
-    public static NodeQueryKind<HistoryQuery, HistoryAnswer> History { get; } = new("chronicle-1", Patience);
+    public static NodeQueryKind<HistoryQuery, HistoryAnswer> History { get; } = new("chronicle-1", DefaultTimeout);
 }

@@ -7,9 +7,9 @@ internal abstract record NodeQueryMessage : IDeadLetterSuppression;
 
 /// <summary>Asks a node for information that only it has, or to do something.</summary>
 /// <param name="Kind">The kind of query; see <see cref="NodeQueryKinds"/>.</param>
-/// <param name="Patience">How long the caller waits; a later answer is useless.</param>
+/// <param name="Timeout">How long the caller waits; a later answer is useless.</param>
 /// <param name="Body">The query's parameters, in the format of its kind: JSON in UTF-8.</param>
-internal sealed record NodeQuery(string Kind, TimeSpan Patience, ReadOnlyMemory<byte> Body) : NodeQueryMessage;
+internal sealed record NodeQuery(string Kind, TimeSpan Timeout, ReadOnlyMemory<byte> Body) : NodeQueryMessage;
 
 /// <summary>The answer to an <see cref="NodeQuery"/>.</summary>
 /// <param name="End">The result.</param>

@@ -40,7 +40,7 @@ internal static class KnownValues
         }
 
         var answer = await services.GetRequiredService<INodeQueryClient>().AskAsync(node, NodeQueryKinds.Methods, new(service), cancellation);
-        return answer.Said?.Methods.Select(method => method.Names[0]) ?? [];
+        return answer.Value?.Methods.Select(method => method.Names[0]) ?? [];
     }
 
     private static IEnumerable<string> All(string kind, IServiceProvider services) => kind switch

@@ -36,10 +36,10 @@ internal sealed class ClusterSnapshotBuilder
 
     /// <summary>Adds the answer of a node.</summary>
     /// <param name="node">Its name.</param>
-    /// <param name="said">The answer; null when the node reported that it can't answer.</param>
+    /// <param name="reply">The answer; null when the node reported that it can't answer.</param>
     /// <param name="now">The current time on the monotonic clock.</param>
     /// <param name="wall">The current time on the wall clock.</param>
-    public void AddAnswer(string node, HistoryAnswer? said, TimeSpan now, DateTimeOffset wall)
+    public void AddAnswer(string node, HistoryAnswer? reply, TimeSpan now, DateTimeOffset wall)
     {
         if (!_reports.TryGetValue(node, out var report))
         {
@@ -47,18 +47,18 @@ internal sealed class ClusterSnapshotBuilder
         }
 
         report.MarkAnswered(now);
-        if (said is null)
+        if (reply is null)
         {
             return;
         }
 
-        report.Update(said, now);
-        foreach (var sample in said.Samples)
+        report.Update(reply, now);
+        foreach (var sample in reply.Samples)
         {
             _traffic.Add(sample, report.ToLocalTime(sample.At, now), now);
         }
 
-        foreach (var reported in said.Happenings)
+        foreach (var reported in reply.Happenings)
         {
             if (Kinds.TryGetValue(reported.Kind, out var kind)) // newer versions may send other kinds
             {
@@ -73,8 +73,8 @@ internal sealed class ClusterSnapshotBuilder
         var members = CurrentPeers.OnePerName(facts.View.Members);
         var departed = _departed.Update(members, facts.Now).ToArray();
         Forget(members, facts.Node);
-        var said = Said(facts.Now);
-        var suspicions = new SuspicionReports(facts, said);
+        var answers = LatestAnswers(facts.Now);
+        var suspicions = new SuspicionReports(facts, answers);
         var missing = VoterMajority.Missing(facts);
         var phis = _phis.Update(members.Select(member => (member.Name, suspicions.PhiOf(member.Name))), facts.Now);
         var peers = PeersByName(facts.Peers);
@@ -127,7 +127,7 @@ internal sealed class ClusterSnapshotBuilder
                 silent);
         }
 
-        SelfReport? SelfOf(string node) => node == facts.Node ? facts.Self : said.TryGetValue(node, out var answer)
+        SelfReport? SelfOf(string node) => node == facts.Node ? facts.Self : answers.TryGetValue(node, out var answer)
             ? new(answer.Doubt, TimeSpan.FromMilliseconds(Math.Clamp(answer.StarvedMs, 0, 1e9)), answer.Draining, new(answer.Lease.Holds, answer.Lease.Answering, answer.Lease.Voters))
             : null;
     }
@@ -150,18 +150,18 @@ internal sealed class ClusterSnapshotBuilder
         return [.. facts.Services.Select(service => service with { Run = run.GetValueOrDefault(service.Name) })];
     }
 
-    private Dictionary<string, HistoryAnswer> Said(TimeSpan now)
+    private Dictionary<string, HistoryAnswer> LatestAnswers(TimeSpan now)
     {
-        var said = new Dictionary<string, HistoryAnswer>(StringComparer.Ordinal);
+        var answers = new Dictionary<string, HistoryAnswer>(StringComparer.Ordinal);
         foreach (var (node, report) in _reports)
         {
             if (report.AnswerAt(now) is { } answer)
             {
-                said[node] = answer;
+                answers[node] = answer;
             }
         }
 
-        return said;
+        return answers;
     }
 
     private static Dictionary<string, PeerState> PeersByName(ImmutableArray<PeerState> peers)

@@ -15,13 +15,13 @@ namespace Mesh.Administration;
 internal sealed class ClusterSnapshotSource : IClusterSnapshotSource, IDisposable
 {
     /// <summary>Interval between two rounds of queries.</summary>
-    public static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     /// <summary>How long queries continue after the last watcher has left: people reload pages.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromSeconds(10);
 
     // A snapshot is published when all nodes have answered, or at the latest after this time; late answers go into the next one.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan AnswerWait = TimeSpan.FromMilliseconds(300);
 
     // Shortest time between two snapshots: five a second at most, however many events there are.
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(200);
@@ -47,15 +47,16 @@ internal sealed class ClusterSnapshotSource : IClusterSnapshotSource, IDisposabl
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <param name="self">This node's name.</param>
-    /// <param name="inquirer">Queries the nodes.</param>
-    /// <param name="chronicle">This node's history, whose changes trigger a snapshot.</param>
+    /// <param name="queryClient">Queries the nodes.</param>
+    /// <param name="history">This node's history, whose changes trigger a snapshot.</param>
     /// <param name="facts">Returns the current state of this node.</param>
     /// <param name="clock">Sets the pace.</param>
     /// <param name="log">Logs failures.</param>
-    public ClusterSnapshotSource(string self, INodeQueryClient inquirer, NodeHistory chronicle, Func<SnapshotFacts> facts, TimeProvider clock, ILogger log)
+    public ClusterSnapshotSource(
+        string self, INodeQueryClient queryClient, NodeHistory history, Func<SnapshotFacts> facts, TimeProvider clock, ILogger log)
     {
-        (_self, _queryClient, _history, _facts, _clock, _log) = (self, inquirer, chronicle, facts, clock, new(log, clock));
-        chronicle.Changed += OnChanged;
+        (_self, _queryClient, _history, _facts, _clock, _log) = (self, queryClient, history, facts, clock, new(log, clock));
+        history.Changed += OnChanged;
     }
 
     /// <inheritdoc/>
@@ -143,7 +144,7 @@ internal sealed class ClusterSnapshotSource : IClusterSnapshotSource, IDisposabl
             catch (Exception fault)
             {
                 _log.Of("picture").PictureFailed(fault);
-                await Task.Delay(Pace, _clock).ConfigureAwait(false);
+                await Task.Delay(Interval, _clock).ConfigureAwait(false);
             }
         }
     }
@@ -160,8 +161,8 @@ internal sealed class ClusterSnapshotSource : IClusterSnapshotSource, IDisposabl
     private async Task RoundAsync(CancellationToken cancellation)
     {
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        var end = Task.Delay(Pace, _clock, over.Token);
-        await Task.WhenAny(AskAllAsync(cancellation), Task.Delay(Patience, _clock, over.Token)).ConfigureAwait(false);
+        var end = Task.Delay(Interval, _clock, over.Token);
+        await Task.WhenAny(AskAllAsync(cancellation), Task.Delay(AnswerWait, _clock, over.Token)).ConfigureAwait(false);
         await WaitForIntervalAsync(cancellation).ConfigureAwait(false);
         Publish();
         while (await Task.WhenAny(end, Volatile.Read(ref _changed).Task).ConfigureAwait(false) != end)
@@ -229,20 +230,20 @@ internal sealed class ClusterSnapshotSource : IClusterSnapshotSource, IDisposabl
             question = _builder.CreateQuery(node, nodes, _clock.Monotonic());
         }
 
-        var query = new NodeQuery(kind.Name, kind.Patience, JsonSerializer.SerializeToUtf8Bytes(question, NodeQueryJson.Default.HistoryQuery));
+        var query = new NodeQuery(kind.Name, kind.Timeout, JsonSerializer.SerializeToUtf8Bytes(question, NodeQueryJson.Default.HistoryQuery));
         var answer = await _queryClient.AskAsync(node, query, cancellation).ConfigureAwait(false);
         if (answer.End == NodeQueryStatus.NoAnswer)
         {
             return false;
         }
 
-        var said = NodeQueryClientExtensions.Read(answer, kind).Said;
+        var reply = NodeQueryClientExtensions.Read(answer, kind).Value;
         lock (_gate)
         {
-            _builder.AddAnswer(node, said, _clock.Monotonic(), _clock.GetUtcNow());
+            _builder.AddAnswer(node, reply, _clock.Monotonic(), _clock.GetUtcNow());
         }
 
-        return said is { More: true };
+        return reply is { More: true };
     }
 
     private Task WaitForIntervalAsync(CancellationToken cancellation)

@@ -46,18 +46,18 @@ internal sealed class NodeReport
     public void MarkAnswered(TimeSpan now) => (_askedAt, _answeredAt) = (null, now);
 
     /// <summary>Stores its report.</summary>
-    public void Update(HistoryAnswer said, TimeSpan now)
+    public void Update(HistoryAnswer reply, TimeSpan now)
     {
-        if (_answer?.Start != said.Start)
+        if (_answer?.Start != reply.Start)
         {
             (_offset, _lastSample, _lastEvent, Load) = (null, 0, 0, null);
         }
 
-        (_answer, _receivedAt) = (said, now);
-        _offset = OffsetAfter(now - SecondsOf(said.Seconds));
-        _lastSample = said.Samples.Select(one => one.Number).Append(_lastSample).Max();
-        _lastEvent = said.Happenings.Select(one => one.Number).Append(_lastEvent).Max();
-        Load = said.Samples.IsEmpty ? Load : said.Samples[^1];
+        (_answer, _receivedAt) = (reply, now);
+        _offset = OffsetAfter(now - SecondsOf(reply.Seconds));
+        _lastSample = reply.Samples.Select(one => one.Number).Append(_lastSample).Max();
+        _lastEvent = reply.Happenings.Select(one => one.Number).Append(_lastEvent).Max();
+        Load = reply.Samples.IsEmpty ? Load : reply.Samples[^1];
     }
 
     /// <summary>Converts a time on its clock to this node's monotonic clock; never later than now.</summary>

@@ -12,8 +12,8 @@ internal sealed class SuspicionReports
     private readonly Dictionary<string, double> _phis = new(StringComparer.Ordinal);
 
     /// <param name="facts">State of the node that builds the snapshot, including its own opinions.</param>
-    /// <param name="said">Recent answers of the other nodes, by name.</param>
-    public SuspicionReports(SnapshotFacts facts, IReadOnlyDictionary<string, HistoryAnswer> said)
+    /// <param name="answers">Recent answers of the other nodes, by name.</param>
+    public SuspicionReports(SnapshotFacts facts, IReadOnlyDictionary<string, HistoryAnswer> answers)
     {
         foreach (var peer in facts.Peers)
         {
@@ -21,7 +21,7 @@ internal sealed class SuspicionReports
             Add(facts.Node, peer.Node, peer.Suspicion.Phi, peer.Suspicion.IsSuspect, EnumNames.Of(peer.Suspicion.Cause), since);
         }
 
-        foreach (var (by, answer) in said.Where(one => one.Key != facts.Node))
+        foreach (var (by, answer) in answers.Where(one => one.Key != facts.Node))
         {
             foreach (var opinion in answer.Opinions.Where(opinion => opinion.Node != by))
             {

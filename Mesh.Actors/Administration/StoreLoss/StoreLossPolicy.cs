@@ -54,8 +54,8 @@ internal sealed record StoreLossFacts(
     private IEnumerable<MeshMember> Others =>
         View.Members.Where(member => member.Node != View.Self?.Node && member is { Status: MemberStatus.Up, Reachable: true });
 
-    private bool HasLost(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Said is { IsLost: true });
+    private bool HasLost(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Value is { IsLost: true });
 
     /// <remarks>Nodes of Mesh 0.9.0 can't tell: their word would make this one leave whenever the database is read-only.</remarks>
-    private bool CanStore(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Said is { TakesWrites: true });
+    private bool CanStore(MeshMember member) => Answers.Any(answer => answer.Node == member.Name && answer.Value is { TakesWrites: true });
 }

@@ -17,7 +17,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private const string AlarmKind = "store-lost";
 
     /// <summary>Longer than a connection may take: it may have to try several hosts.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(6);
+    private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(6);
 
     private readonly NodeContext _node;
     private readonly NodeStore _store;
@@ -50,17 +50,17 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         (_node, _store, _voters, _queryClient) = (node, store, voters, queryClient);
         (_leave, _setFault, _publish) = (leave, setFault, publish);
         Receive<MeshView>(view => _view = view);
-        Receive<Look>(_ => OnLook());
+        Receive<Check>(_ => OnCheck());
         Receive<Reached>(_ => OnReached());
         Receive<Lost>(lost => OnLost(lost.Since, lost.Facts));
-        Receive<Status.Failure>(_ => _isAsking = false); // the next look asks again
+        Receive<Status.Failure>(_ => _isAsking = false); // the next check asks again
     }
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer("look", Look.Instance, _store.CheckInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("check", Check.Instance, _store.CheckInterval);
 
-    private void OnLook()
+    private void OnCheck()
     {
         if (!_isAsking && _store.IsOpen)
         {
@@ -72,8 +72,8 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private async Task<object> AskAsync(MeshView view)
     {
         var began = _node.Clock.Monotonic();
-        using var patience = new CancellationTokenSource(Patience, _node.Clock);
-        if (await _store.CheckAsync(patience.Token).ConfigureAwait(false))
+        using var timeout = new CancellationTokenSource(CheckTimeout, _node.Clock);
+        if (await _store.CheckAsync(timeout.Token).ConfigureAwait(false))
         {
             return Reached.Instance;
         }
@@ -142,9 +142,9 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         }
     }
 
-    private sealed class Look : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    private sealed class Check : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {
-        public static Look Instance { get; } = new();
+        public static Check Instance { get; } = new();
     }
 
     private sealed record Lost(TimeSpan Since, StoreLossFacts Facts) : INoSerializationVerificationNeeded;

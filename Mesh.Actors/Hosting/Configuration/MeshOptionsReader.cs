@@ -35,7 +35,7 @@ public static class MeshOptionsReader
     internal static (MeshOptions? Options, ImmutableArray<string> Faults) Read(
         Config config,
         Func<string, string?> environment,
-        NodeEnvironment surroundings)
+        NodeEnvironment machine)
     {
         var settings = new SettingsReader(config, MeshConfig.Reference(environment));
         foreach (var fault in ConfigKeyChecker.Faults(settings))
@@ -43,8 +43,8 @@ public static class MeshOptionsReader
             settings.Fault(fault);
         }
 
-        var node = NodeOptionsReader.Read(settings, surroundings);
-        node = node with { Directory = NodeOptionsReader.Directory(settings, node, environment, surroundings) };
+        var node = NodeOptionsReader.Read(settings, machine);
+        node = node with { Directory = NodeOptionsReader.Directory(settings, node, environment, machine) };
         var options = new MeshOptions(
             node,
             Formation(settings),
@@ -82,7 +82,7 @@ public static class MeshOptionsReader
                 settings.Number("mesh.http.max-probes", 1, 4_096),
                 settings.Text("mesh.http.store"),
                 DnsServers(settings)),
-            State = StateOptionsReader.Read(settings, node, environment, surroundings),
+            State = StateOptionsReader.Read(settings, node, environment, machine),
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
             Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),

@@ -13,13 +13,13 @@ internal static partial class NodeOptionsReader
 {
     private const int MaxVoters = 7;
 
-    internal static NodeOptions Read(SettingsReader settings, NodeEnvironment surroundings)
+    internal static NodeOptions Read(SettingsReader settings, NodeEnvironment machine)
     {
-        var hostname = Hostname(settings, surroundings);
+        var hostname = Hostname(settings, machine);
         var node = new NodeOptions(
-            Name(settings, surroundings),
+            Name(settings, machine),
             hostname,
-            BindHostname(settings, surroundings, hostname),
+            BindHostname(settings, machine, hostname),
             settings.Number("mesh.node.port", 1, 65_535),
             settings.Number("mesh.node.data-port", 0, 65_535),
             Seeds(settings),
@@ -73,11 +73,11 @@ internal static partial class NodeOptionsReader
         return address;
     }
 
-    private static string Name(SettingsReader settings, NodeEnvironment surroundings)
+    private static string Name(SettingsReader settings, NodeEnvironment machine)
     {
         const string Path = "mesh.node.name";
         var given = settings.Text(Path);
-        var name = given.Length == 0 ? surroundings.HostName : given;
+        var name = given.Length == 0 ? machine.HostName : given;
         if (!NodeIdentity.IsName(name))
         {
             var origin = given.Length == 0 ? "empty, and the host name of this machine is " : string.Empty;
@@ -87,11 +87,11 @@ internal static partial class NodeOptionsReader
         return name;
     }
 
-    private static string Hostname(SettingsReader settings, NodeEnvironment surroundings)
+    private static string Hostname(SettingsReader settings, NodeEnvironment machine)
     {
         const string Path = "mesh.node.hostname";
         var given = settings.Text(Path);
-        var hostname = given.Length == 0 ? surroundings.HostName : given;
+        var hostname = given.Length == 0 ? machine.HostName : given;
         if (!IsHost(hostname))
         {
             settings.Fault(Path, Setting.Show(hostname), "a host name or an IPv4 address");
@@ -104,7 +104,7 @@ internal static partial class NodeOptionsReader
         return hostname;
     }
 
-    private static string BindHostname(SettingsReader settings, NodeEnvironment surroundings, string hostname)
+    private static string BindHostname(SettingsReader settings, NodeEnvironment machine, string hostname)
     {
         const string Path = "mesh.node.bind-hostname";
         if (settings.Text(Path).Length > 0)
@@ -117,9 +117,9 @@ internal static partial class NodeOptionsReader
             return IPAddress.Loopback.ToString();
         }
 
-        return IPAddress.TryParse(hostname, out var address) && surroundings.IsLocal(address)
+        return IPAddress.TryParse(hostname, out var address) && machine.IsLocal(address)
             ? hostname
-            : (surroundings.HasOnlyIPv6 ? IPAddress.IPv6Any : IPAddress.Any).ToString(); // the first one takes IPv4 as well
+            : (machine.HasOnlyIPv6 ? IPAddress.IPv6Any : IPAddress.Any).ToString(); // the first one takes IPv4 as well
     }
 
     /// <summary>

@@ -114,9 +114,9 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                 return formation;
             }
 
-            if (NodeQueryFormat.Read(reader, manifest) is { } inquiry)
+            if (NodeQueryFormat.Read(reader, manifest) is { } query)
             {
-                return inquiry;
+                return query;
             }
 
             if (UpstreamFormat.Read(reader, manifest) is { } entry)

@@ -51,7 +51,7 @@ internal static class DrainPages
         var own = context.RequestServices.GetRequiredService<IMeshState>().NodeName;
         var client = $"{CallerIdentity.Of(context)?.Caller.Name} at {context.Connection.RemoteIpAddress}, by the dashboard of {own}";
         var answer = await queryClient.AskAsync(node, NodeQueryKinds.Drain, new DrainQuery(true, client), context.RequestAborted);
-        if (answer.Said is { } said)
+        if (answer.Value is { } said)
         {
             action.End("done", "the drain has begun");
             await ShowAsync(context, StatusCodes.Status200OK, node, $"{node} drains; under way there: {said.UnderWay}. It leaves the cluster when that is done.", false);

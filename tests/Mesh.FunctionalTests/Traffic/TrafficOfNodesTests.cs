@@ -22,26 +22,26 @@ public sealed class TrafficOfNodesTests
 
         Assert.Equal(Reason.UnknownService, (await cluster[0].Client.SendAsync("none", "key", default)).Reason);
 
-        var inquirer = cluster[1].Services.GetRequiredService<INodeQueryClient>();
-        var traffic = await inquirer.AskAllAsync(NodeQueryKinds.Traffic, Nothing.Instance, default);
+        var queryClient = cluster[1].Services.GetRequiredService<INodeQueryClient>();
+        var traffic = await queryClient.AskAllAsync(NodeQueryKinds.Traffic, Nothing.Instance, default);
         Assert.All(traffic, one => Assert.Null(one.Fault));
-        Assert.Equal([Requests, 0, 0], traffic.Select(one => one.Said!.Sent));
-        Assert.Equal(Requests, traffic.Sum(one => one.Said!.Came));
-        Assert.All(traffic, one => Assert.True(one.Said!.Came > 0, one.Node));
-        Assert.All(traffic, one => Assert.Equal((0, 0), (one.Said!.Failed, one.Said.Running)));
-        Assert.InRange(traffic[0].Said!.Latencies.Sum(), 1, Requests); // at most one latency is recorded per millisecond
-        Assert.All(traffic, one => Assert.Equal(2, one.Said!.Opinions.Peers.Length));
+        Assert.Equal([Requests, 0, 0], traffic.Select(one => one.Value!.Sent));
+        Assert.Equal(Requests, traffic.Sum(one => one.Value!.Came));
+        Assert.All(traffic, one => Assert.True(one.Value!.Came > 0, one.Node));
+        Assert.All(traffic, one => Assert.Equal((0, 0), (one.Value!.Failed, one.Value.Running)));
+        Assert.InRange(traffic[0].Value!.Latencies.Sum(), 1, Requests); // at most one latency is recorded per millisecond
+        Assert.All(traffic, one => Assert.Equal(2, one.Value!.Opinions.Peers.Length));
 
-        var busiest = await inquirer.AskAllAsync(NodeQueryKinds.Busiest, new BusiestKeysQuery("echo", 100), default);
+        var busiest = await queryClient.AskAllAsync(NodeQueryKinds.Busiest, new BusiestKeysQuery("echo", 100), default);
         var owner = cluster[0].State.Explain("echo", "busy")!.Owner;
-        var rates = busiest.Single(one => one.Node == owner).Said!.Services.Single();
+        var rates = busiest.Single(one => one.Node == owner).Value!.Services.Single();
         Assert.Equal("busy", rates.Keys[0].Key);
         Assert.InRange(rates.Keys[0].AtLeast, rates.PerSecond * Requests / 3 / Requests * 0.99, rates.PerSecond);
         Assert.All(
             busiest.Where(one => one.Node != owner),
-            one => Assert.DoesNotContain(one.Said!.Services.Single().Keys, key => key.Key == "busy"));
-        var none = await inquirer.AskAllAsync(NodeQueryKinds.Busiest, new BusiestKeysQuery("none", 100), default);
-        Assert.All(none, one => Assert.Empty(one.Said!.Services));
+            one => Assert.DoesNotContain(one.Value!.Services.Single().Keys, key => key.Key == "busy"));
+        var none = await queryClient.AskAllAsync(NodeQueryKinds.Busiest, new BusiestKeysQuery("none", 100), default);
+        Assert.All(none, one => Assert.Empty(one.Value!.Services));
     }
 
     [Fact]

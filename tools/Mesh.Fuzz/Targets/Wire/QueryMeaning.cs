@@ -63,9 +63,9 @@ internal static class QueryMeaning
         Show(TopText.Of(DateTimeOffset.UnixEpoch, [new(Peer, Before, null)], [traffic]));
         var busiest = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Busiest);
         Show(HotKeysText.Of(HotKey.Of([busiest], 10), [busiest]));
-        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Services).Said?.Names.Order(StringComparer.Ordinal).ToArray();
-        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Owners).Said?.Blocks.Length;
-        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Drain).Said?.UnderWay.Length;
+        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Services).Value?.Names.Order(StringComparer.Ordinal).ToArray();
+        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Owners).Value?.Blocks.Length;
+        _ = NodeQueryClientExtensions.Read(answer, NodeQueryKinds.Drain).Value?.UnderWay.Length;
     }
 
     private static void Show(Output output) => output.Document?.ToJsonString();

@@ -9,7 +9,7 @@ namespace Mesh.Hosting;
 /// with an exception while callers wait.
 /// </summary>
 /// <param name="drain">How long a node waits for what runs.</param>
-internal sealed class StopPatience(DrainOptions drain) : IPostConfigureOptions<HostOptions>
+internal sealed class ShutdownTimeoutSetup(DrainOptions drain) : IPostConfigureOptions<HostOptions>
 {
     /// <summary>What follows the drain: 10 s for the phases in which the node leaves, see <c>akka-defaults.conf</c>, and 5 s for the host's own services.</summary>
     internal static readonly TimeSpan AfterDrain = TimeSpan.FromSeconds(15);

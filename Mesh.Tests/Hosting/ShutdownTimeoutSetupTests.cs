@@ -5,7 +5,7 @@ using Microsoft.Extensions.Options;
 
 namespace Mesh.Tests.Hosting;
 
-public sealed class StopPatienceTests
+public sealed class ShutdownTimeoutSetupTests
 {
     [Theory]
     [InlineData("15s", 30, 30)]

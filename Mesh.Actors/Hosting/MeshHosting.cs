@@ -55,7 +55,7 @@ public static class MeshHosting
         return services
             .AddSingleton<PortGuard>()
             .AddSingleton<HeldPorts>()
-            .AddSingleton<IPostConfigureOptions<HostOptions>, StopPatience>()
+            .AddSingleton<IPostConfigureOptions<HostOptions>, ShutdownTimeoutSetup>()
             .AddHostedService<ExitCodeOnStop>();
     }
 
@@ -64,19 +64,19 @@ public static class MeshHosting
         this IServiceCollection services,
         Config hocon,
         Action<MeshBuilder>? configure,
-        Safeguards mechanisms)
+        Safeguards safeguards)
     {
         ArgumentNullException.ThrowIfNull(services);
         ArgumentNullException.ThrowIfNull(hocon);
 
         var builder = new MeshBuilder { IsConfigured = true };
         configure?.Invoke(builder);
-        return services.AddMesh(new Deployment(hocon.WithFallback(builder.Settings)), builder, mechanisms);
+        return services.AddMesh(new Deployment(hocon.WithFallback(builder.Settings)), builder, safeguards);
     }
 
     /// <summary>Adds a node whose services and configuration are known.</summary>
     internal static IServiceCollection AddMesh(
-        this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards mechanisms)
+        this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards safeguards)
     {
         var hocon = deployment.Hocon;
         var (read, faults) = MeshOptionsReader.Read(hocon);
@@ -118,14 +118,14 @@ public static class MeshHosting
         services.AddSingleton(_ => FormerCluster.Judge(options, () => FormerCluster.ConnectionsOfThisMachine(options.Node)));
         services.AddSingleton(new TokenStore(options.Tokens));
         services.AddSingleton(options.Drain);
-        services.AddSingleton(mechanisms);
+        services.AddSingleton(safeguards);
         services.AddSingleton(deployment);
         services.AddSingleton<MeshRuntime>();
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Managed);
         services.AddSingleton<IMeshState>(provider => provider.GetRequiredService<MeshRuntime>().State);
         services.AddSingleton(provider => new MeshClient(provider.GetRequiredService<MeshRuntime>().Router));
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Router.Decisions);
-        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Upstreams);
+        services.AddSingleton(new UpstreamRegistry(new(options.Upstreams, deployment.Settings)));
         services.AddSingleton<UpstreamTools>();
         services.AddSingleton<INodeQueryClient>(provider => new NodeQueryClient(
             provider.GetRequiredService<ActorSystem>(),
@@ -243,10 +243,15 @@ public static class MeshHosting
             return;
         }
 
-        var tools = provider.GetRequiredService<UpstreamTools>();
-        var prober = provider.GetService<IInstanceProber>() ?? tools.Prober?.Invoke();
-        var resolver = provider.GetService<INameResolver>() ?? tools.Resolver?.Invoke();
-        var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, prober, resolver)), "mesh");
+        var context = new FeatureContext(new NodeQueryClient(system, runtime.State, runtime.Queries), runtime.Lifecycle.LeaveFor);
+        ImmutableArray<(string, FeatureActor)> features =
+        [
+            .. from feature in runtime.Features
+               let actor = feature.DescribeActor(context)
+               where actor is not null
+               select (feature.Name, actor),
+        ];
+        var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, features)), "mesh");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromSeconds(10)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         ClusterClientReceptionist.Get(system).RegisterService(router);

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+
+namespace Mesh.Faults.Processes;
+
+/// <summary>Builds this program again: with another property, as a newer version would be, or as it was.</summary>
+internal static class OtherBuild
+{
+    /// <summary>
+    /// Compiled ahead of time, as <c>.ci/faults</c> does with the present version. Build servers would go on taking a part of a processor, and
+    /// analyzers know generated code only by its place in the project.
+    /// </summary>
+    private const string Options =
+        "--configuration Release --use-current-runtime --self-contained false --verbosity quiet --disable-build-servers "
+        + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false";
+
+    private const string PublishCommit = $$"""
+        rm -rf "$1.source" "$1.part" && mkdir -p "$1.source"
+        git -C "$2" archive "$3" | tar -x -C "$1.source"
+        cd "$1.source"
+        [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
+        dotnet publish Mesh.Faults --output "$1.part" {{Options}}
+        mv "$1.part" "$1" && rm -rf "$1.source"
+        """;
+
+    /// <summary>Builds an earlier version, and keeps it in the user's cache for the next run.</summary>
+    /// <param name="commit">The full name of its commit.</param>
+    /// <returns>The built program's file.</returns>
+    /// <exception cref="InvalidOperationException">The build failed: the commit is not in this clone, or a package can't be reached.</exception>
+    internal static async Task<string> OfCommitAsync(string commit)
+    {
+        var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } own
+            ? own
+            : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
+        var folder = Path.Combine(cache, "mesh", "releases", commit);
+        var program = Path.Combine(folder, "Mesh.Faults.dll");
+        if (!File.Exists(program))
+        {
+            await BuildAsync(commit, new("sh", ["-euc", PublishCommit, "sh", folder, Source(), commit])).ConfigureAwait(false);
+        }
+
+        return program;
+    }
+
+    /// <summary>Builds into a separate folder, so that other builds stay unchanged.</summary>
+    /// <param name="folder">The folder.</param>
+    /// <param name="property">The property as MSBuild takes it: <c>NAME=VALUE</c>.</param>
+    /// <returns>The built program's file.</returns>
+    /// <exception cref="InvalidOperationException">The build failed: there is no source, or no compiler.</exception>
+    internal static async Task<string> MakeAsync(string folder, string property)
+    {
+        var output = Path.Combine(folder, "program");
+        string[] arguments =
+        [
+            "publish", Path.Combine(Source(), "tools", "Mesh.Faults"), "--artifacts-path", folder, "--output", output, $"-p:{property}",
+            .. Options.Split(' '),
+        ];
+        await BuildAsync(property, new("dotnet", arguments)).ConfigureAwait(false);
+        return Path.Combine(output, "Mesh.Faults.dll");
+    }
+
+    private static async Task BuildAsync(string what, ProcessStartInfo start)
+    {
+        start.RedirectStandardOutput = true;
+        using var build = Process.Start(start)!;
+        var output = await build.StandardOutput.ReadToEndAsync().ConfigureAwait(false);
+        await build.WaitForExitAsync().ConfigureAwait(false);
+        if (build.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"{what} can't be built: {output.Trim()}");
+        }
+    }
+
+    /// <summary>Finds the folder of the solution, above this program or above the current directory.</summary>
+    private static string Source() =>
+        Above(AppContext.BaseDirectory).Concat(Above(Environment.CurrentDirectory))
+            .FirstOrDefault(folder => File.Exists(Path.Combine(folder, "Mesh.sln")))
+        ?? throw new InvalidOperationException("There is no Mesh.sln above this program, nor above here: nothing to build from.");
+
+    private static IEnumerable<string> Above(string path)
+    {
+        for (var folder = new DirectoryInfo(path); folder is not null; folder = folder.Parent)
+        {
+            yield return folder.FullName;
+        }
+    }
+}

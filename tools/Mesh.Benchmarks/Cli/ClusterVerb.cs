@@ -1,6 +1,7 @@
 using System.CommandLine;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Reports;
 
 namespace Mesh.Benchmarks.Cli;
@@ -22,6 +23,13 @@ internal static class ClusterVerb
     private static readonly Option<bool> Outside = Options.Flag("--outside", "Only with the caller in a process of its own.");
     private static readonly Option<bool> Quick = Options.Flag("--quick", "One round, one second for each load: does it run?");
     private static readonly Option<FileInfo?> Document = Options.Document();
+    private static readonly Option<bool> SideBySide = Options.SideBySide();
+
+    private static readonly Option<DirectoryInfo?> Former = new("--former")
+    {
+        Description = "The folder of another build of this program: each contender runs in that one, too.",
+        HelpName = "FOLDER",
+    };
 
     internal static Command Command { get; } = Create();
 
@@ -38,9 +46,16 @@ internal static class ClusterVerb
     {
         Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.Names(", ")));
         InFlight.Validators.Add(Options.All("--in-flight", IsLoad, Loads));
+        Former.Validators.Add(given =>
+        {
+            if (given.GetValueOrDefault<DirectoryInfo>() is var folder && !File.Exists(Path.Combine(folder.FullName, LocalProgram.File)))
+            {
+                given.AddError($"--former is {folder}; a folder with {LocalProgram.File} is wanted.");
+            }
+        });
         var command = new Command("cluster", "Three nodes of each contender, asked as fast as they answer.")
         {
-            Contenders, Rounds, InFlight, Seconds, WarmUp, Inside, Outside, Quick, Document,
+            Contenders, Rounds, InFlight, Seconds, WarmUp, Inside, Outside, SideBySide, Former, Quick, Document,
         };
         command.SetAction(async (result, cancellation) =>
             Report.Write(await RunAsync(result, cancellation), result.GetValue(Document)));
@@ -54,15 +69,18 @@ internal static class ClusterVerb
     {
         var quick = result.GetValue(Quick);
         var (inside, outside) = (result.GetValue(Inside), result.GetValue(Outside));
+        var (isSideBySide, former) = (result.GetValue(SideBySide), result.GetValue(Former));
+        var present = result.GetValue(Contenders)!.Split(',').Select(Contestants.Find);
         return new Plan(
-            [.. result.GetValue(Contenders)!.Split(',').Select(Contestants.Find)],
+            [.. present.SelectMany<IContender, IContender>(one => former is null ? [one] : [one, new FormerBuild(one, former)])],
             quick ? 1 : result.GetValue(Rounds),
             [.. result.GetValue(InFlight)!.Split(',').Select(int.Parse)],
-            inside == outside ? [true, false] : [inside],
+            isSideBySide ? [true] : inside == outside ? [true, false] : [inside],
             quick ? 1 : result.GetValue(Seconds),
             quick ? 1 : result.GetValue(WarmUp))
         {
             MaxWarmUpPasses = quick ? 1 : 10,
+            IsSideBySide = isSideBySide,
         };
     }
 }

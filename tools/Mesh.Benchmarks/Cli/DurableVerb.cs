@@ -20,6 +20,7 @@ internal static class DurableVerb
     private static readonly Option<int> Keys = Options.Number("--keys", "How many keys the memory of a key is measured with; 0 for none.", 50_000, least: 0);
     private static readonly Option<bool> Quick = Options.Flag("--quick", "One round, one second for each load: does it run?");
     private static readonly Option<FileInfo?> Document = Options.Document();
+    private static readonly Option<bool> SideBySide = Options.SideBySide();
 
     internal static Command Command { get; } = Create();
 
@@ -40,7 +41,7 @@ internal static class DurableVerb
         InFlight.Validators.Add(Options.All("--in-flight", ClusterVerb.IsLoad, ClusterVerb.Loads));
         var command = new Command("durable", "Three nodes of each contender that keep state in PostgreSQL, asked as fast as they answer.")
         {
-            Contenders, Rounds, InFlight, Seconds, WarmUp, Keys, Quick, Document,
+            Contenders, Rounds, InFlight, Seconds, WarmUp, Keys, SideBySide, Quick, Document,
         };
         command.SetAction(async (result, cancellation) =>
             Report.Write(await RunAsync(result, cancellation), result.GetValue(Document)));
@@ -59,6 +60,7 @@ internal static class DurableVerb
             quick ? 1 : result.GetValue(WarmUp))
         {
             MaxWarmUpPasses = quick ? 1 : 10,
+            IsSideBySide = result.GetValue(SideBySide),
         };
     }
 }

@@ -23,6 +23,12 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
     /// <summary>Measures all contenders. One that fails is reported, and is missing from its round.</summary>
     internal async Task RunAsync(CancellationToken cancellation)
     {
+        if (plan.IsSideBySide)
+        {
+            await RunSideBySideAsync(cancellation);
+            return;
+        }
+
         for (var round = 1; round <= plan.Rounds; round++)
         {
             foreach (var contender in plan.Turns > 0 ? plan.Contenders[^1..] : plan.Contenders)
@@ -55,6 +61,40 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
                 _samples.Add(new Sample(contender.Name, cell, round, figures));
                 ReportFigures(contender, round, cell, figures);
             }
+        }
+    }
+
+    /// <summary>Ends with the first node that fails. The order of the contenders alternates.</summary>
+    private async Task RunSideBySideAsync(CancellationToken cancellation)
+    {
+        var started = new List<(IContender Contender, ContenderCluster Cluster)>();
+        try
+        {
+            foreach (var contender in plan.Contenders)
+            {
+                var cluster = await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout);
+                started.Add((contender, cluster));
+                await WarmUpAsync(cluster, cluster.Nodes[0], cancellation);
+            }
+
+            for (var round = 1; round <= plan.Rounds; round++, started.Reverse())
+            {
+                foreach (var (inFlight, (contender, cluster)) in plan.InFlight.SelectMany(load => started.Select(one => (load, one))))
+                {
+                    var figures = await LoopAsync(cluster, cluster.Nodes[0], inFlight, plan.Seconds, cancellation);
+                    var cell = new Cell(true, inFlight);
+                    _samples.Add(new Sample(contender.Name, cell, round, figures));
+                    ReportFigures(contender, round, cell, figures);
+                }
+            }
+        }
+        catch (NodeFailedException fault)
+        {
+            Note(fault.Message);
+        }
+        finally
+        {
+            await Task.WhenAll(started.Select(one => one.Cluster.DisposeAsync().AsTask()));
         }
     }
 

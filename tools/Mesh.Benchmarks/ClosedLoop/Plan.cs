@@ -25,6 +25,17 @@ internal sealed record Plan(
     internal int Turns { get; init; }
 
     /// <summary>
+    /// Whether the clusters of all contenders stay up, and each load goes from one to the next. A machine whose pace changes within
+    /// seconds then slows all alike; those that wait take a few hundredths of a processor. The caller is inside.
+    /// </summary>
+    internal bool IsSideBySide { get; init; }
+
+    /// <summary>Says how the contenders took turns, for a report.</summary>
+    internal string Order => IsSideBySide
+        ? $"{Rounds} rounds, all clusters started once, each load given to them in turn"
+        : $"{Rounds} rounds, contenders in turn, each started afresh";
+
+    /// <summary>
     /// How long a load runs without being measured after telemetry was switched: a deployment does not pay for the switch and the
     /// first two collections of metrics.
     /// </summary>

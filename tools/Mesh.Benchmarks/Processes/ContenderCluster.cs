@@ -10,18 +10,18 @@ internal sealed class ContenderCluster : IAsyncDisposable
 
     private static readonly TimeSpan ReadyPatience = TimeSpan.FromSeconds(90);
 
-    private readonly string _contender;
+    private readonly IContender _contender;
     private readonly ContenderPlace _place;
     private readonly IDisposable? _prepared;
     private NodeProcess? _caller;
 
     private ContenderCluster(IContender contender, ContenderPlace place)
     {
-        _contender = contender.Name;
+        _contender = contender;
         _place = place;
         _prepared = contender.Prepare(place);
         Nodes = [.. Enumerable.Range(0, place.Nodes)
-            .Select(index => NodeProcess.Start(contender.Name, place with { Index = index }))];
+            .Select(index => NodeProcess.Start(contender, place with { Index = index }))];
     }
 
     /// <summary>The processes that host keys.</summary>

@@ -5,10 +5,12 @@ namespace Mesh.Benchmarks.Processes;
 /// <summary>Describes how to start programs that are built into the same folder as this one.</summary>
 internal static class LocalProgram
 {
-    /// <summary>Starts this program with another verb.</summary>
-    internal static ProcessStartInfo StartInfo(IEnumerable<string> arguments) => Of("Mesh.Benchmarks.dll", arguments);
+    internal const string File = "Mesh.Benchmarks.dll";
 
-    /// <summary>Starts a program of the same folder.</summary>
+    /// <summary>Starts this program with another verb.</summary>
+    internal static ProcessStartInfo StartInfo(IEnumerable<string> arguments) => Of(File, arguments);
+
+    /// <summary>Starts a program of the same folder, or one with a full path.</summary>
     internal static ProcessStartInfo Of(string assembly, IEnumerable<string> arguments) =>
         new("dotnet", [Path.Combine(AppContext.BaseDirectory, assembly), .. arguments]);
 }

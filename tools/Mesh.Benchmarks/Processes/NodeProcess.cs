@@ -27,18 +27,20 @@ internal sealed class NodeProcess : IAsyncDisposable
     internal int Id => _process.Id;
 
     /// <summary>Starts the process. It can be used when <see cref="ReadyAsync"/> has completed.</summary>
-    internal static NodeProcess Start(string contender, ContenderPlace place)
+    internal static NodeProcess Start(IContender contender, ContenderPlace place)
     {
-        var start = LocalProgram.StartInfo(NodeVerb.Arguments(contender, place));
+        var start = contender is FormerBuild former
+            ? LocalProgram.Of(Path.Combine(former.Folder.FullName, LocalProgram.File), NodeVerb.Arguments(former.Present.Name, place))
+            : LocalProgram.StartInfo(NodeVerb.Arguments(contender.Name, place));
         start.RedirectStandardInput = true;
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;
-        foreach (var (name, value) in Contestants.Find(contender).Environment)
+        foreach (var (name, value) in contender.Environment)
         {
             start.Environment[name] = value;
         }
 
-        var node = new NodeProcess(new Process { StartInfo = start }, $"{contender}, process {place.Index}");
+        var node = new NodeProcess(new Process { StartInfo = start }, $"{contender.Name}, process {place.Index}");
         node._process.Start();
         node._process.BeginErrorReadLine();
         return node;

@@ -31,5 +31,5 @@ internal static class ClusterReport
     private static string Turns(Plan plan) => plan.Turns > 0
         ? $"{plan.Rounds} starts of the same nodes, {plan.Turns} rounds each, with the garbage collector of Mesh.Node; telemetry switched off and on"
             + $" in turn, {Plan.SettleSeconds} s before each measurement"
-        : $"{plan.Rounds} rounds, contenders in turn, each started afresh";
+        : plan.Order;
 }

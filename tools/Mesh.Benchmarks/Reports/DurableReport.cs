@@ -19,7 +19,7 @@ internal static class DurableReport
                 $"- database: {PostgresServer.Version}, as it is installed (synchronous_commit = on), without TLS, on the same machine and disk as all"
                     + " nodes; a database for each start",
                 $"- load: {Workload.KeyCount:N0} keys, a record of {PreparedUpdate.StateBytes} bytes of JSON; {Plan.Nodes} nodes on loopback, the caller in one"
-                    + $" of them; {plan.Rounds} rounds, contenders in turn, each started afresh; warm-up {plan.WarmUpSeconds} s for each load, then"
+                    + $" of them; {plan.Order}; warm-up {plan.WarmUpSeconds} s for each load, then"
                     + $" {plan.Seconds} s for each; medians of the rounds, goals by medians of the rounds' ratios",
                 "- CPU is of the nodes, without the database, whose part is in \"others' processors\"; bytes are of the caller's process",
                 "",

@@ -109,6 +109,7 @@ public sealed class JsonCodecTests
     [InlineData(typeof(WithCondition))]
     [InlineData(typeof(WithQuotedNumber))]
     [InlineData(typeof(WithRest))]
+    [InlineData(typeof(WithComputedObject))]
     [InlineData(typeof(Tree))]
     [InlineData(typeof(Shape))]
     [InlineData(typeof(List<Tree>))]
@@ -140,6 +141,10 @@ public sealed class JsonCodecTests
             }
         }
     }
+
+    [Fact]
+    public void AFactoryOfAProgramCounts() =>
+        Assert.Equal("1"u8, new ValueJson<DayOfWeek?>(ContractJson.With(json => json.Converters.Add(new DaysAsNumbers()))).Write(DayOfWeek.Monday));
 
     [Fact]
     public void ADerivedObjectIsNotWrittenAsItsBase() =>
@@ -221,6 +226,20 @@ public sealed class JsonCodecTests
     {
         [JsonExtensionData]
         public Dictionary<string, JsonElement>? Rest { get; set; }
+    }
+
+    private sealed record WithComputedObject(string Text)
+    {
+        public Line Line => new(Text, false);
+    }
+
+    /// <summary>Hands out a converter of the serializer's own, which has numbers for days.</summary>
+    private sealed class DaysAsNumbers : JsonConverterFactory
+    {
+        public override bool CanConvert(Type typeToConvert) => typeToConvert == typeof(DayOfWeek?);
+
+        public override JsonConverter CreateConverter(Type typeToConvert, JsonSerializerOptions options) =>
+            JsonSerializerOptions.Default.GetConverter(typeToConvert);
     }
 
     private sealed record Tree(List<Tree> Children);

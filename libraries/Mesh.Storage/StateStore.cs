@@ -241,7 +241,7 @@ internal sealed class StateStore : IAsyncDisposable
     {
         try
         {
-            return Interlocked.Increment(ref _reading) <= _options.MaxWaiting
+            return Interlocked.Increment(ref _reading) <= _options.MaxWaiting || isUrgent
                 ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, giveUp), _options, giveUp).ConfigureAwait(false)
                 : throw new StoreUnavailableException($"{_options.MaxWaiting} read from the store already.");
         }

@@ -119,7 +119,7 @@ internal sealed partial class DurableKeyHandler<TState>
             {
                 failed.Add((message, fault.Value));
             }
-            else
+            else if (step == MailStep.Run)
             {
                 await PostponeAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false); // its try does not count
                 _taken.Remove(message.Name);

@@ -16,10 +16,15 @@ internal sealed partial class DurableKeyHandler<TState>
             return false;
         }
 
-        // The sweep brings the key back to such a message, since it is due. A reminder that became one does not run anywhere.
-        return tries.UnknownEnds < MailRules.MostUnknownEnds
-            || ParkedReminder.CalledOf(message.Body) is not null
-            || !store.Suspects.MayStillRun(key, message.Name);
+        // The sweep brings the key back to such a message, since it is due. A reminder becomes a message in order to be parked.
+        if (tries.UnknownEnds >= MailRules.MostUnknownEnds && ParkedReminder.CalledOf(message.Body) is null
+            && store.Suspects.MayStillRun(key, message.Name))
+        {
+            return false;
+        }
+
+        store.Suspects.Forget(key, message.Name);
+        return true;
     }
 
     /// <summary>Runs a message that has the node's turn for suspects, and passes that turn on.</summary>
@@ -31,12 +36,11 @@ internal sealed partial class DurableKeyHandler<TState>
             _taken.OnStored(message.Name, begun);
             await StoreTriesAsync(message.Name, begun).ConfigureAwait(false);
             var fault = await DeliverAsync(message, changes, run).ConfigureAwait(false);
-            if (fault is null || !run.IsInterrupted) // its process may still end before the commit, and not for its sake
-            {
-                await StoreTriesAsync(message.Name, tries with { UnknownEnds = 0 }).ConfigureAwait(false);
-                _taken.Remove(message.Name);
-            }
 
+            // Its process may still end before the commit, and not for its sake. A try that was interrupted does not count.
+            var ended = fault is not null && run.IsInterrupted ? tries : tries with { UnknownEnds = 0 };
+            await StoreTriesAsync(message.Name, ended).ConfigureAwait(false);
+            _taken.Remove(message.Name);
             return fault;
         }
         finally

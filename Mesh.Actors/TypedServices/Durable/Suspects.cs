@@ -66,4 +66,13 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
 
         return now - since < MailRules.EndIsKnownAfter;
     }
+
+    /// <summary>Called when a message runs or is parked: the next time it gets the whole wait again.</summary>
+    public void Forget(in DurableKey key, MessageName message)
+    {
+        if (!_firstSeen.IsEmpty)
+        {
+            _firstSeen.TryRemove((key, message), out _);
+        }
+    }
 }

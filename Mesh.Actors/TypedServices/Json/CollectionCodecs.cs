@@ -14,6 +14,12 @@ internal sealed class ListCodec<TList, TItem>(JsonCodec<TItem> items) : JsonCode
             return;
         }
 
+        if (!typeof(TList).IsInterface && value.GetType() != typeof(TList))
+        {
+            output.Fail(); // a derived collection may enumerate in another way than the serializer does
+            return;
+        }
+
         var before = '[';
         foreach (var item in value)
         {
@@ -63,6 +69,12 @@ internal sealed class DictionaryCodec<TDictionary, TValue>(StringCodec keys, Jso
         if (value is null)
         {
             output.AppendNull();
+            return;
+        }
+
+        if (!typeof(TDictionary).IsInterface && value.GetType() != typeof(TDictionary))
+        {
+            output.Fail(); // a derived collection may enumerate in another way than the serializer does
             return;
         }
 

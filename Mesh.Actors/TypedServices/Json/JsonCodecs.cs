@@ -75,7 +75,8 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
     private JsonCodec? Create(JsonTypeInfo json)
     {
         var type = json.Type;
-        if (json.Converter.GetType().Assembly != typeof(JsonSerializer).Assembly || json.PolymorphismOptions is not null)
+        if (IsOfProgram(json.Converter) || options.Converters.Any(one => IsOfProgram(one) && one.CanConvert(type))
+            || json.PolymorphismOptions is not null)
         {
             return null;
         }
@@ -96,7 +97,7 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
                 Make(typeof(ListCodec<,>), [type, json.ElementType!], items.Depth + 1, items),
             JsonTypeInfoKind.Dictionary when Dictionaries.Contains(generic) && Find(json.KeyType!) is StringCodec keys
                 && Find(json.ElementType!) is { } values => Make(typeof(DictionaryCodec<,>), [type, json.ElementType!], values.Depth + 1, keys, values),
-            JsonTypeInfoKind.Object => CreateForObject(json),
+            JsonTypeInfoKind.Object when json.ElementType is null => CreateForObject(json),
             _ => null,
         };
     }
@@ -119,6 +120,11 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
                 return null;
             }
 
+            if (member is { Set: null, AssociatedParameter: null } && codec.Depth > 0)
+            {
+                return null; // the serializer skips what is computed, and so runs no constructor for it
+            }
+
             members.Add(new(member, property, codec));
         }
 
@@ -126,6 +132,8 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
             ? Make(typeof(ObjectCodec<>), [type], members.Max(member => member.Codec.Depth) + 1, constructor, members.ToArray())
             : null;
     }
+
+    private static bool IsOfProgram(JsonConverter converter) => converter.GetType().Assembly != typeof(JsonSerializer).Assembly;
 
     private static IEnumerable<JsonAttribute> JsonAttributesOf(MemberInfo member) => member.GetCustomAttributes<JsonAttribute>(inherit: true);
 

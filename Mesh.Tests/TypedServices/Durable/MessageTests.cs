@@ -184,8 +184,10 @@ public sealed class MessageTests : IAsyncLifetime
 
         go.SetResult();
         await former;
-        await next.Look();
-        Assert.Equal("\"3: 1 2\"", await next.Ask("show"));
+        await next.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System)); // it must not undo that end
+        var last = _rig.Activate("b");
+        await last.Look();
+        Assert.Equal("\"3: 1 2\"", await last.Ask("show"));
     }
 
     [Fact]

@@ -2,14 +2,14 @@ using System.Security.Cryptography;
 
 namespace Mesh.Contracts;
 
-/// <summary>A call of a keyed actor, and through it the calls that wait for its answer.</summary>
+/// <summary>A call of a keyed actor, linked to the calls that wait for its answer.</summary>
 /// <remarks>
 /// A keyed actor takes one request at a time. If its handler waits for an answer that needs the same actor again, none ever comes.
 /// So the requests that a handler sends carry this chain, across nodes: the actor's host recognizes its own call in it.
 /// </remarks>
 /// <param name="service">The actor's service.</param>
 /// <param name="key">The actor's key.</param>
-/// <param name="caller">The call that sent this one; null if it was no keyed actor's.</param>
+/// <param name="caller">The call that sent this one; null if the sender was not a keyed actor.</param>
 internal sealed class CallChain(string service, string key, CallChain? caller)
 {
     /// <summary>How many calls travel with a request. A longer cycle lasts until its first deadline.</summary>

@@ -5,8 +5,8 @@ using System.Text;
 namespace Mesh.Contracts;
 
 /// <summary>
-/// A request whose service makes calls, and which may run again. Then it makes the same calls, with the same names: those that changed something the
-/// first time get their first answers. Thread-safe.
+/// A request that may be retried, and whose service calls other services. Each retry gives these calls the same names, so that those which
+/// changed something the first time get their stored replies. Thread-safe.
 /// </summary>
 /// <param name="request">The request.</param>
 /// <param name="id">The id that all its attempts share, or the name of a stored call: see <see cref="NameOf"/>.</param>
@@ -20,7 +20,7 @@ internal sealed class CallingRequest(Request request, string id, long run)
 
     private readonly byte[] _name = Encoding.UTF8.GetBytes($"{request.Service}\0{FixedPartOf(id)}\0{request.Key}");
     private readonly string? _origin = OriginOf(id);
-    private readonly Dictionary<string, int> _calls = []; // how many there were of each
+    private readonly Dictionary<string, int> _calls = []; // count of calls for each hash
 
     /// <summary>Whether it may have run before, and its calls with it.</summary>
     public bool MayHaveRun { get; } = request.MayHaveRun;
@@ -30,9 +30,9 @@ internal sealed class CallingRequest(Request request, string id, long run)
     /// </summary>
     public static string? CallOf(string id) => id.StartsWith(Mark) && id.LastIndexOf(' ') is > 0 and var end ? id[..end] : null;
 
-    /// <summary>Returns the id of a message or a reminder that runs.</summary>
-    /// <param name="name">The same each time it is tried, and no other's.</param>
-    /// <param name="origin">By what the answers to its calls are kept; null if nothing keeps them.</param>
+    /// <summary>Returns the request id under which a message or a reminder runs.</summary>
+    /// <param name="name">Unique, and the same for each attempt.</param>
+    /// <param name="origin">The origin under which the replies to its calls are stored; null if they are not stored.</param>
     public static string NameOf(string name, string? origin) => $"{name}{StoredMark}{origin}";
 
     /// <summary>
@@ -50,7 +50,7 @@ internal sealed class CallingRequest(Request request, string id, long run)
         return mark < 0 || mark == id.Length - 1 ? null : id[(mark + 1)..];
     }
 
-    /// <summary>Returns the id of the next call: its name, and the run. Equal calls are told apart by their order.</summary>
+    /// <summary>Returns the id of the next call: its name, and the run. Equal calls are distinguished by their order.</summary>
     public string NextId(string service, string? key, ReadOnlySpan<byte> payload)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -70,8 +70,8 @@ internal sealed class CallingRequest(Request request, string id, long run)
     }
 
     /// <summary>
-    /// Returns what names the calls of a request. If a message or a reminder has made it, it is the same in each of their runs: the service in between
-    /// may have changed nothing that would keep its own answer.
+    /// Returns the part of a request's id from which the names of its calls are derived. If a message or a reminder caused the request, it
+    /// is the same in each of their runs: the intermediate service may have changed nothing, and then has no stored reply.
     /// </summary>
     private static string FixedPartOf(string id) =>
         id.LastIndexOf(StoredMark) is >= 0 and var end ? id[..end]

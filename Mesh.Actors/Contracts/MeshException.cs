@@ -47,10 +47,10 @@ public class MeshException : Exception
     /// <summary>How long to wait before trying again, if the service had too much to do.</summary>
     public TimeSpan? RetryAfter { get; private init; }
 
-    /// <summary>The call that ended so, as SERVICE/KEY/METHOD; null if this exception comes from no call.</summary>
+    /// <summary>The call that failed, as SERVICE/KEY/METHOD; null if this exception comes from no call.</summary>
     internal string? Call { get; private init; }
 
-    /// <summary>Whether a service refuses its request with it. An exception of a call that it made is none.</summary>
+    /// <summary>Whether a service refuses its own request with it; false for the exception of a nested call.</summary>
     internal bool IsRefusal => Call is null && Outcome == Outcome.Refused;
 
     /// <summary>Creates the exception by which a service refuses what it was asked: 422 over HTTP, and the same exception in C#.</summary>

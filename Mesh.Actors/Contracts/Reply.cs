@@ -10,7 +10,9 @@ public readonly record struct Reply
         Detail = detail;
     }
 
-    /// <summary>How the request ends if the service didn't run, or if that says nothing for the next time; otherwise its reason says that.</summary>
+    /// <summary>
+    /// The outcome if the service didn't run, or if a retry may end differently; otherwise null, and the reason implies it.
+    /// </summary>
     internal Outcome? Outcome { get; init; }
 
     /// <summary>A reply without a payload.</summary>

@@ -22,7 +22,9 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>Whether it may have run before: here or on another node, or because its caller has sent the same id again.</summary>
     internal bool MayHaveRun { get; init; }
 
-    /// <summary>Whether this node had the right to answer from memory at some moment since the request was sent: its sender vouches for that.</summary>
+    /// <summary>
+    /// Whether the sender confirms that this node had the right to answer from memory at some moment since the request was sent.
+    /// </summary>
     internal bool IsConfirmed { get; init; }
 
     /// <summary>Whether what it changes is stored together with its reply. Then it may run again, on any node.</summary>

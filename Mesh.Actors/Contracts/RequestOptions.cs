@@ -32,13 +32,13 @@ public readonly record struct RequestOptions
     /// </summary>
     internal bool IsReadOnly { get; init; }
 
-    /// <summary>How long the request waits that this one is made for; null for none. It limits the default deadline.</summary>
+    /// <summary>The time left of the request on whose behalf this one is sent; null for none. It limits the default deadline.</summary>
     internal TimeSpan? CallersTimeLeft { get; init; }
 
     /// <summary>Whether Mesh itself sends the request: then it counts in no statistics of callers.</summary>
     internal bool IsOfMesh { get; init; }
 
-    /// <summary>The request that this one is made for, if that may run again; null for none.</summary>
+    /// <summary>The request on whose behalf this one is sent, if that may be retried; null for none.</summary>
     internal CallingRequest? Caller { get; init; }
 
     /// <summary>Whether a text is a valid request id.</summary>

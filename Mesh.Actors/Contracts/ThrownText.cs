@@ -14,7 +14,7 @@ internal static class ThrownText
     /// </summary>
     public static bool IsWhole { get; set; }
 
-    /// <summary>The most characters of a reply's detail in this process, <see cref="MostChars"/> or fewer.</summary>
+    /// <summary>The most characters of a reply's detail in this process: <see cref="MostChars"/> or fewer.</summary>
     public static int Limit => IsWhole ? MostChars : MostCharsOfOthers;
 
     /// <summary>Returns the end of a sentence, such as <c>the handler threw …</c>.</summary>

@@ -19,7 +19,7 @@ namespace Mesh.Routing;
 /// <param name="Trace">The spans of a recorded request; null for most.</param>
 /// <param name="Chain">The calls of keyed actors that wait for it; null for most.</param>
 /// <param name="IsReadOnly">See <see cref="RequestOptions.IsReadOnly"/>.</param>
-/// <param name="MayHaveRun">Whether the request that it is made for may have run before, and this one with it.</param>
+/// <param name="MayHaveRun">Whether the request on whose behalf it is sent may have run before, and this one with it.</param>
 internal readonly record struct Call(
     string Service,
     string? Key,

@@ -24,7 +24,7 @@ internal sealed class Delivery(
     /// <param name="request">The request.</param>
     /// <param name="answer">The node's answer.</param>
     /// <param name="ended">The batch that completes the request if it ends well; null to complete it at once.</param>
-    /// <param name="goesOnHere">Whether the caller of a request that ends well may go on on this thread.</param>
+    /// <param name="goesOnHere">Whether the caller of a request that ends well may resume on this thread.</param>
     public void Answered(PendingRequest request, in AttemptReply answer, ReplyBatch? ended = null, bool goesOnHere = false)
     {
         if (answer.Outcome is Outcome.Replied or Outcome.Refused)

@@ -59,7 +59,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             var result = route.Rule == RouteRule.AwaitsOwner ? SendResult.NotConnected : peer.TrySend(request);
             if (result == SendResult.Sent)
             {
-                return; // it belongs to whoever claims it next
+                return; // the next thread that claims it owns it
             }
 
             request.Peer = result == SendResult.Full ? peer : before; // a refusal names the node that had no room

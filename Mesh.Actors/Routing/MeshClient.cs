@@ -38,7 +38,7 @@ public sealed class MeshClient
             : new(SendWhenStartedAsync(service, key, payload, options, cancellation));
     }
 
-    /// <summary>The same, but ends while the node starts: callers from outside can ask another one.</summary>
+    /// <summary>Like <see cref="SendAsync"/>, but fails at once while the node starts: external callers can ask another node.</summary>
     internal ValueTask<RequestResult> SendAtOnceAsync(
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
         _router.SendAsync(service, key, payload, options, cancellation, chain: CallChain.Current);

@@ -67,7 +67,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>Adds a node that is not tried again. Replaces the list, because other threads may read it.</summary>
     public void AddTried(string node) => Tried = [.. Tried, node];
 
-    /// <summary>What stood in its way, to note one more.</summary>
+    /// <summary>Returns the retry state, which is created on first use.</summary>
     public RetryState EnsureRetryState() => Retry ??= new RetryState();
 
     /// <summary>Takes over a caller's request.</summary>
@@ -135,7 +135,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>Completes the request. Only for its owner.</summary>
     /// <param name="result">The caller's result.</param>
     /// <param name="batch">Resumes the caller together with others; null to resume it on the thread pool.</param>
-    /// <param name="goesOnHere">Whether the caller may go on on this thread.</param>
+    /// <param name="goesOnHere">Whether the caller may resume on this thread.</param>
     public void Complete(in RequestResult result, ReplyBatch? batch = null, bool goesOnHere = false)
     {
         Retry?.Budget?.Release();

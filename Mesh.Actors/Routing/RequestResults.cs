@@ -135,7 +135,7 @@ internal static class RequestResults
             + "ExecuteAsync of a BackgroundService: the host starts no node while it waits for the StartAsync of a service that was added before.",
     };
 
-    /// <summary>The same, cancelled meanwhile.</summary>
+    /// <summary>The result of a request that was cancelled while it waited for the start of its node.</summary>
     public static RequestResult CancelledAtStart { get; } = new()
     {
         Outcome = Outcome.Rejected,

@@ -100,11 +100,11 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     public int InFlight => _requests.Count;
 
     /// <inheritdoc cref="MeshClient.SendAsync"/>
-    /// <param name="service">See there.</param>
-    /// <param name="key">See there.</param>
-    /// <param name="payload">See there.</param>
-    /// <param name="options">See there.</param>
-    /// <param name="cancellation">See there.</param>
+    /// <param name="service">The service's name.</param>
+    /// <param name="key">The key, or null.</param>
+    /// <param name="payload">The bytes to send.</param>
+    /// <param name="options">Optional settings of the request.</param>
+    /// <param name="cancellation">Ends the request.</param>
     /// <param name="holdsCaller">Whether a handler on this node may start on the calling thread. That saves a thread switch, but a handler
     /// that blocks then blocks the caller.</param>
     /// <param name="trace">The trace that the request belongs to; null for that of the current activity.</param>
@@ -137,7 +137,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return Refused(routes, RequestResults.Poisonous(id));
         }
 
-        // Only those who store their replies know a call again on all nodes, and forget those that failed.
+        // Only durable services recognize a repeated call on every node, and forget the calls that failed.
         var caller = options.RequestId is null && !options.IsReadOnly && routes!.IsDurable ? options.Caller : null;
         var now = _clock.Monotonic();
         var call = new Call(

@@ -4,15 +4,15 @@ using Mesh.Transport;
 
 namespace Mesh.Routing;
 
-/// <summary>Goes through all requests in flight when something happens to many of them, or time has passed. Thread-safe.</summary>
+/// <summary>Scans all requests in flight after an event that affects many of them, and periodically. Thread-safe.</summary>
 /// <param name="requests">The requests.</param>
-/// <param name="waiting">Where those wait that no node has.</param>
+/// <param name="waiting">Holds the requests that are at no node.</param>
 /// <param name="dispatcher">Chooses a node, and sends.</param>
 /// <param name="delivery">Decides what follows when an attempt has ended.</param>
 /// <param name="clock">For deadlines and backoff.</param>
 internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
-    private int _looking; // 1 while a thread looks for overdue requests
+    private int _looking; // 1 while a thread scans for overdue requests
 
     /// <summary>
     /// Handles the requests that were in flight on a lost connection. A request that was certainly not sent, or that may run twice, goes

@@ -15,7 +15,9 @@ internal sealed class StartGate(RequestLimits limits, TimeProvider clock)
 
     public void Open() => _opened.TrySetResult();
 
-    /// <summary>Waits until the gate is open. Returns what the request ends with if it is not by its deadline; null if it can be sent.</summary>
+    /// <summary>
+    /// Waits until the gate is open. Returns the request's result if it stays closed until the deadline; null if the request can be sent.
+    /// </summary>
     /// <param name="options">The request's options, with the time that is left of its deadline when it can be sent.</param>
     /// <param name="cancellation">Ends the wait.</param>
     public async Task<(RequestResult? End, RequestOptions Options)> WaitAsync(RequestOptions options, CancellationToken cancellation)

@@ -1,9 +1,9 @@
 namespace Mesh.Services;
 
-/// <content>Calls that wait too long: their own deadline passes, or they wait for themselves, or the one that runs does not end.</content>
+/// <content>Calls that wait too long: past their own deadline, in a call cycle, or behind a call that hangs.</content>
 internal sealed partial class Activation
 {
-    /// <summary>A commit that takes less time holds nobody up for long.</summary>
+    /// <summary>A commit that takes less time delays no other call noticeably.</summary>
     private static readonly TimeSpan LongStoreWait = TimeSpan.FromSeconds(1);
 
     /// <summary>Requests are answered this long before their deadline, so that the reason still reaches the caller.</summary>
@@ -11,7 +11,7 @@ internal sealed partial class Activation
 
     private bool _isStuck; // the running call ignores that its deadline has passed
     private bool _isWatched; // the host sweeps the calls that wait here
-    private KeyedCall? _storing; // the running call, if it awaited the store when it was last looked at
+    private KeyedCall? _storing; // the running call, if it awaited the store at the last sweep
     private TimeSpan _storingSince;
 
     /// <summary>Whether the running call has waited long for the store. As of the last <see cref="Sweep"/>.</summary>
@@ -21,8 +21,9 @@ internal sealed partial class Activation
     public KeyedCall? Hung { get; private set; }
 
     /// <summary>
-    /// Removes calls that waited past their deadline, or that the running call itself waits for, and refuses new ones while that
-    /// call is long past its own deadline. If it waits for the store, it is not at fault: then others wait, too, and leave in time to hear why.
+    /// Removes calls that waited past their deadline, or that the running call itself waits for, and refuses new ones while that call is
+    /// long past its own deadline. If it waits for the store, it is not at fault: then the others keep waiting, and are removed early
+    /// enough for the reason to reach their callers.
     /// </summary>
     /// <param name="now">The current monotonic time.</param>
     /// <param name="expired">Receives the calls that must be answered.</param>

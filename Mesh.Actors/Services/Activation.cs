@@ -3,8 +3,8 @@ using Mesh.Primitives;
 namespace Mesh.Services;
 
 /// <summary>
-/// A key on this node, with its queue: it hands out one call at a time. Whoever gets a call runs it, and passes the turn on when it has ended.
-/// Closing it is final. Thread-safe.
+/// The activation of a key on this node, with its queue: it hands out one call at a time. The thread that gets a call runs it, and passes
+/// the turn on when it has ended. Closing it is final. Thread-safe.
 /// </summary>
 /// <param name="key">The key.</param>
 /// <param name="position">Its position on the ring; 0 under preferred affinity, where it isn't used.</param>
@@ -16,7 +16,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 {
     private InlineLock _gate;
     private KeyedCall? _running;
-    private KeyedCall? _first; // of those that wait, linked by their own fields, so that waiting allocates nothing
+    private KeyedCall? _first; // head of the queue; calls are linked by their own fields, so that waiting allocates nothing
     private KeyedCall? _last;
     private int _waiting;
     private int _readers;
@@ -140,7 +140,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     }
 
     /// <summary>Refuses new calls; those that wait or run stay.</summary>
-    /// <returns>Whether none did. True once.</returns>
+    /// <returns>Whether no call waits or runs. True only once.</returns>
     public bool Close(DeactivationReason reason)
     {
         using (_gate.Enter())
@@ -170,13 +170,13 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         return taken;
     }
 
-    /// <summary>Refuses new calls, unless one waits or runs, or the key has something to lose: then it returns false.</summary>
-    /// <param name="forgets">Whether that may be lost.</param>
+    /// <summary>Closes the activation; false if a call waits or runs, or if the key has state that would be lost.</summary>
+    /// <param name="forgets">Whether that state may be lost.</param>
     public bool TryClose(bool forgets = false)
     {
         using (_gate.Enter())
         {
-            // What a call has left is seen here: it ends after that.
+            // A call ends after its writes, so they are visible here.
             return !_isClosed && (_isClosed = _running is null && _readers == 0 && (forgets || Handler.IsEmpty));
         }
     }
@@ -234,7 +234,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 /// <summary>The result of trying to enter an <see cref="Activation"/>.</summary>
 internal enum Entry
 {
-    /// <summary>The call has the turn: whoever brought it runs it.</summary>
+    /// <summary>The call has the turn: the thread that added it runs it.</summary>
     Begins,
 
     /// <summary>It gets the turn later, from <see cref="Activation.EndCall"/>.</summary>

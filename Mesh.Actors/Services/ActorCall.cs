@@ -16,7 +16,7 @@ internal sealed class ActorCall(Request request, object? state, ActorKey key, Ca
     private const int Ended = 2;
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
-    private ManualResetValueTaskSourceCore<Reply> _end = new() { RunContinuationsAsynchronously = state is not null }; // which then commits it
+    private ManualResetValueTaskSourceCore<Reply> _end = new() { RunContinuationsAsynchronously = state is not null }; // the continuation commits the state
     private int _progress = Waiting; // only increases
 
     public Request Request => request;
@@ -31,7 +31,7 @@ internal sealed class ActorCall(Request request, object? state, ActorKey key, Ca
     /// <summary>Completes with the reply, or with an exception of the handler or an <see cref="ActorCallException"/>.</summary>
     public ValueTask<Reply> Reply => new(this, _end.Version);
 
-    /// <summary>What the code that sent the request has set on its thread, such as the calls that wait for it.</summary>
+    /// <summary>The sender's execution context, which includes the call chain.</summary>
     public ExecutionContext? Context => _context;
 
     /// <summary>Called by the actor; false if the call was taken back.</summary>
@@ -46,7 +46,7 @@ internal sealed class ActorCall(Request request, object? state, ActorKey key, Ca
         }
     }
 
-    /// <summary>Called by the actor when it has none.</summary>
+    /// <summary>Called by the actor when the call has failed.</summary>
     public void TrySetException(Exception fault)
     {
         if (Interlocked.Exchange(ref _progress, Ended) == Begun)
@@ -78,7 +78,7 @@ internal sealed class ActorCall(Request request, object? state, ActorKey key, Ca
         _end.OnCompleted(continuation, state, token, flags);
 }
 
-/// <summary>Says that a call did not just come back from its key's actor.</summary>
+/// <summary>Reports that a call to a key's actor ended without a regular reply.</summary>
 internal sealed class ActorCallException(ActorCallEnd end, Exception? cause = null) : Exception($"{end}", cause)
 {
     public ActorCallEnd End => end;

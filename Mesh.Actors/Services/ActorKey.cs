@@ -3,11 +3,12 @@ using Akka.Actor;
 namespace Mesh.Services;
 
 /// <summary>
-/// The actor of a key. It gets a request when it has ended the last one, so there is one at most in its mailbox, and none is lost with it. Thread-safe.
+/// The actor of a key. It gets the next request only after it has finished the previous one, so its mailbox holds at most one, and none is
+/// lost when it stops. Thread-safe.
 /// </summary>
 internal sealed class ActorKey(IActorRef actor, Activation activation) : IKeyHandler
 {
-    private ActorCall? _call; // that the actor has
+    private ActorCall? _call; // the call that the actor currently has
     private TaskCompletionSource? _end; // created when somebody waits for it
     private volatile bool _hasStopped;
 
@@ -27,12 +28,12 @@ internal sealed class ActorKey(IActorRef actor, Activation activation) : IKeyHan
 
     /// <summary>Lets the actor handle a request.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="state">What the state that its constructor took stands for meanwhile.</param>
+    /// <param name="state">The state that the actor's injected state refers to during this request.</param>
     /// <param name="cancellation">The handler's token.</param>
     public ValueTask<Reply> AskAsync(Request request, object? state, CancellationToken cancellation)
     {
         var call = new ActorCall(request, state, this, cancellation);
-        Interlocked.Exchange(ref _call, call); // before the look: either this finds that the actor has stopped, or OnStopped finds the call
+        Interlocked.Exchange(ref _call, call); // before the check: either this finds that the actor has stopped, or OnStopped finds the call
         if (_hasStopped)
         {
             call.TakeBack();

@@ -11,12 +11,12 @@ internal static class CallCycle
     private const int MaxKeyChars = 30;
 
     /// <summary>
-    /// How many calls of one key may wait for a read of the same key. More than that is taken for an endless recursion. Other nodes know the
-    /// last <see cref="CallChain.MaxLength"/> calls, so they notice circles of up to five keys.
+    /// How many calls of one key may wait for a read of the same key. More than that is taken for an endless recursion. Other nodes know
+    /// the last <see cref="CallChain.MaxLength"/> calls, so they detect cycles of up to five keys.
     /// </summary>
     private const int MaxRounds = 3;
 
-    /// <summary>Whether a request that needs not wait for its key's actor goes round in a circle.</summary>
+    /// <summary>Whether a request that need not wait for its key's actor is part of an endless recursion.</summary>
     public static bool IsEndless(in IncomingRequest request)
     {
         var rounds = 0;

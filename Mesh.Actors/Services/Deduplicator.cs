@@ -41,7 +41,7 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
     /// </summary>
     /// <param name="request">The request.</param>
     /// <param name="run">What to run.</param>
-    /// <param name="remembers">Whether the answer is kept for those that come later. Not if the service finds its former replies itself.</param>
+    /// <param name="remembers">Whether the answer is kept for later duplicates; false if the service stores its replies itself.</param>
     public bool TryBegin(in IncomingRequest request, out IncomingRequest run, bool remembers = true)
     {
         var key = new SharedRunKey(request.Service, request.Key, request.RequestId!);
@@ -138,7 +138,7 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
         {
             if (run.Answer is null)
             {
-                _runs.Remove(run.Key); // it did not run, or the service knows better
+                _runs.Remove(run.Key); // it did not run, or the service stores its replies itself
             }
 
             return;

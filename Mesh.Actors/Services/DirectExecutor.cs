@@ -7,8 +7,8 @@ using Mesh.Primitives;
 namespace Mesh.Services;
 
 /// <summary>
-/// Runs keyed actors: on the thread that brings a request if the actor is idle, which saves a change of thread, and otherwise on the
-/// thread pool. The actor's mailbox keeps its order, and runs one message at a time, either way.
+/// Runs keyed actors: on the thread that delivers a request if the actor is idle, which saves a thread switch, and otherwise on the thread
+/// pool. The actor's mailbox keeps its order, and runs one message at a time, either way.
 /// </summary>
 internal sealed class DirectExecutor(string id) : ExecutorService(id)
 {
@@ -48,7 +48,7 @@ internal sealed class DirectExecutor(string id) : ExecutorService(id)
     }
 
     /// <summary>
-    /// Whether a service's code may run on this thread. Not below a long row of actors that ask each other, and not where code after an
+    /// Whether a service's code may run on this thread. Not deep in a chain of actors that ask each other, and not where code after an
     /// await would continue in the context of the caller.
     /// </summary>
     public static bool CanRunHere() =>

@@ -106,8 +106,8 @@ internal sealed class HandlerHost(
     public void OnAbandonedEnded() => _abandoned.Uncount();
 
     /// <summary>
-    /// Whether a handler may run on this thread: not where code after an await would continue on the caller's scheduler, and not below
-    /// a long row of handlers that call each other.
+    /// Whether a handler may run on this thread: not where code after an await would continue on the caller's scheduler, and not deep in a
+    /// chain of handlers that call each other.
     /// </summary>
     private static bool CanRunHere() =>
         TaskScheduler.Current == TaskScheduler.Default && RuntimeHelpers.TryEnsureSufficientExecutionStack();

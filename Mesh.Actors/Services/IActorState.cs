@@ -1,11 +1,11 @@
 namespace Mesh.Services;
 
-/// <summary>The state that a keyed actor's constructor took. It stands for that of the request which the actor handles.</summary>
+/// <summary>The state injected into a keyed actor's constructor. It delegates to the state of the current request.</summary>
 internal interface IActorState
 {
     /// <summary>Called before a request is handled, and with null afterwards.</summary>
     void Use(object? state);
 
-    /// <summary>Whether an exception says that the stored state can't be read: it is no fault of the actor.</summary>
+    /// <summary>Whether an exception reports unreadable stored state, which is not the actor's fault.</summary>
     bool IsOfState(Exception fault);
 }

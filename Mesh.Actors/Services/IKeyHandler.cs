@@ -1,7 +1,7 @@
 namespace Mesh.Services;
 
 /// <summary>
-/// Handles the requests of one key on this node. Those that may change something come one after the other, and those that only read run beside them.
+/// Handles the requests of one key on this node. Writing requests run one at a time; read-only requests interleave with them.
 /// </summary>
 internal interface IKeyHandler
 {
@@ -20,16 +20,16 @@ internal interface IKeyHandler
     /// <summary>Whether the request that runs waits for the store, and not for its method. Only asked while one runs.</summary>
     bool AwaitsStore => false;
 
-    /// <summary>Answers a request that has waited in vain behind one that waits for the store.</summary>
+    /// <summary>Answers a request that timed out behind one that waits for the store.</summary>
     Reply RefuseForStore() => throw new NotSupportedException("There is no store.");
 
-    /// <summary>Whether a request changes nothing, so that it needs not wait for others.</summary>
+    /// <summary>Whether a request is read-only, so that it need not wait for others.</summary>
     bool IsReadOnly(ReadOnlySpan<byte> payload) => false;
 
     /// <summary>Whether it would answer such a request from memory. Then voters confirm first that this node may do so.</summary>
     bool AnswersFromMemory(ReadOnlySpan<byte> payload) => false;
 
-    /// <summary>Handles such a request.</summary>
+    /// <summary>Handles a read-only request.</summary>
     ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => throw new NotSupportedException("Each request may change the key.");
 
     /// <summary>Handles a request that may change something. The next one begins when this has completed.</summary>

@@ -1,4 +1,4 @@
 namespace Mesh.Services;
 
-/// <summary>A class that stands for a service without actors which handles one request at a time for each key.</summary>
+/// <summary>Marks a service class that handles one request at a time for each key, without actors.</summary>
 internal interface IKeyedService;

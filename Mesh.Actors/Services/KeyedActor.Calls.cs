@@ -3,7 +3,7 @@ using Mesh.Services;
 
 namespace Mesh;
 
-/// <content>The way of a call through the actor: the first one activates it.</content>
+/// <content>How a call passes through the actor: the first one activates it.</content>
 public abstract partial class KeyedActor
 {
     private void Take(ActorCall call)
@@ -100,8 +100,8 @@ public abstract partial class KeyedActor
     }
 
     /// <summary>
-    /// Ends a call whose handler threw; false if this actor must be restarted. Not if the handler was cancelled: then others may throw their own
-    /// exceptions for that. Nor if it refused the request, or its state can't be read.
+    /// Fails a call whose handler threw; false if this actor must be restarted. It stays if the handler was cancelled, since libraries may
+    /// report that with exceptions of their own; if the handler refused the request; or if its state can't be read.
     /// </summary>
     private bool StaysAfter(ActorCall call, Exception fault)
     {

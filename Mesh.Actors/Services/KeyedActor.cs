@@ -37,7 +37,7 @@ public abstract partial class KeyedActor : UntypedActor
 {
     private bool _isActive; // OnActivate has succeeded
 
-    /// <summary>What its constructor took for its key; null for none.</summary>
+    /// <summary>The state injected into its constructor; null for none.</summary>
     internal IActorState? State { get; set; }
 
     /// <summary>Loads the key's state before the first request is handled; requests wait for it.</summary>

@@ -2,11 +2,11 @@ using Mesh.Contracts;
 
 namespace Mesh.Services;
 
-/// <content>The end of a call: what its caller hears, and who comes next.</content>
+/// <content>The end of a call: the answer to its caller, and the next call.</content>
 internal sealed partial class KeyedCall
 {
     /// <summary>Ends a call whose handler has not begun.</summary>
-    /// <param name="answer">The answer; null if it has one.</param>
+    /// <param name="answer">The answer; null if it was already answered.</param>
     private KeyedCall? EndUnbegun(in AttemptReply? answer)
     {
         Release();
@@ -25,7 +25,7 @@ internal sealed partial class KeyedCall
     {
         if (!Release())
         {
-            // It was answered when it was given up. Only a retry with the same request id can still use this answer.
+            // It was answered when it was abandoned. Only a retry with the same request id can still use this answer.
             var behind = host.EndCall(this, isAnswered: true);
             _span?.End(answer);
             (request.Sink as SharedRun)?.Reply(request.Id, answer);
@@ -49,7 +49,7 @@ internal sealed partial class KeyedCall
 
     private KeyedCall? EndAfter(Exception fault) => fault is ActorCallException end ? EndAfter(end) : End(AnswerTo(fault));
 
-    /// <summary>Ends a call that did not just come back from its key's actor.</summary>
+    /// <summary>Ends a call to a key's actor that has no regular reply.</summary>
     private KeyedCall? EndAfter(ActorCallException end)
     {
         switch (end.End)
@@ -87,7 +87,7 @@ internal sealed partial class KeyedCall
     {
         if (IsInterrupted && ServiceHost.IsCancellation(fault))
         {
-            // Not only the key may have been stopped: who repeats a request joins the run that its first caller has cancelled.
+            // A stopped key is not the only cause: a retry joins the run that the first caller has cancelled.
             var answer = host.InterruptedAt(Deadline);
             return IsStored && (answer.Reason == Reason.Cancelled || host.RefusalAtBegin(activation) is not null) ? CutOff : answer;
         }
@@ -100,7 +100,7 @@ internal sealed partial class KeyedCall
         return ServiceHost.AnswerOf(fault);
     }
 
-    /// <summary>Returns what the call holds; false if it was given up before.</summary>
+    /// <summary>Releases the call's resources; false if it was abandoned before.</summary>
     private bool Release()
     {
         _chain?.End();

@@ -10,14 +10,14 @@ namespace Mesh.Services;
 /// <param name="host">The host of its service.</param>
 /// <param name="activation">The key, which the request has entered.</param>
 /// <param name="isSecond">Whether an actor of the key stopped before it reached this request.</param>
-/// <param name="isReader">Whether the call changes nothing, and runs beside others.</param>
+/// <param name="isReader">Whether the call is read-only, and interleaves with others.</param>
 internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host, Activation activation, bool isSecond = false, bool isReader = false)
     : IConfirmedWork
 {
     /// <summary>How many calls a thread of the pool runs one after the other before others get their turn.</summary>
     private const int Burst = 32;
 
-    /// <summary>The same for the thread that brings the first one: more requests may wait for it.</summary>
+    /// <summary>The same limit for the thread that delivers the first call: more requests may wait for that thread.</summary>
     private const int BurstHere = 4;
 
     /// <summary>
@@ -32,7 +32,7 @@ internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host,
     private HandlerSpan? _span;
     private CallChain? _chain; // from the start of the handler's code
     private bool _isKnownToWaitForItself;
-    private bool _ownsThread; // which does nothing else once the call has ended
+    private bool _ownsThread; // the thread has no further work once the call has ended
 
     public IncomingRequest Request => request;
 
@@ -74,7 +74,7 @@ internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host,
         return isWaiting && wasWaiting;
     }
 
-    /// <summary>Runs the call, which has the turn, on the thread that brings it.</summary>
+    /// <summary>Runs the call, which has the turn, on the thread that delivers it.</summary>
     public void RunHere() => Run(BurstHere);
 
     /// <summary>Runs the call on a thread of the pool.</summary>
@@ -164,7 +164,7 @@ internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host,
             return;
         }
 
-        // This thread may belong to anybody, and must run no service's code. An actor has threads of its own.
+        // This may be any component's thread, and must run no service code. An actor has threads of its own.
         if (activation.Actor is null)
         {
             host.Run(next);

@@ -38,7 +38,7 @@ internal sealed partial class KeyedHost
         return next;
     }
 
-    /// <summary>Stops a key that was closed and has no call. Its owner hears when that is done.</summary>
+    /// <summary>Stops a key that was closed and has no call. Notifies its owner when that is done.</summary>
     public async Task StopAsync(Activation activation)
     {
         var order = new Deactivate(activation.StopReason, Definition.DeactivateTimeout, _clock)

@@ -7,7 +7,9 @@ internal sealed partial class KeyedHost
 {
     private readonly ConcurrentDictionary<KeyedCall, bool> _hung = new();
 
-    /// <summary>The keys whose running request has ignored its deadline for some time. As far as anybody waits for them.</summary>
+    /// <summary>
+    /// The keys whose running request has ignored its deadline for some time; only those for which other requests have waited.
+    /// </summary>
     /// <param name="time">For how long at least.</param>
     public IReadOnlyList<string> KeysHungFor(TimeSpan time)
     {

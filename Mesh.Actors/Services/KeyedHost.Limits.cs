@@ -3,7 +3,7 @@ using Mesh.Primitives;
 
 namespace Mesh.Services;
 
-/// <content>Requests that find no place.</content>
+/// <content>Requests that exceed a limit.</content>
 internal sealed partial class KeyedHost
 {
     private const int BytesPerKey = 2_048; // an actor takes about 1 KB, and is there for what it holds
@@ -28,7 +28,7 @@ internal sealed partial class KeyedHost
             + "end.");
     }
 
-    /// <summary>Answers a counted request whose key has no actor, because as many others have one as may.</summary>
+    /// <summary>Answers a counted request whose key has no actor, because the key limit is reached.</summary>
     public void RejectKey(in IncomingRequest request)
     {
         Interlocked.Decrement(ref _unanswered);

@@ -8,10 +8,10 @@ internal sealed partial class KeyedHost
 {
     private int _readers;
 
-    /// <summary>Requests that only read, and were not given up.</summary>
+    /// <summary>Number of read-only requests that were not abandoned.</summary>
     public int Readers => Volatile.Read(ref _readers);
 
-    /// <summary>A request that only reads may always be given up: it keeps its place among those of its key until it ends.</summary>
+    /// <summary>A read-only request may always be abandoned: it counts against its key's limit until it ends.</summary>
     public bool MayAbandon() => true;
 
     public void OnAbandoned(in IncomingRequest request)

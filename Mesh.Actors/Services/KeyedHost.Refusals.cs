@@ -3,7 +3,7 @@ using Mesh.Membership;
 
 namespace Mesh.Services;
 
-/// <content>Which requests may not run here, and what their callers' nodes are told.</content>
+/// <content>Which requests may not run here, and the answers to their callers' nodes.</content>
 internal sealed partial class KeyedHost
 {
     /// <summary>The answer to a strict call whose lease ended while it ran.</summary>

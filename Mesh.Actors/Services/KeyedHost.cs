@@ -44,7 +44,10 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         set => Volatile.Write(ref _strict, value);
     }
 
-    /// <summary>Whether a request has nothing to do for a key that is not active, and gets an empty reply at once. Null for none.</summary>
+    /// <summary>
+    /// Whether a request matters only to an active key; for an inactive one it gets an empty reply at once. Null if no request is of that
+    /// kind.
+    /// </summary>
     public Func<ReadOnlyMemory<byte>, bool>? IsForActiveOnly { get; init; }
 
     /// <summary>Runs all calls; null for the threads of this process.</summary>
@@ -240,7 +243,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         return running;
     }
 
-    /// <summary>Called when such a handler has ended; false if it was given up before.</summary>
+    /// <summary>Called when such a handler has ended; false if it was abandoned before.</summary>
     public bool Untrack(RunningRequest request) => Running.TryEnd(request);
 
     /// <summary>Runs a call that has the turn.</summary>

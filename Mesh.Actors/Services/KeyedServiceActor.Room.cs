@@ -1,15 +1,15 @@
 namespace Mesh.Services;
 
-/// <content>Room for another key where as many have an actor as may.</content>
+/// <content>Evicts idle keys when the key limit is reached.</content>
 internal sealed partial class KeyedServiceActor
 {
-    private static readonly TimeSpan MakeRoomInterval = TimeSpan.FromSeconds(1); // each time looks at all keys
+    private static readonly TimeSpan MakeRoomInterval = TimeSpan.FromSeconds(1); // each run scans all keys
 
     private TimeSpan? _madeRoomAt;
 
     /// <summary>
-    /// Stops actors before their time: those that have been idle for the average time or longer, and keep nothing. False if there are none,
-    /// or if that was done less than a second ago.
+    /// Passivates actors early: those that have been idle for the average time or longer, and hold no state. False if there are none, or if
+    /// the last run was less than a second ago.
     /// </summary>
     private bool TryMakeRoom()
     {

@@ -8,7 +8,9 @@ internal sealed partial class KeyedServiceActor
 {
     private static readonly TimeSpan CheckInterval = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long all keys that have moved wait for those at which this node is still at work. Then only these wait.</summary>
+    /// <summary>
+    /// How long the release of all moved keys waits for those that are still busy on this node. After that only the busy keys wait.
+    /// </summary>
     private static readonly TimeSpan BusyInterval = TimeSpan.FromSeconds(1);
 
     /// <summary>Requests are answered this long before their deadline, so that the reason still reaches the caller.</summary>
@@ -99,8 +101,8 @@ internal sealed partial class KeyedServiceActor
     }
 
     /// <summary>
-    /// Lets other nodes have all keys but those at which this one is still at work. If their state is stored, a request that ignores its deadline holds
-    /// back nothing: once somebody else has claimed the key, it can't change anything there.
+    /// Releases all keys except those that are still busy on this node. If their state is stored, a request that ignores its deadline holds
+    /// back nothing: once another node has claimed the key, that request can't change it.
     /// </summary>
     private void OnReportBusy()
     {

@@ -233,7 +233,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     /// <summary>Stops every key.</summary>
     internal sealed record Drain(TaskCompletionSource Drained) : INoSerializationVerificationNeeded;
 
-    /// <summary>Sent while the node drains, when no request only reads any more.</summary>
+    /// <summary>Sent while the node drains, when the last read-only request has ended.</summary>
     internal sealed class ReadersEnded : INoSerializationVerificationNeeded
     {
         public static ReadersEnded Instance { get; } = new();

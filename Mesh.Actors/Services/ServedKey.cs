@@ -3,7 +3,7 @@ using Mesh.Contracts;
 namespace Mesh.Services;
 
 /// <summary>A key that is active on this node. Thread-safe.</summary>
-/// <remarks>A simulation has another idea of who may serve a key.</remarks>
+/// <remarks>Simulations override which node may serve a key.</remarks>
 internal class ServedKey(KeyedHost host, Activation activation)
 {
     /// <summary>The name of its service.</summary>
@@ -16,7 +16,8 @@ internal class ServedKey(KeyedHost host, Activation activation)
     public virtual bool IsHere => host.RefusalAtBegin(activation) is null && host.Strict?.MayClaimAt(activation.Position) != false;
 
     /// <summary>
-    /// While it is the same as when the key was last compared with the store, nobody else can have changed the key. Null if anybody may.
+    /// While it stays the same as at the key's last check against the store, no other node can have changed the key. Null if others may
+    /// change it.
     /// </summary>
     public virtual long? Epoch => host.Strict is { } keys ? keys.ReadEpochAt(activation.Position) : 0;
 
@@ -24,8 +25,8 @@ internal class ServedKey(KeyedHost host, Activation activation)
     public virtual bool NeedsConfirmation => host.Strict is { NeedsConfirmation: true };
 
     /// <summary>
-    /// Finds out whether another node may have served the key without this one's knowledge: then <see cref="Epoch"/> is another one afterwards, or null.
-    /// False if that can't be found out.
+    /// Finds out whether another node may have served the key without this one's knowledge: then <see cref="Epoch"/> differs afterwards, or
+    /// null. False if that can't be found out.
     /// </summary>
     public virtual ValueTask<bool> ConfirmAsync() => host.Strict?.ConfirmAsync() ?? new(true);
 

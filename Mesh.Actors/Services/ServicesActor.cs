@@ -13,7 +13,7 @@ internal sealed class ServicesActor : UntypedActor
     private readonly List<IActorRef> _strict = []; // they depend on the ring
 
     /// <param name="hosts">The services that this node offers.</param>
-    /// <param name="keysOf">Returns what makes the keys of a service.</param>
+    /// <param name="keysOf">Returns the key factory of a service.</param>
     /// <param name="view">Returns this node's current view of the cluster.</param>
     public ServicesActor(ServiceHosts hosts, Func<ServiceDefinition, IKeyFactory> keysOf, Func<MeshView> view) =>
         (_hosts, _keysOf, _view) = (hosts, keysOf, view);

@@ -15,7 +15,7 @@ internal sealed class SharedRun(Deduplicator table, SharedRunKey key, PayloadDig
 
     public PayloadDigest Payload { get; } = payload;
 
-    /// <summary>Whether its answer is kept for those that come later.</summary>
+    /// <summary>Whether its answer is kept for later duplicates.</summary>
     public bool IsRemembered { get; } = isRemembered;
 
     /// <summary>The handler's answer; null while it runs.</summary>

@@ -7,15 +7,17 @@ using MessagePack.Resolvers;
 namespace Mesh.Formats;
 
 /// <summary>
-/// Finds what MessagePack would not bring back, in a type and all that it contains. JSON brings the type back: what is looked for here is where
-/// the two differ.
+/// Finds what does not survive a round trip through MessagePack, in a type and all that it contains. The type has passed the check for
+/// JSON, so only the differences are checked.
 /// </summary>
 internal sealed class TypeCheck(MessagePackSerializerOptions options)
 {
     private static readonly byte[] EmptyArray = [0x90];
     private static readonly byte[] EmptyMap = [0x80];
 
-    /// <summary>Without the resolver that takes any object by its members, which are not the data of a type of .NET.</summary>
+    /// <summary>
+    /// Without the contractless resolver, which takes any object by its members: for framework types these are not the data.
+    /// </summary>
     private readonly MessagePackSerializerOptions _known = options.WithResolver(
         CompositeResolver.Create(NativeDateTimeResolver.Instance, DynamicEnumAsStringResolver.Instance, StandardResolver.Instance));
 
@@ -72,7 +74,7 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
         }
     }
 
-    /// <summary>Tries how the serializer takes the type; returns why it doesn't.</summary>
+    /// <summary>Tries the type with the serializer; returns why it is unsupported, or null.</summary>
     private string? WhyNot(Type type)
     {
         if (!type.IsVisible)
@@ -187,13 +189,16 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
         }
     }
 
-    /// <summary>Whether JSON has the type or member in a form of its own, and MessagePack doesn't. Those of .NET are for enums, which come back.</summary>
+    /// <summary>
+    /// Whether the type or member has a custom converter for JSON, and none for MessagePack. The framework's converters are for enums,
+    /// which survive.
+    /// </summary>
     private static bool HasLostConverter(MemberInfo member) =>
         member.GetCustomAttribute<JsonConverterAttribute>(inherit: false) is { } own
         && !(own.ConverterType is { } converter && IsOfFramework(converter))
         && !member.IsDefined(typeof(MessagePackFormatterAttribute));
 
-    /// <summary>Without [MessagePackObject], MessagePack passes over [Key].</summary>
+    /// <summary>Without [MessagePackObject], MessagePack ignores [Key].</summary>
     private static bool HasKey(Type type, MemberInfo member) =>
         member.IsDefined(typeof(KeyAttribute)) && type.GetCustomAttribute<MessagePackObjectAttribute>() is { KeyAsPropertyName: false };
 

@@ -50,7 +50,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.Older"/>
     public OlderNodes Older => _database.Older;
 
-    /// <summary>What operators do with the store. It waits for nothing, and tries nothing again.</summary>
+    /// <summary>The store's operator functions. They neither wait nor retry.</summary>
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException("This store has nothing for operators.");
 
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
@@ -70,7 +70,7 @@ internal sealed class StateStore : IAsyncDisposable
         }
     }
 
-    /// <summary>Lets so many callers go on at a time.</summary>
+    /// <summary>Creates a semaphore that resumes callers as the store does.</summary>
     public Turns NewTurns(int places) => new(places, _options.Resumption);
 
     /// <inheritdoc cref="StoreOptions.Resumption"/>
@@ -97,8 +97,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Stores what a request changed, all or nothing. Other keys that commit at the time share the transaction.</summary>
     /// <param name="commit">The changes.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
-    /// <param name="isBrief">Whether the caller then goes on for a moment only, so that it may do so on the thread that has stored it.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="isBrief">Whether the caller's continuation is brief, so that it may run on the thread that committed.</param>
     public async Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken giveUp, bool isBrief = false)
     {
         if (commit.Fault(_options.MaxStateBytes) is { } fault)
@@ -116,8 +116,8 @@ internal sealed class StateStore : IAsyncDisposable
     }
 
     /// <summary>
-    /// Returns a random id for a message or a reminder; null while older nodes are there: they would go on with it under another name, and what it has
-    /// called would take effect twice.
+    /// Returns a random id for a message or a reminder; null while there are older nodes: they would run it under another name, and its
+    /// calls would take effect twice.
     /// </summary>
     public Guid? NewId()
     {
@@ -152,11 +152,11 @@ internal sealed class StateStore : IAsyncDisposable
         giveUp);
 
     /// <summary>
-    /// Returns what the mailbox of a key has for now, in its order: at most 16 messages and 256 KiB. Only for keys that the caller has claimed. Each
-    /// counts as begun from now on.
+    /// Returns the messages that are ready in a key's mailbox, in order: at most 16 messages and 256 KiB. Only for keys that the caller has
+    /// claimed. Each counts as begun from now on.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<IReadOnlyList<StoredMessage>> TakeAsync(DurableKey key, CancellationToken giveUp)
     {
@@ -169,7 +169,7 @@ internal sealed class StateStore : IAsyncDisposable
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, CancellationToken giveUp) =>
         PostponeAsync(key, message, tries, due, isUrgent: false, giveUp);
 
-    /// <summary>The same; one that is urgent does not wait behind reads. A node has one such at a time.</summary>
+    /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => WaitAsync(
         async () =>
@@ -198,18 +198,18 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="MailFound.Next"/> of the page before; null begins with the first key.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken giveUp) =>
         WaitAsync(() => _database.FindMailAsync(service, from ?? ""), giveUp);
 
     /// <summary>
-    /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: the first ones first, at most 1,000.
+    /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: earliest first, at most 1,000.
     /// </summary>
     /// <param name="service">The service.</param>
     /// <param name="from">The <see cref="DueFound.Next"/> of the page before; null begins with the first ones.</param>
-    /// <param name="late">Only those that should have come so long ago, or longer.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
+    /// <param name="late">Only those that are overdue by at least this time.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) =>
         WaitAsync(() => _database.FindDueAsync(service, from ?? DuePlace.First, _options.Clock.GetUtcNow() - late), giveUp);
@@ -280,7 +280,7 @@ internal sealed class StateStore : IAsyncDisposable
         }
         catch (DatabaseException)
         {
-            // The next turn removes them. Until then they only take room.
+            // The next run removes them. Until then they only take space.
         }
     }
 }

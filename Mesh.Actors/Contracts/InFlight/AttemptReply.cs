@@ -26,7 +26,8 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
     public static AttemptReply Failed(Reason reason, string detail) => new(Outcome.HandlerFailed, reason, default, detail);
 
     /// <summary>
-    /// Converts the exception that a handler threw. A call that it made and didn't catch fails it, whatever became of that call.
+    /// Converts the exception that a handler threw. An uncaught exception of a nested call fails the handler, whatever the outcome of that
+    /// call.
     /// </summary>
     public static AttemptReply Thrown(MeshException fault) => fault switch
     {

@@ -9,6 +9,6 @@ internal interface IReplySink
     /// <summary>Replies to the request. May be called once for each.</summary>
     void Reply(ulong id, in AttemptReply answer);
 
-    /// <summary>The same, by a thread that does nothing else afterwards: a caller on this node may go on there, and block it.</summary>
+    /// <summary>Replies from a thread that has no further work: a caller on this node may resume on it, and block it.</summary>
     void ReplyAtEnd(ulong id, in AttemptReply answer) => Reply(id, answer);
 }

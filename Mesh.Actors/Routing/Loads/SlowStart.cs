@@ -34,7 +34,9 @@ internal sealed class SlowStart
             : 1;
 
     /// <param name="At">When this node saw the member become Up.</param>
-    /// <param name="ObserverWasUpFor">How long this node itself had been Up by then: a node that has just joined can't tell which
-    /// members are new, and is not new to itself.</param>
+    /// <param name="ObserverWasUpFor">
+    /// How long this node itself had been Up by then: a node that has just joined can't know which members are new, and is not new to
+    /// itself.
+    /// </param>
     private readonly record struct Seen(TimeSpan At, TimeSpan ObserverWasUpFor);
 }

@@ -3,7 +3,7 @@ using System.Buffers.Binary;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Parts of a payload one after the other, each after its length in four bytes, the lowest first.</summary>
+/// <summary>Length-prefixed parts of a payload; each length is four bytes, little-endian.</summary>
 internal static class ByteParts
 {
     private const int LengthBytes = sizeof(uint);

@@ -24,7 +24,7 @@ internal abstract class ClientMethod(ContractMethod method)
             method.IsReadOnly,
             cancellation);
 
-    /// <summary>What the caller gets in place of a result.</summary>
+    /// <summary>Returns the exception for a call that ended without a result.</summary>
     private Exception FaultOf(ContractProxy proxy, CancellationToken cancellation, in RequestResult result)
     {
         var error = MeshException.Of(NameOf(proxy), result);
@@ -38,7 +38,7 @@ internal abstract class ClientMethod(ContractMethod method)
 
     /// <param name="proxy">The service and the key.</param>
     /// <param name="result">The reply.</param>
-    /// <param name="json">How JSON has it.</param>
+    /// <param name="json">The JSON codec of the result.</param>
     /// <param name="read">Reads it in the format of the contract.</param>
     private T Read<T>(
         ContractProxy proxy, in RequestResult result, ValueJson<T> json, Func<ReadOnlyMemory<byte>, MeshFormatAttribute, T> read)
@@ -66,7 +66,7 @@ internal abstract class ClientMethod(ContractMethod method)
             return _returnsTask ? result.AsTask() : result;
         }
 
-        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // callers await a ValueTask once, and so it can be used again
+        [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // callers await a ValueTask once, and so it can be pooled
         private async ValueTask<T> CallAsync(ContractProxy proxy, object?[] arguments)
         {
             var result = await SendAsync(proxy, arguments, TokenOf(arguments)).ConfigureAwait(false);

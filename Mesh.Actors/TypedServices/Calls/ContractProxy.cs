@@ -6,8 +6,8 @@ using Mesh.Services;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// What a caller gets as its contract: it sends each call to the service of one key. Copied from a prototype, because <see cref="DispatchProxy"/>
-/// takes long to create one.
+/// The proxy that a caller gets for a contract: it sends each call to the service of one key. Copied from a prototype, because
+/// <see cref="DispatchProxy"/> takes long to create one.
 /// </summary>
 [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it when it runs.")]
 internal class ContractProxy : DispatchProxy
@@ -33,7 +33,7 @@ internal class ContractProxy : DispatchProxy
     /// <param name="client">Sends the calls.</param>
     /// <param name="key">The key.</param>
     /// <param name="options">Settings of the calls.</param>
-    /// <param name="caller">What the service that makes them has got for its request; null for other callers.</param>
+    /// <param name="caller">The calling service's request context; null for other callers.</param>
     public ContractProxy For(TypedClient client, string key, in RequestOptions options, RequestMesh? caller)
     {
         var proxy = (ContractProxy)MemberwiseClone();

@@ -14,7 +14,7 @@ internal sealed class FormattedScratch
     private readonly ArrayBufferWriter<byte> _payload = new(InitialBytes);
     private readonly ArrayBufferWriter<byte> _value = new(InitialBytes);
 
-    /// <summary>Returns a value.</summary>
+    /// <summary>Serializes a value.</summary>
     public static byte[] Write<T>(T value, MeshFormatAttribute format)
     {
         var scratch = Rent();
@@ -22,7 +22,7 @@ internal sealed class FormattedScratch
         return scratch.Return();
     }
 
-    /// <summary>Returns a call with its arguments, each by its name.</summary>
+    /// <summary>Serializes a call with its arguments, by name.</summary>
     /// <param name="method">The method.</param>
     /// <param name="head">What precedes the arguments in the payload.</param>
     /// <param name="arguments">The arguments of the method in C#, by position.</param>

@@ -2,7 +2,7 @@ using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
 
-/// <summary>What a service calls others with: the calls end by the deadline of the request that it works for.</summary>
+/// <summary>The <see cref="IMesh"/> injected into a service: its calls end by the deadline of the current request.</summary>
 /// <param name="client">Sends them.</param>
 /// <param name="until">That deadline, as monotonic time.</param>
 /// <param name="request">That request, if it may run again; null for none.</param>

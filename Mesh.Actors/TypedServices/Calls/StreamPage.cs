@@ -20,7 +20,7 @@ internal sealed record StreamPage<T>([property: JsonPropertyName("items")] T[] I
 internal static class StreamPage
 {
     /// <summary>Reads a part in the format of its contract.</summary>
-    /// <exception cref="FormatException">It is none.</exception>
+    /// <exception cref="FormatException">The bytes are not such a part.</exception>
     public static StreamPage<T> Read<T>(ReadOnlyMemory<byte> bytes, MeshFormatAttribute format)
     {
         var items = new List<T>();

@@ -52,7 +52,7 @@ internal static class TypedCall
         return head;
     }
 
-    /// <summary>Takes a payload apart; false if it is no call.</summary>
+    /// <summary>Parses a payload; false if it is not a call.</summary>
     /// <param name="payload">The payload.</param>
     /// <param name="method">The method's name.</param>
     /// <param name="format">The name of the arguments' format; empty for JSON.</param>

@@ -8,7 +8,7 @@ namespace Mesh.TypedServices;
 /// <param name="client">Sends them.</param>
 /// <param name="defaultDeadline">The deadline of calls that set none.</param>
 /// <param name="clock">The clock of the deadlines.</param>
-/// <param name="json">How JSON has the types of contracts; null for the default.</param>
+/// <param name="json">JSON options for the types of contracts; null for the default.</param>
 internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, TimeProvider clock, JsonSerializerOptions? json = null) : IMesh
 {
     private static readonly TimeSpan ShortestDeadline = TimeSpan.FromMilliseconds(1);
@@ -59,7 +59,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             : ContractProxy.Prototype<T>(contract);
     }
 
-    /// <summary>A contract as this process knows it: almost always there is one entry.</summary>
+    /// <summary>The prototypes of a contract by JSON options: almost always there is one entry.</summary>
     private static class Known<T>
         where T : class
     {

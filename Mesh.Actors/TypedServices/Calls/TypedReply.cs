@@ -2,7 +2,7 @@ using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
 
-/// <summary>What became of a call that was made without its contract: see <see cref="TypedCall"/>.</summary>
+/// <summary>The result of a call that was made without its contract: see <see cref="TypedCall"/>.</summary>
 /// <param name="IsReplied">Whether the method ran and returned.</param>
 /// <param name="Json">The result as JSON; empty for a method without one, and for an error.</param>
 /// <param name="Code">What programs compare: the service's own code, or the name of the <see cref="Reason"/>. Null if it replied.</param>

@@ -10,14 +10,16 @@ namespace Mesh.TypedServices;
 /// <summary>The JSON of arguments, results and state: the same between nodes, over HTTP and in stores.</summary>
 internal static class ContractJson
 {
-    /// <summary>By what a program has added, so that the nodes of a test share what the serializer knows of their types.</summary>
+    /// <summary>
+    /// Cached by the application's configuration delegate, so that the nodes of a test share the serializer's type metadata.
+    /// </summary>
     private static readonly ConditionalWeakTable<Action<JsonSerializerOptions>, JsonSerializerOptions> Configured = [];
 
-    /// <summary>What a program has that adds nothing of its own.</summary>
+    /// <summary>The default options.</summary>
     public static JsonSerializerOptions Options { get; } = Create(null);
 
-    /// <summary>Returns the options with what a program adds.</summary>
-    /// <param name="configure">Adds it; null for nothing.</param>
+    /// <summary>Returns the options with an application's configuration applied.</summary>
+    /// <param name="configure">The configuration; null for none.</param>
     public static JsonSerializerOptions With(Action<JsonSerializerOptions>? configure) =>
         configure is null ? Options : Configured.GetValue(configure, static configure => Create(configure));
 
@@ -27,11 +29,12 @@ internal static class ContractJson
         : "ConfigureJson sets a ReferenceHandler, by which objects would come back without members; leave it null, and let one of two objects that "
             + "refer to each other have [JsonIgnore] there, or the other's id.";
 
-    /// <summary>Returns what the serializer knows of a type.</summary>
+    /// <summary>Returns the serializer's metadata of a type.</summary>
     public static JsonTypeInfo<T> TypeOf<T>(this JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
     /// <summary>
-    /// How to read JSON without the serializer: as deep as it does, and with comments if it takes them. Otherwise state that it has written could not be read.
+    /// Options for reading JSON without the serializer, with its depth limit and comment handling. Otherwise state that it has written
+    /// could not be read.
     /// </summary>
     public static JsonDocumentOptions Reading(this JsonSerializerOptions options) => new()
     {
@@ -46,8 +49,9 @@ internal static class ContractJson
         var known = new DefaultJsonTypeInfoResolver();
         var options = new JsonSerializerOptions(JsonSerializerDefaults.Web)
         {
-            // JSON objects have no order: people, jq and databases sort members. The serializer then looks for the name of a type in all of an object
-            // that may have one, and so up to MaxDepth times at what is nested in others: their depth multiplies the time of a request's payload.
+            // JSON objects are unordered: people, jq and databases sort members. The serializer then scans the whole of a polymorphic
+            // object for its type discriminator, and so scans nested objects up to MaxDepth times: their depth multiplies the time to parse
+            // a payload.
             AllowOutOfOrderMetadataProperties = true,
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // it is never written into HTML, and people read it
             TypeInfoResolver = known,
@@ -59,7 +63,7 @@ internal static class ContractJson
             JsonCodecs.Allow(options);
         }
 
-        options.Converters.Add(new JsonStringEnumConverter()); // the first converter of a type counts: a program's own is before it
+        options.Converters.Add(new JsonStringEnumConverter()); // the first converter for a type wins, so the application's take precedence
         options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known) // a generated context doesn't have all types
             .WithAddedModifier(InitialValues.Keep)
             .WithAddedModifier(DerivedTypes.Guard);

@@ -31,7 +31,7 @@ internal sealed record ContractMethod(
     /// <summary>Its place among the methods of its contract.</summary>
     public int Index { get; init; }
 
-    /// <summary>How JSON has its arguments and its result.</summary>
+    /// <summary>JSON options for its arguments and its result.</summary>
     public required JsonSerializerOptions Json { get; init; }
 
     /// <summary>Writes and reads its arguments as JSON.</summary>
@@ -43,7 +43,9 @@ internal sealed record ContractMethod(
     /// <summary>Whether it returns a stream, which callers read part by part.</summary>
     public bool IsStream { get; } = IsStreamType(Info.ReturnType);
 
-    /// <summary>Whether a service with this method takes arguments in a format; an empty name is that of JSON, which each takes.</summary>
+    /// <summary>
+    /// Whether a service with this method accepts arguments in a format; an empty name means JSON, which is always accepted.
+    /// </summary>
     public bool Takes(ReadOnlySpan<byte> format) => format.IsEmpty || (Format is not null && Ascii.Equals(format, Format.Name));
 
     /// <summary>Whether a type is an <see cref="IAsyncEnumerable{T}"/>.</summary>

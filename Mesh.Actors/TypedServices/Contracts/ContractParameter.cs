@@ -4,7 +4,7 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
-/// <summary>A parameter that calls carry; cancellation tokens are none.</summary>
+/// <summary>A parameter that calls carry; never a cancellation token.</summary>
 /// <param name="Name">Its name in the JSON object of arguments.</param>
 /// <param name="Type">Its type.</param>
 /// <param name="Position">Its place among the method's parameters.</param>
@@ -24,6 +24,6 @@ internal sealed record ContractParameter(
     /// <summary>Reads its values out of the JSON of a call.</summary>
     public JsonValueReader Reader { get; } = JsonValueReader.Of(Json);
 
-    /// <summary>How that format has its values; null if the contract has no format.</summary>
+    /// <summary>Writes and reads its values in the contract's format; null if the contract has none.</summary>
     public FormattedValue? Formatted { get; init; }
 }

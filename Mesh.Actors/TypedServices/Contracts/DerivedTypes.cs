@@ -5,13 +5,13 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Objects of derived types where JSON has a place for their base only: they would come back as that base, without members of their own. The start
-/// finds those in the assembly of the base; any other is refused when it is written.
+/// Detects objects of derived types where the JSON contract declares only their base: they would be deserialized as that base, without
+/// their own members. Those in the base's assembly are found at startup; any other is refused when it is serialized.
 /// </summary>
 internal static class DerivedTypes
 {
     /// <summary>Lets the serializer refuse such objects. It costs a comparison for each object whose type is not sealed.</summary>
-    /// <param name="type">What the serializer knows of a type; not in use yet.</param>
+    /// <param name="type">The serializer's metadata of a type; not in use yet.</param>
     public static void Guard(JsonTypeInfo type)
     {
         if (type.Kind != JsonTypeInfoKind.Object || type.Type.IsSealed)
@@ -22,10 +22,10 @@ internal static class DerivedTypes
         switch (type.PolymorphismOptions)
         {
             case { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization } named:
-                named.UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType; // and there this text is thrown, not the serializer's
+                named.UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType; // so that the check below throws its error, not the serializer
                 break;
             case not null:
-                return; // whoever has set it wants the base
+                return; // the application has chosen to fall back to the base
         }
 
         var next = type.OnSerializing;
@@ -40,7 +40,7 @@ internal static class DerivedTypes
         };
     }
 
-    /// <summary>Returns the types of a base's assembly that derive from it, and that objects can have.</summary>
+    /// <summary>Returns the concrete types of a base's assembly that derive from it.</summary>
     public static IEnumerable<Type> Of(Type declared) => TypesOf(declared.Assembly)
         .Where(one => !one.IsAbstract && one != declared)
         .Select(one => one.ContainsGenericParameters ? Close(one, declared) : one)
@@ -57,7 +57,7 @@ internal static class DerivedTypes
                 : $"seal {known} and don't derive from it.");
     }
 
-    /// <exception cref="MeshException">The object is of a type that somebody has written.</exception>
+    /// <exception cref="MeshException">The object is of a derived type that was not generated at run time.</exception>
     private static void ThrowIfLost(Type actual, Type declared)
     {
         while (actual.Assembly.IsDynamic && actual != declared)

@@ -37,13 +37,16 @@ internal static class HiddenFields
         }
     }
 
-    /// <summary>Whether an attribute says what becomes of a member. One that leaves out some of its values does not: JSON never has the others.</summary>
+    /// <summary>
+    /// Whether an attribute explicitly includes or ignores a member. A conditional ignore doesn't count: the other values are not
+    /// serialized either.
+    /// </summary>
     public static bool IsMarked(MemberInfo member) =>
         member.IsDefined(typeof(JsonIncludeAttribute))
         || member.GetCustomAttribute<JsonIgnoreAttribute>() is
         { Condition: not (JsonIgnoreCondition.Never or JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull) };
 
-    /// <summary>The property without code of its own that a field belongs to; null for none.</summary>
+    /// <summary>The auto-property that a field backs; null for none.</summary>
     private static PropertyInfo? PropertyOf(FieldInfo field) =>
         field.Name.EndsWith(">k__BackingField", StringComparison.Ordinal)
             ? field.DeclaringType!.GetProperty(NameOf(field), Declared)
@@ -56,7 +59,7 @@ internal static class HiddenFields
     private static bool IsSame(ICustomAttributeProvider? member, PropertyInfo property) =>
         member is PropertyInfo known && known.Name == property.Name;
 
-    /// <summary>Whether a property's own code reads or sets a field: what the one brings back, the other has.</summary>
+    /// <summary>Whether an accessor reads or sets a field: then restoring the property restores the field.</summary>
     private static bool Uses(MethodInfo? accessor, FieldInfo field)
     {
         var code = accessor?.GetMethodBody()?.GetILAsByteArray() ?? [];

@@ -6,15 +6,15 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// What members have when JSON does not mention them. <see cref="JsonIgnoreCondition.WhenWritingDefault"/> leaves out the default of a member's type,
-/// and whoever reads that gets the member's initial value: <c>false</c> comes back as <c>true</c> where the type says so.
+/// The values of members that JSON omits. <see cref="JsonIgnoreCondition.WhenWritingDefault"/> omits the default of a member's type, and
+/// the reader gets the member's initial value: <c>false</c> comes back as <c>true</c> if the member is initialized so.
 /// </summary>
 internal static class InitialValues
 {
     private static readonly Func<object, object?, bool> Always = static (_, _) => true;
 
-    /// <summary>Has a member written in spite of such an attribute if its initial value is another one, or can't be found out.</summary>
-    /// <param name="type">What the serializer knows of a type; not in use yet.</param>
+    /// <summary>Always serializes such a member if its initial value differs from the default, or can't be determined.</summary>
+    /// <param name="type">The serializer's metadata of a type; not in use yet.</param>
     public static void Keep(JsonTypeInfo type)
     {
         var conditional = type.Kind == JsonTypeInfoKind.Object ? type.Properties.Where(IsConditional).ToArray() : [];
@@ -33,7 +33,7 @@ internal static class InitialValues
     /// <summary>Whether JSON leaves a member out if it has the default of its type.</summary>
     public static bool MayBeLeftOut(JsonPropertyInfo member) => IsConditional(member) && member.ShouldSerialize != Always;
 
-    /// <summary>Returns an object of a type as JSON without members makes it; null if its constructor takes no such arguments.</summary>
+    /// <summary>Creates an object as deserializing empty JSON would; null if its constructor rejects default arguments.</summary>
     public static object? Create(JsonTypeInfo type)
     {
         try
@@ -87,7 +87,7 @@ internal static class InitialValues
         {
             return Equals(member.Get!(owner), DefaultOf(member.PropertyType));
         }
-        catch (Exception) // so may properties
+        catch (Exception) // getters may throw anything
         {
             return false;
         }

@@ -4,12 +4,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Finds what this build's types have of some JSON that another build may have written.</summary>
+/// <summary>Maps JSON that another build may have written to this build's types.</summary>
 internal static class JsonMembers
 {
-    /// <summary>Returns what the serializer knows of the values at a place; of the value itself where that may also be null.</summary>
+    /// <summary>Returns the serializer's metadata of a declared type; for a nullable type, that of the underlying one.</summary>
     /// <param name="json">The serializer's options.</param>
-    /// <param name="declared">The type of the place.</param>
+    /// <param name="declared">The declared type.</param>
     public static JsonTypeInfo TypeOf(JsonSerializerOptions json, Type declared)
     {
         while (WithoutNull(declared) is { } value)
@@ -20,13 +20,15 @@ internal static class JsonMembers
         return json.GetTypeInfo(declared);
     }
 
-    /// <summary>Returns the type of the values that a type adds null to, as <c>int?</c> does, and the options of F#; null for any other type.</summary>
+    /// <summary>
+    /// Returns the underlying type of a nullable value type, such as <c>int?</c>, or of an F# option; null for any other type.
+    /// </summary>
     public static Type? WithoutNull(Type declared) => Nullable.GetUnderlyingType(declared)
         ?? (declared is { IsGenericType: true, Namespace: "Microsoft.FSharp.Core", Name: "FSharpOption`1" or "FSharpValueOption`1" }
             ? declared.GenericTypeArguments[0]
             : null);
 
-    /// <summary>Whether some JSON is what a type has a place for: an object with members, a list, or a dictionary.</summary>
+    /// <summary>Whether JSON has the structure that a type expects: an object with members, a list, or a dictionary.</summary>
     public static bool IsKnown(JsonElement json, JsonTypeInfo type) => (json.ValueKind, type.Kind)
         is (JsonValueKind.Object, JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary) or (JsonValueKind.Array, JsonTypeInfoKind.Enumerable);
 
@@ -41,7 +43,7 @@ internal static class JsonMembers
     /// <summary>Finds a member of an object; null if this build's type does not have it.</summary>
     /// <param name="type">The object's own type.</param>
     /// <param name="member">The member.</param>
-    /// <param name="next">The place in the type where it is looked for first: most members come in their order.</param>
+    /// <param name="next">The index to try first: most members come in declaration order.</param>
     public static JsonPropertyInfo? Find(JsonTypeInfo type, JsonProperty member, ref int next)
     {
         var all = type.Properties;
@@ -62,15 +64,15 @@ internal static class JsonMembers
         return null;
     }
 
-    /// <summary>Whether a member of JSON names the object's type, which this build has.</summary>
+    /// <summary>Whether a JSON member is the discriminator of a type that this build has.</summary>
     public static bool NamesType(JsonProperty member, JsonTypeInfo declared) => declared.PolymorphismOptions is { } options
         && member.NameEquals(options.TypeDiscriminatorPropertyName) && options.DerivedTypes.Any(one => IsNamed(member.Value, one));
 
-    /// <summary>Whether a member gets what JSON has: others are computed.</summary>
+    /// <summary>Whether a member is deserialized; others are computed.</summary>
     public static bool IsRead(JsonPropertyInfo member) =>
         member.Set is not null || member.AssociatedParameter is not null || member.ObjectCreationHandling == JsonObjectCreationHandling.Populate;
 
-    /// <summary>Whether a type keeps all members that it does not have by itself.</summary>
+    /// <summary>Whether a type keeps unknown members itself, as extension data.</summary>
     public static bool KeepsOthers(JsonTypeInfo type) => type.Properties.Any(member => member.IsExtensionData);
 
     private static bool IsNamed(JsonElement kind, JsonDerivedType type) => kind.ValueKind switch

@@ -7,8 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Finds what <c>System.Text.Json</c> would not bring back from JSON, in a type and all that it contains. Most of that is lost without an
-/// error, so it is looked for before there is data.
+/// Finds what does not survive a round trip through <c>System.Text.Json</c>, in a type and all that it contains. Most of that is lost
+/// silently, so it is checked before there is data.
 /// </summary>
 /// <param name="options">The serializer's options.</param>
 /// <param name="home">The assembly of the contract or service. Types of others may be a library's, which people can't change.</param>
@@ -40,7 +40,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
     /// <param name="declared">The type.</param>
     /// <param name="what">What has this type.</param>
     /// <param name="faults">Receives the faults.</param>
-    /// <param name="isDerived">Whether JSON has it as the value of a base, which then names the types that derive from it.</param>
+    /// <param name="isDerived">Whether it is serialized through a base type, which then declares the derived types.</param>
     private void Check(Type declared, string what, List<string> faults, bool isDerived = false)
     {
         var type = JsonMembers.WithoutNull(declared) ?? declared;
@@ -87,7 +87,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         }
     }
 
-    /// <summary>Tries how the serializer takes the type; returns why it doesn't.</summary>
+    /// <summary>Tries the type with the serializer; returns why it is unsupported, or null.</summary>
     private string? TryDescribe(Type type, out JsonTypeInfo? json)
     {
         json = null;

@@ -6,8 +6,8 @@ namespace Mesh.TypedServices;
 
 /// <summary>Reads values out of the middle of some JSON. Prepared once for each type.</summary>
 /// <remarks>
-/// <see cref="JsonSerializer"/> first looks for the end of such a value, and so reads each twice. Converters don't. Those of single values have little to
-/// save, and one that a program has written is checked by the serializer alone.
+/// <see cref="JsonSerializer"/> first scans for the end of such a value, and so reads each twice. Converters don't. For scalars that saves
+/// little, and only the serializer validates an application's converter.
 /// </remarks>
 internal abstract class JsonValueReader
 {

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Finds what callers that no compiler checks have left out, or sent as null, although the type says that it has a value. Calls between nodes are not
-/// looked at: their callers may have an older version of the type.
+/// Finds non-nullable values that untyped callers have omitted or sent as null. Calls between nodes are not checked: their callers may have
+/// an older version of the type.
 /// </summary>
 internal static class MissingValues
 {

@@ -33,12 +33,12 @@ internal sealed class ServiceContract
     /// <summary>Its methods with the inherited ones, sorted by name.</summary>
     public ImmutableArray<ContractMethod> Methods { get; }
 
-    /// <summary>How JSON has its types.</summary>
+    /// <summary>JSON options for its types.</summary>
     public JsonSerializerOptions Json { get; }
 
     /// <summary>Reads an interface, once for each process.</summary>
     /// <param name="type">The interface.</param>
-    /// <param name="json">How JSON has its types; null for the default.</param>
+    /// <param name="json">JSON options for its types; null for the default.</param>
     public static ContractReading Of(Type type, JsonSerializerOptions? json = null)
     {
         json ??= ContractJson.Options;

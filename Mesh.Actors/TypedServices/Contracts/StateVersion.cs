@@ -7,8 +7,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Tells versions of a state's type apart, and which one may be the newer: nodes publish it in a role, so that others know whether somebody has use
-/// for members that they don't have.
+/// Identifies a version of a state's type, and which of two may be newer. Nodes publish it in a role, so that others know whether some node
+/// needs the members that they don't have.
 /// </summary>
 /// <param name="Built">When its assembly was built, in minutes since 1970; 0 if that is not known.</param>
 /// <param name="Members">A hash of the names of all members, also of those of objects in it.</param>

@@ -6,7 +6,10 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Says which value JSON has no place for, once the serializer has refused an object. Its own texts name neither member nor remedy.</summary>
+/// <summary>
+/// Finds the value that can't be written as JSON, after the serializer has rejected an object. The serializer's own messages name neither
+/// member nor remedy.
+/// </summary>
 internal static class UnwritableValue
 {
     private const int DefaultDepth = 64; // that of the serializer
@@ -36,7 +39,9 @@ internal static class UnwritableValue
         string Unknown() => $"{what} can't be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]}";
     }
 
-    /// <summary>Whether the serializer has given up at its limit. It takes what is too deep for a cycle, and recommends what Mesh can't use.</summary>
+    /// <summary>
+    /// Whether the serializer has hit its depth limit. It reports that as a cycle, and recommends a setting that Mesh can't use.
+    /// </summary>
     private static bool IsTooDeep(Exception fault) => fault is JsonException && fault.Message.Contains("object cycle", StringComparison.Ordinal);
 
     private static int DepthOf(JsonSerializerOptions options) => options.MaxDepth > 0 ? options.MaxDepth : DefaultDepth;

@@ -2,7 +2,9 @@ using Mesh.Services;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The <see cref="IState{T}"/> that a keyed actor's constructor took: that of the request which the actor handles.</summary>
+/// <summary>
+/// The <see cref="IState{T}"/> injected into a keyed actor's constructor. It delegates to the state of the current request.
+/// </summary>
 internal sealed class ActorState<T> : IState<T>, IActorState
     where T : class, new()
 {

@@ -21,12 +21,12 @@ internal static class ActorStates
     /// <param name="json">How the state is stored.</param>
     public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) => StateParameters.FaultsOf(actor, AllOf(actor), json);
 
-    /// <summary>Returns what creates the actors of a service.</summary>
+    /// <summary>Returns the producer of a service's actors.</summary>
     public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider) => TypeOf(service.Type!) is { } state
         ? new Producer(provider, service.Type!, typeof(ActorState<>).MakeGenericType(state))
         : new KeyedActorProducer(provider, service.Type!);
 
-    /// <summary>Returns what gives each key of a service an actor.</summary>
+    /// <summary>Returns the factory that gives each key of a service an actor.</summary>
     /// <param name="service">The service.</param>
     /// <param name="props">The props of its actors.</param>
     /// <param name="provider">Has the node's store.</param>

@@ -3,7 +3,7 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <content>What callers hear when the store has not done what they need.</content>
+/// <content>The answers to callers when the store fails.</content>
 internal sealed partial class DurableKeyHandler<TState>
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
@@ -54,7 +54,7 @@ internal sealed partial class DurableKeyHandler<TState>
         return NotNow(Why);
     }
 
-    /// <summary>Returns the answer to a request that needs what the store could not give.</summary>
+    /// <summary>Returns the answer to a request whose store operation failed.</summary>
     private Reply AnswerTo(Exception fault)
     {
         if (fault is StoreRefusedException)

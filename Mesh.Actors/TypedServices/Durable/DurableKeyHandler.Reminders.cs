@@ -6,7 +6,7 @@ namespace Mesh.TypedServices;
 /// <content>Reminders. What the method of one changes is stored together with its end.</content>
 internal sealed partial class DurableKeyHandler<TState>
 {
-    private (string Name, StoredReminder Before, int UnknownEnds) _lastBegun = ("", null!, 0); // as it was, and what this node has stored
+    private (string Name, StoredReminder Before, int UnknownEnds) _lastBegun = ("", null!, 0); // the reminder before its last start, and the count that this node stored
 
     /// <summary>Runs the first reminder that is due; returns null if there is none, or if others have to come first.</summary>
     private async Task<CommitResult?> RunReminderAsync(LoadedState<TState> loaded, MailRun run)
@@ -21,7 +21,7 @@ internal sealed partial class DurableKeyHandler<TState>
             reminder = reminder with { UnknownEnds = _lastBegun.Before.UnknownEnds }; // the commit has failed, and not the process
         }
 
-        var step = MailRules.Judge(failures: 0, reminder.UnknownEnds); // one that fails comes again for as long as it takes
+        var step = MailRules.Judge(failures: 0, reminder.UnknownEnds); // a failing reminder is retried without limit
         if (step == MailStep.Park)
         {
             return await ParkReminderAsync(loaded, name, reminder).ConfigureAwait(false);
@@ -66,7 +66,7 @@ internal sealed partial class DurableKeyHandler<TState>
         _runsMethod = true;
         var fault = await run.CallAsync(service, changes, id, payload, store.MaxPayloadBytes).ConfigureAwait(false);
         _runsMethod = false;
-        if (fault is null && reminder.UnknownEnds > 0) // its process may still end before the commit, and not for its sake
+        if (fault is null && reminder.UnknownEnds > 0) // the process may still crash before the commit, through no fault of the reminder
         {
             (before, var end) = await ReplaceAsync(before, name, begun with { UnknownEnds = 0 }).ConfigureAwait(false);
             if (end.Outcome != CommitOutcome.Committed)
@@ -88,7 +88,7 @@ internal sealed partial class DurableKeyHandler<TState>
 
         if (run.IsInterrupted)
         {
-            await ReplaceAsync(before, name, reminder).ConfigureAwait(false); // its try does not count
+            await ReplaceAsync(before, name, reminder).ConfigureAwait(false); // the attempt does not count
             return null;
         }
 
@@ -97,7 +97,7 @@ internal sealed partial class DurableKeyHandler<TState>
         return (await ReplaceAsync(before, name, begun with { UnknownEnds = 0 }).ConfigureAwait(false)).Result;
     }
 
-    /// <summary>Makes a reminder a parked message to its key: there people find it, and can have it tried again, or drop it.</summary>
+    /// <summary>Turns a reminder into a parked message to its key, which operators can list, retry or drop.</summary>
     private Task<CommitResult> ParkReminderAsync(LoadedState<TState> loaded, string name, StoredReminder reminder)
     {
         var changes = loaded.Begin(service.Class, store);

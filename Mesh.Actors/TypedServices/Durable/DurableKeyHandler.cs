@@ -16,7 +16,7 @@ internal sealed partial class DurableKeyHandler<TState>(
 {
     private readonly StoredKey<TState> _key = new(store, key, served);
     private readonly MailboxTurns _mailboxTurns = new(key, served, store.Clock);
-    private volatile bool _runsMethod; // and not one of the steps before and after it, which all wait for the store
+    private volatile bool _runsMethod; // false in the steps before and after the method, which all wait for the store
 
     /// <inheritdoc/>
     public bool IsStored => true;
@@ -129,7 +129,9 @@ internal sealed partial class DurableKeyHandler<TState>(
     /// <summary>Returns the state for a method that only reads.</summary>
     private KeyState ReaderOf(LoadedState<TState> loaded) => service.Class is { NeedsStore: true } ? loaded.Begin(service.Class, store) : loaded.State;
 
-    /// <summary>Returns the state for a request, or the reply if it must not run: it has run before, or there is no state to be had.</summary>
+    /// <summary>
+    /// Returns the state for a request, or the reply if it must not run: it has run before, or the state can't be loaded.
+    /// </summary>
     private async ValueTask<(LoadedState<TState>? Loaded, Reply Reply)> PrepareAsync(
         Request request, StoreDeadline deadline, bool isReadOnly = false)
     {

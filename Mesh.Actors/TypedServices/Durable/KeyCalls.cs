@@ -1,15 +1,17 @@
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Calls that each key with a store answers besides the methods of its contract, which can't have such names. They do no harm, whoever makes them.
+/// System calls that each stored key answers besides the methods of its contract, which can't have such names. They are harmless from any
+/// caller.
 /// </summary>
 internal static class KeyCalls
 {
-    /// <summary>Says that the key may have messages or reminders to run. Answered when it has looked.</summary>
+    /// <summary>Notifies the key that it may have messages or reminders to run. Answered after it has checked its mailbox.</summary>
     public static ReadOnlyMemory<byte> Mail { get; } = TypedCall.ToPayload("$mail", default);
 
     /// <summary>
-    /// Says that the key may have been changed in the store by somebody else than its owner. When it is answered, no request sees anything older.
+    /// Notifies the key that a writer other than its owner may have changed it in the store. When it is answered, no request sees anything
+    /// older.
     /// </summary>
     public static ReadOnlyMemory<byte> Refresh { get; } = TypedCall.ToPayload("$refresh", default);
 

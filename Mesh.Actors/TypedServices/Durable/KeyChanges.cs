@@ -3,7 +3,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// What requests change of a key, one after the other, until all of it is committed together. A request whose method fails leaves nothing here.
+/// The changes of successive requests to a key, collected until they are committed together. A request whose method fails leaves nothing
+/// here.
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
 /// <param name="store">Its node's store.</param>
@@ -62,7 +63,7 @@ internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long
 
         public override void Commit()
         {
-            _access.End(); // before all is gathered: what comes later must throw, not vanish
+            _access.End(); // before the changes are collected: later ones must throw, not vanish
             _state.Commit();
             if (_messages?.TakeAll() is { Length: > 0 } sent)
             {

@@ -8,17 +8,17 @@ namespace Mesh.TypedServices;
 /// <param name="State">The state.</param>
 /// <param name="Reminders">The reminders.</param>
 /// <param name="Shape">See <see cref="StoredState"/>.</param>
-/// <param name="Look">When it was loaded, or compared with the store.</param>
+/// <param name="Look">When it was loaded, or last checked against the store.</param>
 internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreLook Look)
     where T : class, new()
 {
     /// <summary>Reads what a claim has returned. State that does not fit its type stays as it is, and only a method that reads it fails.</summary>
     /// <param name="key">The key.</param>
     /// <param name="claimed">What the claim has returned.</param>
-    /// <param name="look">When that was.</param>
+    /// <param name="look">The conditions at the time of the claim.</param>
     /// <param name="hasNewerNodes">See <see cref="UnknownMembers.Keep"/>.</param>
     /// <param name="json">How the state is stored; null for the default.</param>
-    /// <exception cref="IncompatibleStateException">The reminders are none.</exception>
+    /// <exception cref="IncompatibleStateException">The stored reminders can't be read.</exception>
     public static LoadedState<T> Of(
         in DurableKey key, ClaimedKey claimed, in StoreLook look, Func<bool> hasNewerNodes, JsonSerializerOptions? json = null)
     {

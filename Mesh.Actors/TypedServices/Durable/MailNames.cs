@@ -8,8 +8,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// What messages and reminders are called by the services that they call: the same each time they are tried, so that what has changed something there
-/// gets its first answer.
+/// The names under which messages and reminders call other services: the same for each attempt, so that a call that has changed something
+/// there gets its stored reply.
 /// </summary>
 internal static class MailNames
 {
@@ -19,7 +19,9 @@ internal static class MailNames
             ?? (message.Id is { } id ? $"message {id:N}" : string.Create(CultureInfo.InvariantCulture, $"message {message.Seq}")),
         store.Store.Older.AreThere ? null : new CallOrigin(message.Seq, message.Id).ToString());
 
-    /// <summary>Returns the name of a reminder. If its method makes calls, first notes whose it is, so that their answers can be kept.</summary>
+    /// <summary>
+    /// Returns the name of a reminder. If its method makes calls, first records its key, so that their replies can be kept.
+    /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public static async Task<string> OfAsync(NodeStore store, DurableKey key, string name, StoredReminder reminder, bool makesCalls)
     {
@@ -36,11 +38,11 @@ internal static class MailNames
         return CallingRequest.NameOf(called, new CallOrigin(null, id).ToString());
     }
 
-    /// <summary>Returns what tells a reminder from all others: its id, or what else does if it has none.</summary>
+    /// <summary>Returns a reminder's unique name: from its id or, without one, from its name, due time and version.</summary>
     public static string CalledOf(string name, StoredReminder reminder) =>
         reminder.Id is { } id ? $"reminder {id:N}" : $"reminder {name} {reminder.Due:O} {reminder.SetIn}";
 
-    /// <summary>Returns the id by which the answers to a reminder's calls are kept.</summary>
+    /// <summary>Returns the id under which the replies to a reminder's calls are kept.</summary>
     public static Guid IdOf(in DurableKey key, string called, StoredReminder reminder) =>
         reminder.Id ?? new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{key.Service}\0{called}\0{key.Key}")).AsSpan(0, 16));
 }

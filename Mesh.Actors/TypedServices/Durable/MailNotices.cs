@@ -3,11 +3,11 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Lets a key look at its mail, wherever it is. Completes when it has, or after a while.</summary>
+/// <summary>Makes a key check its mailbox, on whichever node it is. Completes when it has, or after a timeout.</summary>
 internal delegate Task LookAtMail(DurableKey key);
 
 /// <summary>
-/// Notifies keys of their mail, many at a time and each once. What is too much, or does not arrive, is left to the next round of the
+/// Notifies keys of their mail, many at a time and each once. Notifications that overflow or get lost are left to the next round of the
 /// <see cref="MailSweep"/>. Thread-safe.
 /// </summary>
 internal sealed class MailNotices(LookAtMail look)
@@ -98,7 +98,7 @@ internal sealed class MailNotices(LookAtMail look)
         Waits,
         IsUnderWay,
 
-        /// <summary>It is under way, and a message was stored after it had begun.</summary>
+        /// <summary>The notification is in flight, and a message was stored after it began.</summary>
         IsLate,
     }
 }

@@ -6,26 +6,29 @@ internal static class MailRules
     /// <summary>How long the method of a message or a reminder may take.</summary>
     public static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>How long a key waits for its state and its mail before it leaves them to the next look, since its callers wait, too.</summary>
+    /// <summary>
+    /// How long a key waits for its state and its mail before it leaves them to the next mailbox turn, since its callers wait, too.
+    /// </summary>
     public static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(5);
 
-    /// <summary>How long it tries to store what has run.</summary>
+    /// <summary>How long a key tries to commit the calls that have run.</summary>
     public static readonly TimeSpan StoreTime = TimeSpan.FromSeconds(10);
 
     /// <summary>After this time no further method begins: the key's callers get their turn first.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>The longest look: one that takes more time does not end by itself.</summary>
+    /// <summary>The time limit of a whole mailbox turn: one that takes longer hangs.</summary>
     public static readonly TimeSpan LookTime = TurnTime + LoadTime + CallTime + (2 * StoreTime);
 
-    /// <summary>When messages have sent this much, what they did is stored before the next one begins.</summary>
+    /// <summary>When messages have sent this many bytes, their changes are committed before the next one begins.</summary>
     public const int MostSentBytes = 262_144;
 
-    /// <summary>How many messages may wait for a key, parked ones included, to which a caller's request sends another one.</summary>
+    /// <summary>The mailbox limit, parked messages included, for messages that a caller's request sends.</summary>
     public const int MostWaiting = 10_000;
 
     /// <summary>
-    /// The same if a message or a reminder sends it. That is more, so that two mailboxes which callers have filled never wait for each other.
+    /// The mailbox limit for messages that a message or a reminder sends. It is higher, so that two mailboxes which callers have filled
+    /// never deadlock.
     /// </summary>
     public const int MostWaitingForMail = 10 * MostWaiting;
 
@@ -35,7 +38,7 @@ internal static class MailRules
     /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
     public const int MostUnknownEnds = 2;
 
-    /// <summary>After this time a node that lives has stored the end of a message that it has begun.</summary>
+    /// <summary>Within this time a live node has stored the outcome of a message that it has begun.</summary>
     public static readonly TimeSpan EndIsKnownAfter = CallTime + StoreTime;
 
     /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
@@ -49,11 +52,11 @@ internal static class MailRules
 
     /// <summary>Decides how a message or a reminder may run.</summary>
     /// <remarks>
-    /// When a process ends, nobody knows which of the calls that it ran has ended it, or whether people did. So each of them is a suspect, and runs alone
-    /// the next time. If the process ends again, there is no doubt any more.
+    /// When a process ends, it is unknown which of its running calls crashed it, or whether an operator stopped it. So each of them is a
+    /// suspect, and runs alone the next time. If the process ends again, that call is the cause.
     /// </remarks>
     /// <param name="failures">How often its method has failed.</param>
-    /// <param name="unknownEnds">How often nobody heard of its end.</param>
+    /// <param name="unknownEnds">How often it began without a recorded outcome.</param>
     public static MailStep Judge(int failures, int unknownEnds) =>
         unknownEnds >= MostUnknownEnds || failures >= MostTries ? MailStep.Park
         : unknownEnds > 0 ? MailStep.RunAlone
@@ -69,26 +72,27 @@ internal static class MailRules
         : (tries + 1, now + Pause(tries));
 
     /// <summary>
-    /// Returns when a message is due that keeps its place: early enough for the clock of the key's next owner, too. Otherwise those behind it would go first.
+    /// Returns the due time of a message that keeps its position: early enough for the clock of the key's next owner, too. Otherwise later
+    /// messages would overtake it.
     /// </summary>
     public static DateTimeOffset AtOnce(DateTimeOffset now) => now - ClockDifference;
 
-    /// <summary>Returns a reminder as it is stored before its method begins: its process may end with it.</summary>
+    /// <summary>Returns a reminder as it is stored before its method begins: the method may crash the process.</summary>
     public static StoredReminder Begin(StoredReminder reminder, DateTimeOffset now) =>
         reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + Pause(reminder.Tries) };
 
     private static TimeSpan Pause(int tries) => FirstPause * Math.Min(1L << Math.Min(tries, 30), LongestPause / FirstPause);
 }
 
-/// <summary>What becomes of a message or a reminder whose turn it is.</summary>
+/// <summary>What to do with the next message or reminder.</summary>
 internal enum MailStep
 {
     /// <summary>It runs.</summary>
     Run,
 
-    /// <summary>It may have ended a process: no other suspect runs on this node meanwhile, and it has a commit of its own.</summary>
+    /// <summary>It may have crashed a process: no other suspect runs on this node meanwhile, and it has a commit of its own.</summary>
     RunAlone,
 
-    /// <summary>People decide.</summary>
+    /// <summary>It is parked until an operator decides.</summary>
     Park,
 }

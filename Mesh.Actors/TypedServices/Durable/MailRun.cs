@@ -63,6 +63,6 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
 /// <param name="Exception">What the method has thrown; null if it refused.</param>
 internal readonly record struct MailFault(string Why, bool NeedsOtherVersion = false, Exception? Exception = null)
 {
-    /// <summary>That of a call which nobody dares to run again.</summary>
+    /// <summary>The fault of a call that is parked because it may crash processes.</summary>
     public static MailFault EndedProcesses { get; } = new("each process that ran it has ended meanwhile.");
 }

@@ -16,13 +16,15 @@ namespace Mesh.TypedServices;
 /// <param name="look">Wakes a key.</param>
 internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, LookAtMail look) : IDisposable
 {
-    /// <summary>How long a reminder waits at most, in calm.</summary>
+    /// <summary>The longest delay of a reminder on an idle system.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>After a round of this length the clock has jumped, or the machine stood still: something may be due since then.</summary>
+    /// <summary>
+    /// After a round of this length the clock has jumped, or the machine was suspended: something may have become due meanwhile.
+    /// </summary>
     private static readonly TimeSpan LongRound = TimeSpan.FromSeconds(5);
 
-    private const int RoundsBetweenMail = 4; // a message counts as left when two searches have found it
+    private const int RoundsBetweenMail = 4; // a message counts as stranded when two searches have found it
 
     private readonly CancellationTokenSource _stop = new();
     private readonly MailNotices _notices = new(look); // apart from those for messages that were just sent
@@ -81,7 +83,7 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
         }
     }
 
-    /// <summary>Wakes keys with something that is late by some time; returns whether there were any.</summary>
+    /// <summary>Wakes keys with work that is overdue by a given time; returns whether there were any.</summary>
     private async Task<bool> WakeDueAsync(string service, Search search, TimeSpan late)
     {
         var hasFound = false;
@@ -100,7 +102,7 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
         return hasFound;
     }
 
-    /// <summary>Wakes keys with messages that were there at the search before: their owners are not at work on them.</summary>
+    /// <summary>Wakes keys with messages that the previous search already found: their owners are not processing them.</summary>
     private async Task<bool> WakeLeftAsync(string service, Search search)
     {
         var hasFound = false;
@@ -125,10 +127,10 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
     /// <summary>Wakes keys; false if so many wait that the others have to wait for the next round.</summary>
     private bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNews: false));
 
-    /// <summary>Where the searches for a service go on in the next round.</summary>
+    /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
     private sealed class Search
     {
-        /// <summary>The next place among what is due; null for the first.</summary>
+        /// <summary>The cursor of the search for due work; null for the start.</summary>
         public DuePlace? Due { get; set; }
 
         /// <summary>The next key among those with mail; null for the first.</summary>
@@ -137,7 +139,7 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
         /// <summary>The newest message that this search has found.</summary>
         public long Newest { get; set; }
 
-        /// <summary>The newest one that the search before has found.</summary>
+        /// <summary>The newest message that the previous search has found.</summary>
         public long NewestBefore { get; set; }
     }
 }

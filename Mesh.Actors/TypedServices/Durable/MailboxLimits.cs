@@ -4,16 +4,16 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Keeps the mailboxes of keys bounded: whoever sends to a full one is refused. Thread-safe.</summary>
+/// <summary>Keeps the mailboxes of keys bounded: sending to a full one is refused. Thread-safe.</summary>
 /// <remarks>
-/// To count each time would cost more than to send. So one message of 64 has its mailbox counted, and those that are crowded are remembered:
-/// from then on, they are counted once a second.
+/// Counting on each send would cost more than the send. So the mailbox is counted for one message in 64; crowded mailboxes are remembered,
+/// and then counted once a second.
 /// </remarks>
 /// <param name="clock">Says when to count again.</param>
 internal sealed class MailboxLimits(TimeProvider clock)
 {
     private const ulong GoldenRatio = 0x9E3779B97F4A7C15; // of 2^64
-    private const int CountedShare = 64 - 6; // the bits of a number without those that have to be 0
+    private const int CountedShare = 64 - 6; // the shift that leaves the top 6 bits, which must be 0
 
     private static readonly TimeSpan CountHolds = TimeSpan.FromSeconds(1);
 
@@ -24,7 +24,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
     /// <param name="store">Where the mailboxes are.</param>
     /// <param name="sent">The messages.</param>
     /// <param name="most">How many messages may wait in a mailbox that gets another one.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
     public async ValueTask<string?> FaultAsync(StateStore store, IEnumerable<OutgoingMessage> sent, int most, CancellationToken giveUp)
     {
         foreach (var message in sent)
@@ -55,7 +55,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
                 return known.Waiting;
             }
 
-            _crowds[key] = known with { CountedAt = now }; // until this has counted, others go by the old number
+            _crowds[key] = known with { CountedAt = now }; // until this count is done, others use the old one
         }
 
         try

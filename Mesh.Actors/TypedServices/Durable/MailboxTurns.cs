@@ -6,12 +6,12 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Gives a key turns in which it looks at its mail, between the turns of its callers. Whoever says that there is mail before a look has begun
-/// shares it. Thread-safe.
+/// Gives a key turns to process its mailbox, between the turns of its callers. All notifications that arrive before a turn begins share it.
+/// Thread-safe.
 /// </summary>
 internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvider clock)
 {
-    /// <summary>The payload of such a turn. It is known by its place in memory, so that no other node can ask for one.</summary>
+    /// <summary>The payload of such a turn. Compared by reference: no payload from the network can equal it.</summary>
     public static ReadOnlyMemory<byte> Turn { get; } = KeyCalls.Mail.ToArray();
 
     private readonly Lock _gate = new();
@@ -20,7 +20,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Whether a request is such a turn.</summary>
     public static bool IsTurn(ReadOnlySpan<byte> payload) => payload == Turn.Span;
 
-    /// <summary>Lets the key look at its mail. Completes when it has, with a refusal if it can't.</summary>
+    /// <summary>Requests a mailbox turn. Completes when that has ended, with a refusal if it can't run.</summary>
     public Task<AttemptReply> AskAsync()
     {
         MailboxTurn turn;
@@ -38,7 +38,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         return turn.End;
     }
 
-    /// <summary>Called when the turn begins: what is said from now on needs another.</summary>
+    /// <summary>Called when the turn begins: later notifications need another.</summary>
     public void Begin()
     {
         lock (_gate)
@@ -48,7 +48,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         }
     }
 
-    /// <summary>Called when a look has ended, maybe before it began.</summary>
+    /// <summary>Called when a turn has ended, possibly without having begun.</summary>
     private void OnEnded(MailboxTurn turn)
     {
         lock (_gate)
@@ -57,10 +57,10 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         }
     }
 
-    /// <summary>One look, as who waits for the reply to a request.</summary>
+    /// <summary>One mailbox turn; the reply sink of its request.</summary>
     private sealed class MailboxTurn(MailboxTurns turns, TimeProvider clock) : IReplySink
     {
-        private readonly TaskCompletionSource<AttemptReply> _end = new(); // who waits for it only passes the answer on
+        private readonly TaskCompletionSource<AttemptReply> _end = new(); // continuations run inline: they only forward the answer
         private long _began = -1; // monotonic time
 
         public Task<AttemptReply> End => _end.Task;

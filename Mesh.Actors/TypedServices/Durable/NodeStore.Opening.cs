@@ -3,10 +3,10 @@ using Mesh.Storage.Groups;
 
 namespace Mesh.TypedServices;
 
-/// <content>How it is opened.</content>
+/// <content>Opening the store.</content>
 internal sealed partial class NodeStore
 {
-    /// <summary>Long enough for a database that is there; people should soon hear of one that is not.</summary>
+    /// <summary>Long enough for a reachable database, and short enough to report an unreachable one soon.</summary>
     private static readonly TimeSpan FirstTry = TimeSpan.FromSeconds(2);
 
     /// <summary>

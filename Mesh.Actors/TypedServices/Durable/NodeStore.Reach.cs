@@ -3,23 +3,23 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <content>What operators ask of it, and want it to do.</content>
+/// <content>The store's health, and settings for operators.</content>
 internal sealed partial class NodeStore
 {
-    /// <summary>A store that takes longer for a check may have stopped to take writes.</summary>
+    /// <summary>A store that takes longer for a check may no longer accept writes.</summary>
     private static readonly TimeSpan Slow = TimeSpan.FromSeconds(2);
 
     private volatile string? _lost;
     private volatile string? _awaited;
     private long _checkedSince = long.MaxValue; // in ticks; the largest number while no check is under way
 
-    /// <summary>Whether it can fail: memory can't, and what a test has made is its own affair.</summary>
+    /// <summary>Whether its health is checked: memory can't fail, and a test manages its own database.</summary>
     public bool IsWatched => options.Kind is StateStoreKind.Sqlite or StateStoreKind.Postgres;
 
     /// <summary>How often to check it. SQLite writes whole pages, 8 KiB for each check.</summary>
     public TimeSpan CheckInterval => TimeSpan.FromSeconds(options.Kind == StateStoreKind.Sqlite ? 5 : 1);
 
-    /// <summary>Whether reminders wait, and messages that failed: after a restore people may want to look at them first.</summary>
+    /// <summary>Whether reminders and failed messages are held back: after a restore operators may want to inspect them first.</summary>
     public bool HoldsReminders { get; init; }
 
     /// <summary>Whether the node has a store, and has opened it.</summary>
@@ -31,10 +31,10 @@ internal sealed partial class NodeStore
     /// <summary>Why it took no write at the last check; null if it did, or was never checked.</summary>
     public string? Lost => _lost;
 
-    /// <summary>Whether it took no write at the last check, or keeps the present one waiting.</summary>
+    /// <summary>Whether the last check's write failed, or the current check is slow.</summary>
     public bool MayBeLost => _lost is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkedSince) > Slow.Ticks;
 
-    /// <summary>Finds out whether it takes what requests write.</summary>
+    /// <summary>Checks whether it accepts the writes of requests.</summary>
     public async Task<bool> CheckAsync(CancellationToken giveUp)
     {
         Volatile.Write(ref _checkedSince, node.Clock.Monotonic().Ticks);

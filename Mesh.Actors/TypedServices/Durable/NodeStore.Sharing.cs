@@ -8,21 +8,21 @@ namespace Mesh.TypedServices;
 internal sealed partial class NodeStore
 {
     private DirectoryLock? _place;
-    private Tuple<MeshView, bool>? _older; // what was seen in a view
+    private Tuple<MeshView, bool>? _older; // cached for one view
 
     /// <summary>The same for all nodes that have this store, and no others; null if state is in memory. See <see cref="Enter"/>.</summary>
     public string? Id { get; private set; }
 
     /// <summary>Finds out <see cref="Id"/>, by which other nodes know that this one shares their store.</summary>
-    /// <exception cref="StoreRefusedException">Those who have it don't share it with this process, or it can't be used.</exception>
+    /// <exception cref="StoreRefusedException">The processes that use it don't share it with this one, or it can't be used.</exception>
     public void Enter() => Id = options.Kind switch
     {
         StateStoreKind.Memory => null,
         StateStoreKind.Sqlite => (_place ??= DirectoryLock.Take(options.Location)).Id,
-        _ => "postgres", // whether it is the same database is for those to know who configure it
+        _ => "postgres", // the operator must ensure that it is the same database
     };
 
-    /// <summary>Whether nodes of the cluster have a store, and know its tables only to an earlier version.</summary>
+    /// <summary>Whether some nodes of the cluster have a store, and know only an earlier version of its schema.</summary>
     private bool SeesOlderNodes()
     {
         var (now, known) = (view(), _older);

@@ -3,21 +3,21 @@ using Mesh.Primitives;
 
 namespace Mesh.TypedServices;
 
-/// <content>What the node does for the mail of all keys: it looks after services in place of another node, and runs suspects one by one.</content>
+/// <content>Node-wide work for mailboxes: sweeping services in place of another node, and running suspects one at a time.</content>
 internal sealed partial class NodeStore
 {
     private readonly ConcurrentDictionary<string, TimeSpan> _sweeps = new(); // since when, in monotonic time
 
     private Suspects? _suspects;
 
-    /// <summary>What may have ended a process. Only once the store is open.</summary>
+    /// <summary>The calls that may have crashed a process. Available once the store is open.</summary>
     public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
 
-    /// <summary>Whether this node looks after the mail of a service although it is not the first one that could.</summary>
+    /// <summary>Whether this node sweeps the mail of a service although it is not first in line.</summary>
     public bool SweepsFor(string service) =>
         _sweeps.TryGetValue(service, out var since) && node.RequestClock.Monotonic() - since < SweepRules.TakenFor;
 
-    /// <summary>Lets this node do so for a while.</summary>
+    /// <summary>Makes this node sweep the service for a while.</summary>
     public void SweepFor(string service)
     {
         _sweeps[service] = node.RequestClock.Monotonic();

@@ -7,12 +7,12 @@ namespace Mesh.TypedServices;
 /// <content>Newer versions of services: their nodes know members of stored state that this node's version does not have.</content>
 internal sealed partial class NodeStore
 {
-    /// <summary>So long a node may be away while it is replaced or restarted. After that its version is given up.</summary>
+    /// <summary>How long a node may be away while it is replaced or restarted. After that its version is forgotten.</summary>
     private static readonly TimeSpan NewerVersionLasts = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, TimeSpan> _newerSeen = new(); // by service, when a node with a newer version was last there
 
-    /// <summary>Looks which versions other nodes have; called again and again.</summary>
+    /// <summary>Records whether other nodes have a newer version; called periodically.</summary>
     public void NoticeVersions(string service, MeshView members)
     {
         if (members.Services.TryGetValue(service, out var known)

@@ -15,7 +15,7 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan TroubleLasts = TimeSpan.FromSeconds(30); // without requests nobody would notice its end
+    private static readonly TimeSpan TroubleLasts = TimeSpan.FromSeconds(30); // without requests, recovery would go unnoticed
 
     private const int MaxUnclaimedReads = 2;
 
@@ -41,7 +41,7 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
     /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
     public bool ReadsAwaitCommits => node.Safeguards.ReadsAwaitCommits;
 
-    /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key looks.</summary>
+    /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }
 
     /// <summary>Keeps mailboxes bounded.</summary>

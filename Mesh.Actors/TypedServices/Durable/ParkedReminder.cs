@@ -5,9 +5,9 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// A reminder that became a parked message to its key. The last of its arguments is what it was called by the services that it called:
-/// <c>"$reminder":"reminder 5f…"</c>. So they know it again when people let it be tried. No parameter has such a name, and builds that don't know it
-/// ignore it.
+/// A reminder that became a parked message to its key. Its last argument is the name under which it called other services:
+/// <c>"$reminder":"reminder 5f…"</c>. So they recognize its calls when an operator retries it. No parameter has such a name, and builds
+/// that don't know it ignore it.
 /// </summary>
 internal static class ParkedReminder
 {
@@ -29,11 +29,11 @@ internal static class ParkedReminder
         return new(key, reminder.Method, body)
         {
             Id = MailNames.IdOf(key, called, reminder),
-            Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored, // the next look parks it
+            Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored, // the next mailbox turn parks it
         };
     }
 
-    /// <summary>Returns what a reminder was called before it became a message; null for any other message.</summary>
+    /// <summary>Returns the name that a message had as a reminder; null for any other message.</summary>
     /// <param name="arguments">The message's arguments.</param>
     public static string? CalledOf(ReadOnlySpan<byte> arguments)
     {

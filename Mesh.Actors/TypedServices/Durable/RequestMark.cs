@@ -16,8 +16,8 @@ internal readonly record struct RequestMark(Guid Id, long Digest)
     /// <param name="key">The key.</param>
     /// <param name="request">The request.</param>
     /// <param name="isChange">
-    /// Whether the reply is to a request that changed something. If a service has made it, the next run of that service meets this reply again. A
-    /// reply to one that changed nothing is for the same run only: the next may have more luck.
+    /// Whether the request changed something. If a service sent it, the next run of that service finds this reply again. The reply to a
+    /// request that changed nothing is valid for the same run only: the next run may succeed.
     /// </param>
     public static RequestMark? Of(in DurableKey key, in Request request, bool isChange)
     {

@@ -16,7 +16,7 @@ internal enum StateStoreKind
 /// <summary>The <c>mesh.state</c> section.</summary>
 /// <param name="kind">Which store.</param>
 /// <param name="location">The directory of SQLite, or the connection string of PostgreSQL.</param>
-internal sealed class StateOptions(StateStoreKind kind, string location) // no record: its text would have the password
+internal sealed class StateOptions(StateStoreKind kind, string location) // not a record: ToString would show the password
 {
     public static StateOptions InMemory { get; } = new(StateStoreKind.Memory, "");
 
@@ -28,20 +28,23 @@ internal sealed class StateOptions(StateStoreKind kind, string location) // no r
     public string Location { get; } = location;
 
     /// <summary>
-    /// Whether nobody has named this store. Then the node goes without it where that is not possible, and commits don't wait for the disk.
+    /// Whether this is the default store, not a configured one. Then the node runs without it if it is unusable, and commits don't wait for
+    /// the disk.
     /// </summary>
     public bool IsDefault { get; private init; }
 
-    /// <summary>Why state is in memory although nobody has asked for that; null if somebody has, or if it is not.</summary>
+    /// <summary>Why state is in memory although that was not configured; null if it was configured, or if state is stored.</summary>
     public string? WhyInMemory { get; private init; }
 
-    /// <summary>An SQLite file that nobody has named.</summary>
+    /// <summary>The default SQLite file.</summary>
     public static StateOptions ByDefault(string directory) => new(StateStoreKind.Sqlite, directory) { IsDefault = true };
 
-    /// <summary>No store, since there is none to be had unless somebody names one.</summary>
+    /// <summary>No store: none is configured, and no default is available.</summary>
     /// <param name="why">The reason, worded as the end of a sentence.</param>
     public static StateOptions Without(string why) => new(StateStoreKind.Memory, "") { WhyInMemory = why };
 
-    /// <summary>Lets nodes use a database that a test has made. Its calls end at once, and services go on where they were made.</summary>
+    /// <summary>
+    /// Lets nodes use a database that a test has made. Its calls complete synchronously, and services resume on the calling thread.
+    /// </summary>
     public static StateOptions Of(IStateDatabase database) => new(StateStoreKind.Given, "") { Database = database };
 }

@@ -6,10 +6,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Makes the keys of a typed service that has state.</summary>
+/// <summary>Creates the key handlers of a typed service that has state.</summary>
 internal static class StatefulKeys
 {
-    /// <summary>Returns what makes them.</summary>
+    /// <summary>Returns the key factory of a service.</summary>
     /// <param name="service">The service.</param>
     /// <param name="provider">Has the typed services of this node, and its store.</param>
     public static IKeyFactory Of(ServiceDefinition service, IServiceProvider provider) => (IKeyFactory)Activator.CreateInstance(

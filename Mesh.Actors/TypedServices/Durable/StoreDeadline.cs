@@ -2,7 +2,9 @@ using Mesh.Primitives;
 
 namespace Mesh.TypedServices;
 
-/// <summary>How long a request waits for the store: until shortly before its deadline, so that its caller still hears why.</summary>
+/// <summary>
+/// How long a request waits for the store: until shortly before its deadline, so that the reason still reaches its caller.
+/// </summary>
 /// <param name="clock">The clock of the deadline.</param>
 /// <param name="timeLeft">The time to the deadline.</param>
 /// <param name="stopping">Cancelled when the key is to be served elsewhere.</param>
@@ -20,12 +22,12 @@ internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, Cance
     /// <summary>The time to the deadline.</summary>
     public TimeSpan TimeLeft => AtLeast(Shortest, _deadline - clock.Monotonic());
 
-    /// <summary>For what has to be settled here, even if the key is to be served elsewhere.</summary>
+    /// <summary>For work that must finish on this node, even if the key moves.</summary>
     public CancellationToken Token => shared is not null && TimeLeft > Ample
         ? shared.At(_deadline - Margin)
         : (_source ??= new(AtLeast(Shortest, TimeLeft - Margin), clock)).Token;
 
-    /// <summary>For what another node can do as well.</summary>
+    /// <summary>For work that another node can take over: also cancelled when the key moves.</summary>
     public CancellationToken OrStopped => (_orStopped ??= CancellationTokenSource.CreateLinkedTokenSource(Token, stopping)).Token;
 
     public void Dispose()

@@ -12,14 +12,14 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
     private readonly Turns _turn = store.Store.NewTurns(1); // one claim or commit at a time
-    private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when nobody knows whether the last commit took place
-    private ClaimedKey? _unreadable; // what was claimed last, if it could not be read; for whoever has the turn
+    private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
+    private ClaimedKey? _unreadable; // the last claim, if it could not be read; guarded by _turn
     private volatile bool _hasCommitted;
-    private volatile KeyCommit? _underWay; // the commit that has the turn, if methods that only read must mind it
-    private long _began; // when it did, in monotonic time
+    private volatile KeyCommit? _underWay; // the commit in progress, if read-only methods must take it into account
+    private long _began; // its start, in monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
-    private long _looks; // how often the key was compared with the store; written by whoever has the turn
-    private long _lastLook; // the last time that both had the same
+    private long _looks; // number of checks against the store; written under _turn
+    private long _lastLook; // the number of the last check that found memory and store equal
 
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> has to find it out.</summary>
     public LoadedState<T>? Loaded =>
@@ -32,7 +32,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private StoreLook Now => new(store.Store.LostConnections, served.Epoch);
 
     /// <summary>
-    /// Whether a state in memory was the last committed one at some moment since this call. A node whose clock stood still can't know that by itself.
+    /// Whether a state in memory was the last committed one at some moment since this call. A node whose clock was paused can't know that
+    /// by itself.
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded) =>
         served.NeedsConfirmation && loaded.Look.HoldsAt(Now) ? ConfirmAsync(loaded) : new(loaded.Look.HoldsAt(Now));
@@ -48,7 +49,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         {
             if (_loaded is { } known && _lastLook > looksBefore)
             {
-                return known; // others have asked the store since this request came
+                return known; // it was checked against the store after this request arrived
             }
 
             var look = _looks + 1;
@@ -97,8 +98,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     }
 
     /// <summary>
-    /// Returns the last committed state for a method that only reads, without a claim if it is the first for a while: then nothing is written, nor
-    /// kept.
+    /// Returns the last committed state for a read-only method. The first read for a while takes no claim: nothing is written or cached.
     /// </summary>
     /// <inheritdoc cref="LoadAsync"/>
     public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken giveUp)
@@ -176,7 +176,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken giveUp) => store.Store.IsCurrentAsync(loaded.Version, giveUp);
 
-    /// <summary>Looks whether somebody else has written the key. Then the next request loads it again.</summary>
+    /// <summary>Checks whether another writer has changed the key. If so, the next request loads it again.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task RefreshAsync(CancellationToken giveUp)
     {
@@ -194,7 +194,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
-    /// <summary>Lets a key that can't be read be woken later for its reminders which are due: another version may read them then.</summary>
+    /// <summary>Postpones the wake-up of an unreadable key whose reminders are due: another version may be able to read it later.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task PauseUnreadableAsync(DateTimeOffset now, CancellationToken giveUp)
     {
@@ -203,7 +203,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         {
             if (_unreadable is { Stored: { } stored, Claim: var claim } && stored.Wake <= now)
             {
-                _unreadable = null; // the next look claims it again
+                _unreadable = null; // the next mailbox turn claims it again
                 var commit = new KeyCommit
                 {
                     Before = new(key, claim, stored.Version),
@@ -258,7 +258,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
-    /// <summary>Reads what is stored, without a claim and beside a commit.</summary>
+    /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
     private async Task<LoadedState<T>?> ReadAsync(StoreLook look, CancellationToken giveUp)
     {
         var stored = await store.Store.ReadAsync(key, giveUp).ConfigureAwait(false);

@@ -2,22 +2,24 @@ using Mesh.Membership;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Which node looks after the mail of a service, and who does if that one can't. Pure.</summary>
+/// <summary>Decides which node sweeps the mail of a service, and which takes over if that one can't. Pure.</summary>
 /// <remarks>
-/// The first node by name does it. It may have lost the store, or be stuck, and nobody else can know that for sure. So the next ones look now and then
-/// whether something is left lying: the further behind a node is, the longer it has to have waited. Who finds something does the work for a while.
+/// The first node by name sweeps. It may have lost the store or hang, which no other node can know for sure. So the next nodes check
+/// periodically for overdue work: the higher a node's rank, the longer the work must be overdue. A node that finds some takes over for a
+/// while.
 /// </remarks>
 internal static class SweepRules
 {
-    /// <summary>How long a node does the work of another one before it looks again whether it has to.</summary>
+    /// <summary>How long a node takes over before it checks again whether that is needed.</summary>
     public static readonly TimeSpan TakenFor = TimeSpan.FromMinutes(1);
 
-    private const int MostBehind = 5; // beyond that, many nodes would look for the same
+    private const int MostBehind = 5; // beyond that, many nodes would run the same search
 
     private static readonly TimeSpan LatePerPlace = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Returns how late work has to be before a node does it, and how often it looks for that: zero for the first node. Null if it leaves it to others.
+    /// Returns how overdue work must be before a node takes it over, which is also its polling interval: zero for the first node. Null if
+    /// it leaves the work to others.
     /// </summary>
     public static TimeSpan? LateFor(string service, string node, MeshView view) =>
         PlaceOf(service, node, view) is { } place and <= MostBehind ? place * LatePerPlace : null;

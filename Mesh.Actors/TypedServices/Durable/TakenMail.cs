@@ -3,8 +3,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// The messages that a node has taken from the mailbox of a key, and not done yet. The store counts an unknown end for each from then on, which is none
-/// while this node lives, unless somebody else has run the message since. Not thread-safe.
+/// The messages that a node has taken from a key's mailbox and not finished yet. The store counts an unknown end for each from then on,
+/// which this node disregards while it lives, unless another node has run the message since. Not thread-safe.
 /// </summary>
 internal sealed class TakenMail
 {
@@ -37,6 +37,6 @@ internal sealed class TakenMail
         }
     }
 
-    /// <summary>Forgets a message that is done, or was set aside.</summary>
+    /// <summary>Forgets a message that is done, or was postponed or parked.</summary>
     public void Remove(MessageName message) => _taken.Remove(message);
 }

@@ -15,7 +15,7 @@ public interface IMessages
     /// <summary>Returns the mailbox of a key.</summary>
     /// <typeparam name="T">The contract of the key's service.</typeparam>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
-    /// <exception cref="ArgumentException">The interface is no contract, or the key is none.</exception>
+    /// <exception cref="ArgumentException">The interface is not a contract, or the key is invalid.</exception>
     IMailbox<T> To<T>(string key)
         where T : class;
 }

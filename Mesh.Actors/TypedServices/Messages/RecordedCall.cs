@@ -14,7 +14,7 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
     /// <summary>Records the one call that a lambda makes, such as <c>account => account.Deposit(100)</c>.</summary>
     /// <param name="call">The lambda.</param>
     /// <param name="maxBytes">The most bytes that the arguments may have.</param>
-    /// <param name="json">How JSON has them; null for the default.</param>
+    /// <param name="json">JSON options for them; null for the default.</param>
     /// <exception cref="ArgumentException">It makes none, or several, or one that can't be made later.</exception>
     public static RecordedCall Of<T>(Func<T, ValueTask> call, int maxBytes, JsonSerializerOptions? json = null)
         where T : class
@@ -41,7 +41,7 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
     }
 }
 
-/// <summary>What a lambda gets as its service: it notes the call, and returns at once.</summary>
+/// <summary>The proxy that a lambda gets as its service: it records the call, and returns at once.</summary>
 [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it when it runs.")]
 internal class CallRecorder : DispatchProxy
 {
@@ -50,7 +50,7 @@ internal class CallRecorder : DispatchProxy
     private RecordedCall? _recorded;
     private bool _hasEnded;
 
-    /// <summary>Creates what <see cref="Copy"/> is called on.</summary>
+    /// <summary>Creates the prototype for <see cref="Copy"/>.</summary>
     public static CallRecorder PrototypeOf<T>(JsonSerializerOptions json)
         where T : class
     {

@@ -7,7 +7,7 @@ namespace Mesh.TypedServices;
 /// <param name="access">Whether it may send.</param>
 /// <param name="maxBytes">The most bytes that a message may have.</param>
 /// <param name="mailboxFault">Says why a service can get no messages, or returns null.</param>
-/// <param name="json">How JSON has the arguments.</param>
+/// <param name="json">JSON options for the arguments.</param>
 internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<string, string?> mailboxFault, JsonSerializerOptions json) : IMessages
 {
     private const int Most = 10_000;

@@ -21,7 +21,7 @@ public interface IReminders<out T>
     /// <param name="name">Its name; 1 to 100 characters.</param>
     /// <param name="due">When to call. A time that is over means at once.</param>
     /// <param name="call">Calls one method, which may change state. Its arguments are stored as JSON; a cancellation token is not.</param>
-    /// <exception cref="ArgumentException">The name is none, or it calls no method, or several, or one that only reads.</exception>
+    /// <exception cref="ArgumentException">The name is invalid, or it calls no method, or several, or one that only reads.</exception>
     /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
     [OverloadResolutionPriority(1)] // an async lambda fits Func<T, Task>, too
     void Set(string name, DateTimeOffset due, Func<T, ValueTask> call);

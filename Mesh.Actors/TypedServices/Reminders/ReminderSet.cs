@@ -26,7 +26,7 @@ internal sealed class ReminderSet
 
     /// <summary>Reads what <see cref="ToJson"/> has written.</summary>
     /// <param name="json">Null for none.</param>
-    /// <exception cref="JsonException">They are no reminders.</exception>
+    /// <exception cref="JsonException">The JSON is not a set of reminders.</exception>
     public static ReminderSet Parse(byte[]? json)
     {
         if (json is null)
@@ -43,7 +43,7 @@ internal sealed class ReminderSet
     /// <summary>Returns them as JSON in UTF-8; null if there are none.</summary>
     public byte[]? ToJson() => _all.IsEmpty ? null : _json ??= JsonSerializer.SerializeToUtf8Bytes(_all, ContractJson.Options);
 
-    /// <summary>Returns those that are due, the first ones first.</summary>
+    /// <summary>Returns those that are due, earliest first.</summary>
     public IEnumerable<(string Name, StoredReminder Reminder)> DueAt(DateTimeOffset now) => _all
         .Where(one => one.Value.Wake <= now)
         .OrderBy(one => one.Value.Wake)

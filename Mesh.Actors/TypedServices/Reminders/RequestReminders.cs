@@ -8,7 +8,7 @@ internal abstract class RequestReminders
     /// <summary>The longest name.</summary>
     public const int MaxNameLength = 100;
 
-    /// <summary>What the request has left.</summary>
+    /// <summary>The reminders after the request's changes.</summary>
     public abstract ReminderSet Current { get; }
 
     /// <summary>Returns an object that <see cref="Begin"/> can be called on, for the reminders of a service.</summary>
@@ -18,9 +18,9 @@ internal abstract class RequestReminders
 
     /// <summary>Returns the reminders for one request.</summary>
     /// <param name="access">Whether it may change them.</param>
-    /// <param name="before">What there are.</param>
+    /// <param name="before">The reminders before the request.</param>
     /// <param name="version">The key's version.</param>
-    /// <param name="clock">Tells the time.</param>
+    /// <param name="clock">The clock for relative due times.</param>
     /// <param name="maxBytes">The most bytes that the arguments of a reminder may have.</param>
     /// <param name="newId">Returns the id of one that is set; null for none.</param>
     public abstract RequestReminders Begin(
@@ -65,7 +65,7 @@ internal abstract class RequestReminders
         {
             Check(name);
             var recorded = RecordedCall.Of(call, _maxBytes, json);
-            var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // databases keep no more of it
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // the precision of the databases
             var reminder = new StoredReminder(time, recorded.Method, JsonSerializer.Deserialize<JsonElement>(recorded.Arguments))
             {
                 Id = _newId?.Invoke(),

@@ -9,27 +9,29 @@ namespace Mesh.TypedServices;
 /// <param name="Arguments">Its arguments, a JSON object.</param>
 internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonElement Arguments)
 {
-    /// <summary>Random: tells it from all others, but for those that a build has set which gives none.</summary>
+    /// <summary>A random, unique id; null if the build that set the reminder assigned none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public Guid? Id { get; init; }
 
-    /// <summary>The version of the key that it was set in: tells it from an earlier one of the same name and time.</summary>
+    /// <summary>The key's version when the reminder was set: distinguishes it from an earlier one of the same name and time.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public long SetIn { get; init; }
 
-    /// <summary>How often the method has begun, and did not succeed.</summary>
+    /// <summary>Number of attempts that began and did not succeed.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Tries { get; init; }
 
-    /// <summary>How often the method has begun since it last ended. Builds up to 0.9.0 don't know it.</summary>
+    /// <summary>
+    /// Number of consecutive attempts without a recorded outcome: their process may have crashed. Builds up to 0.9.0 don't know it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int UnknownEnds { get; init; }
 
-    /// <summary>When it is tried again; null before the first time.</summary>
+    /// <summary>When it is retried; null before the first attempt.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public DateTimeOffset? Next { get; init; }
 
-    /// <summary>When its key has to be woken for it.</summary>
+    /// <summary>When its key must be woken: the time of the next attempt.</summary>
     [JsonIgnore]
     public DateTimeOffset Wake => Next ?? Due;
 }

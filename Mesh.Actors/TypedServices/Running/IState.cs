@@ -7,20 +7,21 @@ namespace Mesh;
 /// </summary>
 /// <remarks>
 /// <para>
-/// A request's changes take effect when it has succeeded. If its method throws, or is cancelled, the key keeps the state from before. Methods
-/// with <see cref="ReadOnlyAttribute"/> see what the last successful request left.
+/// A request's changes take effect when it has succeeded. If its method throws, or is cancelled, the key keeps the state from before.
+/// Methods with <see cref="ReadOnlyAttribute"/> see what the last successful request left.
 /// </para>
 /// <para>
-/// State outlives nodes that have a store (<c>mesh.state</c>): a request's changes are stored before its caller hears of them. Nodes that only their
-/// own machine can reach have one by default.
+/// State outlives nodes that have a store (<c>mesh.state</c>): a request's changes are stored before its caller gets the reply. Nodes that
+/// only their own machine can reach have one by default.
 /// </para>
 /// <para>
 /// Without one, state is in the memory of the node that owns the key. It is lost when that node ends, and when the key moves to another one
-/// because nodes join or leave; not while the node merely loses sight of the others. A key with state stays in memory until
+/// because nodes join or leave; not while the node merely can't reach the others. A key with state stays in memory until
 /// <see cref="Clear"/>, or until it had no request for the service's <c>forget-after</c>.
 /// </para>
 /// <para>
-/// Sealed records whose members are immutable cost nothing to protect. State of any other type is copied through JSON for each request that uses it.
+/// Sealed records whose members are immutable cost nothing to protect. State of any other type is copied through JSON for each request that
+/// uses it.
 /// </para>
 /// </remarks>
 /// <typeparam name="T">A class that JSON brings back as it was; this is checked when the node starts.</typeparam>

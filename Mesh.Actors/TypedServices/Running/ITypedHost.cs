@@ -1,4 +1,7 @@
 namespace Mesh.TypedServices;
 
-/// <summary>A class of this room that hosts a user's service, whose type is the second of its type arguments.</summary>
+/// <summary>
+/// Marks a generic class that hosts a typed service. Its type arguments are the contract, the service's class and, if it has one, the
+/// state.
+/// </summary>
 internal interface ITypedHost;

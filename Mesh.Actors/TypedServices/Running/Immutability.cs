@@ -50,7 +50,7 @@ internal static class Immutability
         }
     }
 
-    /// <summary>What these types refer to is theirs, and may change.</summary>
+    /// <summary>Framework types may have mutable internals.</summary>
     private static bool IsOfFramework(Type type) => type.Assembly.GetName().Name is { } name
         && (name == "System.Private.CoreLib" || name.StartsWith("System.", StringComparison.Ordinal));
 }

@@ -4,8 +4,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Compares the JSON of two objects of a type by what they keep. Text is not enough to tell a change: members may be computed from the time, and
-/// dictionaries and sets have an order that means nothing.
+/// Compares the JSON of two objects of a type by the data that they store. Comparing text can't detect a change: members may be computed
+/// from the time, and the order of dictionaries and sets is meaningless.
 /// </summary>
 internal static class JsonComparison
 {

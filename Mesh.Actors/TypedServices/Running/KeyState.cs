@@ -13,7 +13,9 @@ internal abstract class KeyState
 /// <summary>The state as one request sees and changes it; also the <see cref="IState{T}"/> of its service.</summary>
 internal abstract class RequestState
 {
-    /// <summary>Returns what a parameter of the service's constructor gets: <see cref="IState{T}"/>, or what else belongs to the key.</summary>
+    /// <summary>
+    /// Returns the value for a parameter of the service's constructor: <see cref="IState{T}"/>, or the key's messages or reminders.
+    /// </summary>
     public virtual object Of(Type parameter) => this;
 
     /// <summary>Keeps the request's changes. If it throws, the key's state stays what it was.</summary>

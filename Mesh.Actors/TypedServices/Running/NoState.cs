@@ -1,4 +1,4 @@
 namespace Mesh.TypedServices;
 
-/// <summary>The state of services that have none, but something else for each key.</summary>
+/// <summary>Placeholder state of services that have only messages or reminders.</summary>
 internal sealed class NoState;

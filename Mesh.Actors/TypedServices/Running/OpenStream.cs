@@ -17,7 +17,9 @@ internal abstract class OpenStream
     /// <summary>Called after the last item; the caller gets what it throws.</summary>
     public Action? AtEnd { get; set; }
 
-    /// <summary>Returns the next part, a <see cref="StreamPage{T}"/>: what is there at once, or else the first item that comes.</summary>
+    /// <summary>
+    /// Returns the next part, a <see cref="StreamPage{T}"/>: the items that are ready, or else the first one that arrives.
+    /// </summary>
     /// <param name="patience">How long to wait for that one. A part may be empty.</param>
     /// <param name="cancellation">Ends the wait.</param>
     public abstract Task<byte[]> ReadAsync(TimeSpan patience, CancellationToken cancellation);
@@ -30,8 +32,8 @@ internal abstract class OpenStream
 /// <param name="items">What the method returned.</param>
 /// <param name="end">The source of the token that the method got.</param>
 /// <param name="release">Disposes of the service's object.</param>
-/// <param name="clock">Measures the patience.</param>
-/// <param name="json">How JSON has the items.</param>
+/// <param name="clock">Measures the wait for an item.</param>
+/// <param name="json">The JSON codec of the items.</param>
 /// <param name="format">Their format; null for JSON.</param>
 internal sealed class OpenStream<T>(
     IAsyncEnumerable<T> items,

@@ -3,17 +3,17 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Finds out which parts of a key's state are still there after a change, and where: what this build does not know of them goes with them. One that is
-/// certainly gone takes that along. Where neither is certain, the change must not be stored.
+/// Matches the parts of a key's state before and after a change, so that members unknown to this build move with their part. A part that is
+/// certainly deleted takes them along. If neither is certain, the change must not be stored.
 /// </summary>
 /// <remarks>
-/// The state itself is one thing, and so is the value of a key in a dictionary. Anything else is known by its <see cref="StatePart.Id"/>, or by being
-/// the same as before. An object that is the value of a member may also change there, unless it can have come from elsewhere.
+/// The root always matches, and dictionary values match by key. Anything else matches by its <see cref="StatePart.Id"/>, or by being
+/// unchanged. An object that is the value of a member may also change in place, unless it may have moved there from elsewhere.
 /// </remarks>
-/// <param name="mustBeCertain">Whether to refuse a change where that is not certain. Otherwise what is unclear goes.</param>
+/// <param name="mustBeCertain">Whether to refuse an ambiguous change. Otherwise the ambiguous members are dropped.</param>
 internal sealed class PartMatching(Func<bool> mustBeCertain)
 {
-    private readonly Dictionary<StatePart, StatePart> _former = []; // by what they are now
+    private readonly Dictionary<StatePart, StatePart> _former = []; // by the part after the change
     private readonly List<StatePart> _lost = []; // without a successor yet
     private readonly List<StatePart> _new = []; // without a predecessor yet
     private readonly List<(StatePart Before, StatePart Now)> _changed = []; // objects in the same member as before
@@ -119,7 +119,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
 
         foreach (var equal in before.GroupBy(part => part.Known).Where(group => same[group.Key].Count is var left && left > 0 && left < group.Count()))
         {
-            // Some of them are left, and for this build they were the same. If they were not, nobody knows which ones.
+            // Some of several elements that are equal for this build remain. If they differ in unknown members, it is ambiguous which ones.
             if (equal.FirstOrDefault(part => part.HasUnknown) is { } unclear && equal.DistinctBy(part => part.Json.GetRawText()).Count() > 1)
             {
                 Refuse(unclear);
@@ -143,7 +143,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         }
     }
 
-    /// <summary>Lets an object go that seems to have changed in its member, if it is elsewhere, or if what is there now comes from elsewhere.</summary>
+    /// <summary>Unpairs an object that seemed changed in place, if it has moved elsewhere, or if its replacement has moved here.</summary>
     private void SeparateMoved()
     {
         var (lost, added) = (TextsOf(_lost.Concat(_changed.Select(one => one.Before))), TextsOf(_new.Concat(_changed.Select(one => one.Now))));
@@ -155,7 +155,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         }
     }
 
-    /// <summary>Joins what is in another place than before; false if there is nothing of that kind.</summary>
+    /// <summary>Matches the parts that have moved; false if there are none.</summary>
     private bool JoinMoved()
     {
         var (lost, added) = (_lost.Where(IsOpen).ToList(), _new.Where(IsOpen).ToList());
@@ -212,7 +212,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             .ToDictionary(same => same.Key, same => same.Single());
     }
 
-    /// <summary>Whether a part of before may be one of now, as far as their types, their ids and their keys tell.</summary>
+    /// <summary>Whether a part before the change may be a part after it, judging by their types, ids and keys.</summary>
     private static bool MayBe(StatePart before, StatePart now) => before.IsRelatedTo(now)
         && (before.Id is null || now.Id is null || before.Id == now.Id)
         && !(before.IsEntry && now.IsEntry && before.Name != now.Name);
@@ -233,7 +233,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         Add(_new, now);
     }
 
-    /// <summary>Adds a part and all that it has: that may have moved without it.</summary>
+    /// <summary>Adds a part and its descendants, which may have moved without it.</summary>
     private static void Add(List<StatePart> list, StatePart part)
     {
         list.Add(part);

@@ -42,7 +42,7 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
     /// <summary>Reads a class; returns every fault of it and its contract instead if there is any.</summary>
     /// <param name="contract">The contract.</param>
     /// <param name="type">The class.</param>
-    /// <param name="json">How JSON has its types; null for the default.</param>
+    /// <param name="json">JSON options for its types; null for the default.</param>
     public static (ServiceClass? Class, ImmutableArray<string> Faults) Read(Type contract, Type type, JsonSerializerOptions? json = null)
     {
         var (read, faults) = ServiceContract.Of(contract, json);
@@ -76,12 +76,12 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
         return read is null ? (null, faults) : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null) { Fake = fake }, []);
     }
 
-    /// <summary>The class that people know: the one that a host of this room runs, otherwise the host itself.</summary>
+    /// <summary>The class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
     public static Type Of(Type host) => IsHost(host) ? host.GenericTypeArguments[1] : host;
 
     /// <summary>The contract of a service, by the class that handles its requests; null for a service of bytes.</summary>
     /// <param name="host">That class.</param>
-    /// <param name="json">How JSON has its types.</param>
+    /// <param name="json">JSON options for its types.</param>
     public static ServiceContract? ContractOf(Type host, JsonSerializerOptions json) =>
         IsHost(host) ? ServiceContract.Of(host.GenericTypeArguments[0], json).Contract : null;
 

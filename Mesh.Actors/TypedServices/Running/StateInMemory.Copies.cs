@@ -27,7 +27,7 @@ internal sealed partial class StateInMemory<T>
             var state = known.Value.Read(json) ?? throw new JsonException("It is null.");
             return new(known)
             {
-                _kept = IsImmutable ? state : known.Value.Write(state), // as this version writes it, so that changes are noticed
+                _kept = IsImmutable ? state : known.Value.Write(state), // as this version writes it, so that changes are detected
                 _whole = UnknownMembers.AreIn(json, known.Value.Type) ? json : null,
                 _hasNewerNodes = hasNewerNodes,
             };
@@ -41,7 +41,7 @@ internal sealed partial class StateInMemory<T>
     /// <summary>Returns a copy, which costs nothing until it is changed.</summary>
     public StateInMemory<T> Copy() => new(_json) { _kept = _kept, _whole = _whole, _hasNewerNodes = _hasNewerNodes };
 
-    /// <summary>Whether a copy was not changed, or this was not since it was copied.</summary>
+    /// <summary>Whether neither this state nor its copy has changed since the copy was made.</summary>
     public bool IsSameAs(StateInMemory<T> other) => ReferenceEquals(_kept, other._kept);
 
     /// <summary>Returns the state as JSON; null if there is none.</summary>

@@ -20,7 +20,7 @@ internal sealed partial class StateInMemory<T> : KeyState
     private Func<bool> _hasNewerNodes = static () => false;
 
     /// <summary>Creates the state of a key that has none.</summary>
-    /// <param name="json">How JSON has it; null for the default.</param>
+    /// <param name="json">JSON options for the state; null for the default.</param>
     public StateInMemory(JsonSerializerOptions? json = null)
         : this(JsonOf(json))
     {
@@ -46,7 +46,7 @@ internal sealed partial class StateInMemory<T> : KeyState
 
     /// <summary>Replaces the state.</summary>
     /// <param name="state">A T or, unless that is immutable, its JSON; null for no state.</param>
-    /// <param name="isNew">Whether the one before was cleared, with all that it had.</param>
+    /// <param name="isNew">Whether the previous state was cleared, including its unknown members.</param>
     private void Replace(object? state, bool isNew)
     {
         var whole = state is null || isNew || _whole is null
@@ -115,7 +115,9 @@ internal sealed partial class StateInMemory<T> : KeyState
             return value;
         }
 
-        /// <summary>Keeps what the service assigned, or changed in the object that it got. If it only looked, that leaves nothing in memory.</summary>
+        /// <summary>
+        /// Keeps what the service assigned, or changed in the object that it got. If it only read, nothing is kept in memory.
+        /// </summary>
         private void CommitJson(byte[] json)
         {
             if (_given is null || !json.AsSpan().SequenceEqual(_given))
@@ -128,7 +130,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             }
         }
 
-        /// <summary>Notices a change in the object that a reader got: it would be lost, although the method has succeeded.</summary>
+        /// <summary>Detects a change in the object that a reader got: it would be lost, although the method has succeeded.</summary>
         private void ThrowIfChanged()
         {
             if (_value is not null && !IsImmutable && !key.Json.Writes(_value, _given)
@@ -159,12 +161,12 @@ internal sealed partial class StateInMemory<T> : KeyState
         }
     }
 
-    /// <summary>What the serializer knows of the state.</summary>
+    /// <summary>The serializer's metadata of the state.</summary>
     private sealed class StateJson(JsonSerializerOptions options)
     {
         public ValueJson<T> Value { get; } = new(options);
 
-        /// <summary>What a key has that has no state; nothing if that can't change.</summary>
+        /// <summary>The JSON of the initial state; empty if the type is immutable.</summary>
         public byte[] Initial { get; } = IsImmutable ? [] : new ValueJson<T>(options).Write(new T());
     }
 

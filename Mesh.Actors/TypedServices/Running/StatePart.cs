@@ -26,7 +26,7 @@ internal sealed class StatePart
 
     public JsonElement Json { get; }
 
-    /// <summary>Its own type, which may derive from the one that its place has.</summary>
+    /// <summary>Its actual type, which may derive from the declared one.</summary>
     public JsonTypeInfo Type { get; }
 
     /// <summary>The name of the member that has it, its key in a dictionary, or its number in a list.</summary>
@@ -45,8 +45,8 @@ internal sealed class StatePart
     public bool HasUnknown { get; }
 
     /// <summary>
-    /// What tells it from others of its type, wherever it is: the members that have [Key], or are named Id or TYPEId. Null if it has none, or none
-    /// with a value.
+    /// Its identity among objects of its type, wherever it is: the members that have [Key], or are named Id or TYPEId. Null if it has none,
+    /// or none with a value.
     /// </summary>
     public string? Id { get; }
 

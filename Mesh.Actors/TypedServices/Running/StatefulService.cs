@@ -2,5 +2,5 @@ using Mesh.Services;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Stands for a service with state: the requests of a key run one after the other, and those that only read beside them.</summary>
+/// <summary>Hosts a service with state: the requests of a key run one at a time, and read-only ones interleave with them.</summary>
 internal abstract class StatefulService<TContract, TService, TState> : IKeyedService, ITypedHost;

@@ -10,7 +10,7 @@ namespace Mesh.TypedServices;
 /// <param name="clock">Measures how long streams wait.</param>
 internal sealed class TypedService(ServiceClass service, ServiceInstances instances, int maxReplyBytes, TimeProvider clock) : IKeyRequests
 {
-    // Each has the methods of its kind at their index.
+    // Both are indexed by method, and null for methods of the other kind.
     private readonly ServiceMethod?[] _methods = [.. service.Contract.Methods.Select(one => one.IsStream ? null : ServiceMethod.Of(one))];
     private readonly StreamMethod?[] _streams = [.. service.Contract.Methods.Select(one => one.IsStream ? StreamMethod.Of(one) : null)];
     private readonly OpenStreams _open = new(clock);

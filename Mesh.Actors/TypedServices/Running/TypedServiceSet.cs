@@ -6,12 +6,12 @@ namespace Mesh.TypedServices;
 
 /// <summary>The typed services of this node, with their contracts: what a document of its HTTP API describes.</summary>
 /// <param name="services">The services.</param>
-/// <param name="json">How JSON has their types; null for the default.</param>
+/// <param name="json">JSON options for their types; null for the default.</param>
 internal sealed class TypedServiceSet(IEnumerable<TypedService> services, JsonSerializerOptions? json = null)
 {
     private readonly FrozenDictionary<string, TypedService> _byName = services.ToFrozenDictionary(service => service.Contract.Name);
 
-    /// <summary>How JSON has the types of contracts.</summary>
+    /// <summary>JSON options for the types of contracts.</summary>
     public JsonSerializerOptions Json { get; } = json ?? ContractJson.Options;
 
     /// <summary>All contracts, by the services' names.</summary>

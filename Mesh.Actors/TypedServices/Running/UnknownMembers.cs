@@ -21,15 +21,17 @@ internal static class UnknownMembers
         return AreIn(document.RootElement, type);
     }
 
-    /// <summary>Adds those of the state that is stored to what this build has made of it.</summary>
+    /// <summary>Merges the unknown members of the stored state into the state that this build has written.</summary>
     /// <param name="stored">The state before the change, with all its members.</param>
     /// <param name="written">The state after it, as this build writes it.</param>
     /// <param name="type">Its type in this build.</param>
     /// <param name="hasNewerNodes">
-    /// Whether a newer version is in the cluster. It will need what it has stored, and its nodes can make the change. If there is none, these members
-    /// may as well be of an older version, and nobody misses them.
+    /// Whether a newer version is in the cluster. It will need what it has stored, and its nodes can make the change. If there is none,
+    /// these members may as well be of an older version, and no node needs them.
     /// </param>
-    /// <exception cref="IncompatibleStateException">Nobody can tell any more what some of them belong to, and there are such nodes.</exception>
+    /// <exception cref="IncompatibleStateException">
+    /// It is ambiguous which object some of them belong to, and there are such nodes.
+    /// </exception>
     public static byte[] Keep(ReadOnlyMemory<byte> stored, ReadOnlyMemory<byte> written, JsonTypeInfo type, Func<bool> hasNewerNodes)
     {
         using var before = JsonDocument.Parse(stored, type.Options.Reading());
@@ -51,7 +53,7 @@ internal static class UnknownMembers
         return json.WrittenSpan.ToArray();
     }
 
-    /// <summary>Without memory of its own: each key that is loaded comes here.</summary>
+    /// <summary>Doesn't allocate: it runs for each key that is loaded.</summary>
     private static bool AreIn(JsonElement json, JsonTypeInfo declared)
     {
         if (!JsonMembers.IsKnown(json, declared))

@@ -13,7 +13,9 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
     /// <summary>What is stored.</summary>
     public byte[] Json => json;
 
-    /// <summary>Returns what a method gets that reads the state: another one each time, since exceptions belong to who throws them.</summary>
+    /// <summary>
+    /// Returns the exception for a method that reads the state: a new one each time, since throwing modifies an exception.
+    /// </summary>
     public IncompatibleStateException ToException() => IncompatibleStateException.OfUnreadable(
         $"The stored state does not fit {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Nodes with the version that wrote it can read it. "
         + $"A method that assigns or clears the state without reading it replaces it, and so does \"{DropCommand}\".",

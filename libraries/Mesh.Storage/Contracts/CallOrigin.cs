@@ -2,7 +2,9 @@ using System.Globalization;
 
 namespace Mesh.Storage;
 
-/// <summary>The message or the reminder whose method has made a call, maybe through others. While it exists, it may come again.</summary>
+/// <summary>
+/// The message or the reminder whose method has made a call, maybe through others. While it exists, the call may be repeated.
+/// </summary>
 /// <param name="Message">The number of the message; null for a reminder.</param>
 /// <param name="Id">Its id; null for a message that has none.</param>
 internal readonly record struct CallOrigin(long? Message, Guid? Id)

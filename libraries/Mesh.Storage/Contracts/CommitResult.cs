@@ -7,8 +7,8 @@ internal enum CommitOutcome
     Committed,
 
     /// <summary>
-    /// Nothing is stored, because somebody else has claimed the key, its version is another one, the request has a stored reply, or a
-    /// consumed message is not there. Claim the key again.
+    /// Nothing is stored, because another node has claimed the key, its version differs, the request has a stored reply, or a consumed
+    /// message is not there. Claim the key again.
     /// </summary>
     ClaimLost,
 
@@ -19,8 +19,8 @@ internal enum CommitOutcome
     Unavailable,
 
     /// <summary>
-    /// The connection was cut while the commit was under way, and the store could not be asked in time whether it took place; or it is still under
-    /// way, as while PostgreSQL waits for a standby. To claim the key settles it.
+    /// The connection was cut while the commit was under way, and the store could not be asked in time whether it took place; or it is
+    /// still under way, as while PostgreSQL waits for a standby. Claiming the key resolves the doubt.
     /// </summary>
     InDoubt,
 }

@@ -1,6 +1,6 @@
 namespace Mesh.Storage;
 
-/// <summary>What operators do with a store, beside the requests of its services. Each method is one try.</summary>
+/// <summary>Operator functions of a store, apart from the requests of its services. Each method is one attempt.</summary>
 /// <exception cref="DatabaseException">From every method: whatever goes wrong.</exception>
 internal interface IStateArchive
 {
@@ -22,7 +22,7 @@ internal interface IStateArchive
     Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode);
 
     /// <summary>
-    /// Returns parked messages by number, from one on: at most as many, and at most 1 MiB of them unless the first one alone has more.
+    /// Returns a page of parked messages by number: up to a given count, and at most 1 MiB unless the first one alone is larger.
     /// </summary>
     /// <param name="service">Only this one's; null for all.</param>
     /// <param name="after">The number after which to begin.</param>

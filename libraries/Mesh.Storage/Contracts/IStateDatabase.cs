@@ -6,22 +6,22 @@ namespace Mesh.Storage;
 /// <exception cref="DatabaseException">From every method: whatever goes wrong.</exception>
 internal interface IStateDatabase : IAsyncDisposable
 {
-    /// <summary>How many transactions gain from running beside each other.</summary>
+    /// <summary>How many concurrent write transactions are useful.</summary>
     int Writers { get; }
 
     /// <summary>How often the database answered again after a connection was lost, or could not be made.</summary>
     long LostConnections { get; }
 
     /// <summary>
-    /// Tells a database from others that have the same tables; known once it is open. Its replicas and backups have the same one. Null if nodes have
-    /// other means to see whether they share it.
+    /// Distinguishes a database from others that have the same tables; known once it is open. Its replicas and backups have the same one.
+    /// Null if nodes have other means to see whether they share it.
     /// </summary>
     DatabaseId? Id => null;
 
     /// <summary>Whether older nodes use it.</summary>
     OlderNodes Older { get; }
 
-    /// <summary>What operators do with it; null if there is nothing for them.</summary>
+    /// <summary>Its operator functions; null if it has none.</summary>
     IStateArchive? Archive => null;
 
     /// <summary>Connects, and makes or updates the tables.</summary>
@@ -38,8 +38,8 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<StoredRow?> ReadAsync(DurableKey key);
 
     /// <summary>
-    /// Does the same, and completes only when what it returns is as safe as a commit that has ended. With a standby, what a broken-off commit has
-    /// stored can be seen earlier.
+    /// Reads a row, and completes only when the result is as durable as a finished commit. With a standby, the writes of an interrupted
+    /// commit can be visible earlier.
     /// </summary>
     Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => ReadAsync(key);
 
@@ -50,40 +50,42 @@ internal interface IStateDatabase : IAsyncDisposable
     Task ReleaseAsync(DurableKey key, long claim);
 
     /// <summary>
-    /// Returns what each mailbox has for now, by number: at most 16 messages, and no more than 256 KiB unless the first one alone has more.
-    /// Postponed messages come again when they are due, parked ones don't.
+    /// Returns the messages that are ready in each mailbox, by number: at most 16 messages, and no more than 256 KiB unless the first one
+    /// alone has more. Postponed messages come again when they are due, parked ones don't.
     /// </summary>
     /// <remarks>
-    /// One unknown end is counted for each that has none yet: it may end its process. For the others, whoever runs them counts it when it does.
+    /// Counts one unknown end for each message that has none yet, since it may crash its process. For the others, the node that runs them
+    /// counts it when they start.
     /// </remarks>
     Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now);
 
     /// <summary>
-    /// Sets a message aside: how often it was tried, and when it comes again. Without a time it is parked, until people move it on. Does nothing
-    /// if there is no such message.
+    /// Postpones a message: stores its tries, and when it is due again. Without a time it is parked until an operator retries or drops it.
+    /// Does nothing if there is no such message.
     /// </summary>
     Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due);
 
     /// <summary>
-    /// Notes whose a reminder is, before it makes calls: their answers are kept for as long as it exists, or a message to its key that has its id.
+    /// Records the key of a reminder before it makes calls: their replies are kept for as long as the reminder exists, or a message to its
+    /// key that has its id.
     /// </summary>
     /// <param name="id">The reminder's id.</param>
     /// <param name="key">The key that has it.</param>
     /// <param name="mark">A text that is in the key's reminders for as long as this one is.</param>
     Task NoteReminderAsync(Guid id, DurableKey key, string mark);
 
-    /// <summary>Counts the messages to a key, those that were set aside included, but no further than to a number.</summary>
+    /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
     Task<int> CountMailAsync(DurableKey key, int most);
 
     /// <summary>
-    /// Finds the keys of a service that have messages which were not set aside: at most 1,000, in their order, from a key on. A pass over all keys
-    /// finds each message that was stored before it began, whatever its number.
+    /// Finds the keys of a service that have messages that are neither postponed nor parked: at most 1,000, in their order, from a key on.
+    /// A pass over all keys finds each message that was stored before it began, whatever its number.
     /// </summary>
     Task<MailFound> FindMailAsync(string service, string from);
 
     /// <summary>
-    /// Finds the keys of a service that have to be woken by a time, or have a postponed message that is due by then: from a place on, the first
-    /// ones first, at most 1,000.
+    /// Finds the keys of a service that have to be woken by a time, or have a postponed message that is due by then: from a cursor on,
+    /// earliest first, at most 1,000.
     /// </summary>
     Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until);
 
@@ -96,7 +98,7 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder);
 }
 
-/// <summary>What a database is known by.</summary>
+/// <summary>The identity of a database.</summary>
 /// <param name="Id">Random.</param>
 /// <param name="Name">Where it is, for people.</param>
 internal sealed record DatabaseId(Guid Id, string Name);
@@ -116,10 +118,10 @@ internal enum DatabaseFault
     /// <summary>Nothing, since the database did not accept what was to be stored.</summary>
     Refused,
 
-    /// <summary>Nothing, since somebody else held a row for too long. Another try may succeed.</summary>
+    /// <summary>Nothing, since another transaction locked a row for too long. Another try may succeed.</summary>
     Delayed,
 
-    /// <summary>Nobody knows: the connection was lost before the answer came.</summary>
+    /// <summary>Unknown: the connection was lost before the answer came.</summary>
     InDoubt,
 }
 

@@ -60,7 +60,7 @@ internal sealed record KeyCommit
 /// <param name="Body">Its arguments as JSON in UTF-8.</param>
 internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body)
 {
-    /// <summary>Random; the store gives it one when it is committed. One that was a reminder has that one's id.</summary>
+    /// <summary>Random; the store gives it one when it is committed. A former reminder keeps its id.</summary>
     public Guid? Id { get; init; }
 
     /// <summary>How often it was tried before it became a message: see <see cref="MessageTries"/>.</summary>
@@ -73,6 +73,8 @@ internal sealed record OutgoingMessage(DurableKey To, string Method, byte[] Body
 /// <param name="Answer">The reply, in whatever form its owner likes.</param>
 internal sealed record StoredReply(Guid Id, long Digest, byte[] Answer)
 {
-    /// <summary>What may make the same request again at any time: the reply is kept for as long as that exists. Null for nothing.</summary>
+    /// <summary>
+    /// The message or reminder that may repeat the request at any time: the reply is kept for as long as that exists. Null for none.
+    /// </summary>
     public CallOrigin? Origin { get; init; }
 }

@@ -2,14 +2,14 @@ namespace Mesh.Storage;
 
 /// <summary>How often a message was tried.</summary>
 /// <remarks>
-/// Stored as one number: the failures, less 100 for each unknown end. A message that is taken has one such end until somebody says how it ended. Builds
-/// up to 0.9.0 take a number below zero for a message that has failed less often.
+/// Stored as one number: the failures, less 100 for each unknown end. A message that is taken has one such end until its outcome is stored.
+/// Builds up to 0.9.0 take a number below zero for a message that has failed less often.
 /// </remarks>
 /// <param name="Failures">How often its method failed, and its node went on.</param>
-/// <param name="UnknownEnds">How often its method may have begun, and nobody heard of its end: its process may have ended with it.</param>
+/// <param name="UnknownEnds">How often its method may have begun without a recorded outcome: it may have crashed its process.</param>
 internal readonly record struct MessageTries(int Failures, int UnknownEnds)
 {
-    /// <summary>What an unknown end counts.</summary>
+    /// <summary>The weight of an unknown end in the stored number.</summary>
     public const int PerEnd = 100;
 
     /// <summary>The number that is stored.</summary>

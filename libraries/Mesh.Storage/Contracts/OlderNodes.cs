@@ -3,13 +3,14 @@ using System.Collections.Immutable;
 namespace Mesh.Storage;
 
 /// <summary>
-/// Whether nodes use the store that know its tables only to version 2. They neither know the ids of messages, nor which replies are new. Thread-safe.
+/// Whether the store is used by nodes that know its schema only up to version 2. They know neither the ids of messages, nor which replies
+/// are new. Thread-safe.
 /// </summary>
 internal sealed class OlderNodes
 {
     private ImmutableArray<Func<bool>> _views = []; // of each node of this process
 
-    /// <summary>Whether there are any now, as far as anybody knows.</summary>
+    /// <summary>Whether any node of this process currently sees one.</summary>
     public bool AreThere
     {
         get
@@ -26,9 +27,9 @@ internal sealed class OlderNodes
         }
     }
 
-    /// <summary>Asks one more node for them.</summary>
+    /// <summary>Registers a node's view of them.</summary>
     public void Ask(Func<bool> view) => ImmutableInterlocked.Update(ref _views, views => views.Add(view));
 
-    /// <summary>Asks a node no more.</summary>
+    /// <summary>Unregisters a node's view.</summary>
     public void Forget(Func<bool> view) => ImmutableInterlocked.Update(ref _views, views => views.Remove(view));
 }

@@ -1,8 +1,8 @@
 namespace Mesh.Storage;
 
 /// <summary>
-/// The period in which replies are stored, as a node sees it pass by its own monotonic clock. Replies go when the one after theirs has passed, too: so
-/// no clock that is set loses any.
+/// A period of stored replies, timed by a node's own monotonic clock. Replies are deleted when the period after theirs has passed, too, so
+/// that setting a clock loses none.
 /// </summary>
 /// <param name="Number">Which one.</param>
 /// <param name="Since">A timestamp of the node's clock: when it first saw this one.</param>

@@ -15,13 +15,13 @@ internal sealed record StoreOptions
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 
     /// <summary>
-    /// Where callers go on that wait for the store: on the thread pool, so that none delays another one. A simulation of many nodes on one thread
-    /// has none, so that a run can be repeated.
+    /// Where callers resume after waiting for the store: on the thread pool, so that none delays another. A simulation of many nodes on one
+    /// thread resumes them inline, so that a run is reproducible.
     /// </summary>
     public TaskCreationOptions Resumption { get; init; } = TaskCreationOptions.RunContinuationsAsynchronously;
 
     /// <summary>
-    /// Runs what callers do next whose commits were stored together, one after the other on this thread: only those that go on for a moment, see
+    /// Runs the continuations of commits that shared a transaction, one after the other on this thread: only the brief ones, see
     /// <see cref="StateStore.CommitAsync"/>.
     /// </summary>
     public Action<Action> Together { get; init; } = static callers => callers();

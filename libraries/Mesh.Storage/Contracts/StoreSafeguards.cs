@@ -6,7 +6,7 @@ internal sealed record StoreSafeguards
     /// <summary>All of them on, as outside of tests.</summary>
     public static StoreSafeguards All { get; } = new();
 
-    /// <summary>Only who claimed a key last may write it.</summary>
+    /// <summary>Only the holder of a key's latest claim may write it.</summary>
     public bool Claim { get; init; } = true;
 
     /// <summary>A commit follows the one that its state was read from, and takes place once.</summary>
@@ -18,10 +18,10 @@ internal sealed record StoreSafeguards
     /// <summary>What a commit changes is stored in one transaction.</summary>
     public bool OneTransaction { get; init; } = true;
 
-    /// <summary>A message is known by its receiver and its id, not by its number alone, which may come again.</summary>
+    /// <summary>A message is identified by its receiver and its id, not by its number alone, which may be reused.</summary>
     public bool MessageIds { get; init; } = true;
 
-    /// <summary>What a message or a reminder has called gets its first answer for as long as that exists.</summary>
+    /// <summary>The calls of a message or a reminder get their first replies again for as long as it exists.</summary>
     public bool KeptAnswers { get; init; } = true;
 
     /// <summary>Messages are returned in the order in which they were sent.</summary>

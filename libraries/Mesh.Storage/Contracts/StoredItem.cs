@@ -4,12 +4,12 @@ namespace Mesh.Storage;
 /// <param name="Key">The key.</param>
 internal abstract record StoredItem(DurableKey Key)
 {
-    /// <summary>The condition of SQL that all of them meet.</summary>
+    /// <summary>The SQL condition that matches all items.</summary>
     public const string All = "true";
 
     /// <summary>
-    /// The first answers to what it has called, or what the key's reminders have: see <see cref="StoredReply.Origin"/>. A JSON array in UTF-8, which the
-    /// databases write and read; null for none.
+    /// The stored replies to the calls of the message, or of the key's reminders: see <see cref="StoredReply.Origin"/>. A JSON array in
+    /// UTF-8, which the databases write and read; null for none.
     /// </summary>
     public byte[]? Answers { get; init; }
 }
@@ -23,7 +23,7 @@ internal sealed record KeyItem(DurableKey Key, StoredState Stored) : StoredItem(
 /// <param name="Key">To whom.</param>
 /// <param name="Message">The message.</param>
 /// <param name="Due">When it is tried again; null if it waits for its turn, or is parked.</param>
-/// <param name="IsParked">Whether it was given up, and waits for people.</param>
+/// <param name="IsParked">Whether it was given up, and waits for an operator.</param>
 internal sealed record MessageItem(DurableKey Key, StoredMessage Message, DateTimeOffset? Due, bool IsParked) : StoredItem(Key)
 {
     /// <summary>The query of an export, for both databases.</summary>

@@ -7,18 +7,18 @@ namespace Mesh.Storage;
 /// <param name="Tries">How often it was tried before, as it is stored: see <see cref="MessageTries"/>.</param>
 internal sealed record StoredMessage(long Seq, string Method, byte[] Body, int Tries)
 {
-    /// <summary>Random; null if the build that has sent it gives none.</summary>
+    /// <summary>Random; null if the build that has sent it assigned none.</summary>
     public Guid? Id { get; init; }
 
     /// <summary>How often it was tried before.</summary>
     public MessageTries Tried => MessageTries.Of(Tries);
 
-    /// <summary>What it is known by.</summary>
+    /// <summary>Its identity.</summary>
     public MessageName Name => new(Seq, Id);
 }
 
 /// <summary>
-/// What a message is known by, together with its receiver. The number alone may come again, for another message: when a replica takes over, or after a
+/// Identifies a message, together with its receiver. The number alone may be reused for another message: after a failover, or after a
 /// restore.
 /// </summary>
 /// <param name="Seq">Its number.</param>

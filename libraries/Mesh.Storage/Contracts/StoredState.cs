@@ -13,7 +13,7 @@ internal sealed record StoredState(long Version, int Shape, byte[]? State, byte[
 }
 
 /// <summary>A key that was claimed, and what was stored of it then.</summary>
-/// <param name="Claim">Who names it may write the key, until somebody else claims the key.</param>
+/// <param name="Claim">The fencing token: its holder may write the key until the next claim.</param>
 /// <param name="Stored">The last committed state.</param>
 internal sealed record ClaimedKey(long Claim, StoredState Stored);
 

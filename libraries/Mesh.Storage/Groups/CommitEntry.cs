@@ -38,7 +38,7 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
             throw;
         }
 
-        // First all that are decided: to settle the others may fail.
+        // Complete the decided entries first: resolving the others may fail.
         together(() =>
         {
             for (var index = 0; index < entries.Count; index++)
@@ -60,7 +60,7 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
     /// <param name="before">The key before the commit.</param>
     /// <param name="row">The key's row.</param>
     internal static CommitOutcome Settle(KeyVersion before, StoredRow? row) =>
-        row is null || row.Claim != before.Claim ? CommitOutcome.InDoubt // the next owner came after it, or before
+        row is null || row.Claim != before.Claim ? CommitOutcome.InDoubt // the next owner's claim came after the commit, or before it
         : row.Stored.Version == before.Version + 1 ? CommitOutcome.Committed
         : CommitOutcome.ClaimLost;
 

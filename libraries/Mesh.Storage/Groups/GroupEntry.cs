@@ -5,7 +5,7 @@ internal abstract class GroupEntry
 {
     /// <param name="key">The key whose row is written. A group has each key once.</param>
     /// <param name="bytes">What it adds to the size of its group.</param>
-    /// <param name="giveUp">When it no longer pays to wait.</param>
+    /// <param name="giveUp">Cancels the wait.</param>
     protected GroupEntry(DurableKey key, int bytes, CancellationToken giveUp)
     {
         (Key, Bytes, GiveUp) = (key, bytes, giveUp);
@@ -18,13 +18,13 @@ internal abstract class GroupEntry
     /// <summary>What it adds to the size of its group.</summary>
     public int Bytes { get; }
 
-    /// <summary>When it no longer pays to wait.</summary>
+    /// <summary>Cancels the wait.</summary>
     public CancellationToken GiveUp { get; }
 
     /// <summary>Its place in the queue.</summary>
     public LinkedListNode<GroupEntry> Place { get; }
 
-    /// <summary>Whether it may have been what failed its group.</summary>
+    /// <summary>Whether it may have failed its group, and so gets a transaction of its own.</summary>
     public bool GoesAlone { get; set; }
 
     /// <summary>Whether its caller has been answered.</summary>
@@ -39,9 +39,9 @@ internal abstract class GroupEntry
     public virtual void Leave(string why) => Abandon(why);
 
     /// <summary>Answers the caller that the database does not accept it.</summary>
-    /// <param name="why">The database's words.</param>
+    /// <param name="why">The database's error message.</param>
     public abstract void Refuse(string why);
 
-    /// <summary>Hands a mistake in the program to the caller.</summary>
+    /// <summary>Passes an unexpected exception to the caller.</summary>
     public abstract void Fail(Exception mistake);
 }

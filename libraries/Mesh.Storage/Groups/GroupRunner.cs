@@ -2,24 +2,26 @@ namespace Mesh.Storage.Groups;
 
 /// <summary>Runs what waits, group by group. After a failure a group is tried again, until its entries give up.</summary>
 /// <remarks>
-/// What comes while a group is under way shares the next one: few large groups cost less than many small ones. Another one runs beside it only if it
-/// takes long, or if as many wait as a group may have.
+/// Entries that arrive while a group runs share the next one: few large groups cost less than many small ones. Another group runs
+/// concurrently only if the running one takes long, or if a full group waits.
 /// </remarks>
 /// <param name="attempt">Runs a group once, and answers those callers whose entries are decided.</param>
-/// <param name="workers">The most groups that run beside each other.</param>
+/// <param name="workers">The most groups that run concurrently.</param>
 /// <param name="maxWaiting">How many entries may wait.</param>
 /// <param name="clock">The clock of the pauses, and of groups that take long.</param>
 internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int workers, int maxWaiting, TimeProvider clock) : IAsyncDisposable
 {
     private const string Busy = "the store is busy";
 
-    /// <summary>What waits so long behind a group gets a worker of its own. It is more than a group takes on a busy machine.</summary>
+    /// <summary>Entries that wait this long behind a group get another worker. It is more than a group takes on a busy machine.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
 
     /// <summary>An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>How long the end of the store waits for groups that are under way. PostgreSQL may wait for a standby as long as it is away.</summary>
+    /// <summary>
+    /// How long closing the store waits for running groups. PostgreSQL may wait for a standby for as long as that is down.
+    /// </summary>
     private static readonly TimeSpan ClosingPatience = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
@@ -28,7 +30,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _obstacle = Busy;
     private int _working;
-    private long _began; // when the last group did
+    private long _began; // start of the last group
     private ITimer? _helper;
     private bool _isHelperDue;
     private bool _isClosed;
@@ -59,7 +61,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         }
         else
         {
-            entry.Abandon(obstacle); // not under the lock: its caller may go on at once
+            entry.Abandon(obstacle); // not under the lock: its caller may resume inline
         }
     }
 
@@ -81,7 +83,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         entry.Abandon(obstacle);
     }
 
-    /// <summary>Takes no more entries, and waits for those that there are, though not without end. After a failure none is tried again.</summary>
+    /// <summary>Accepts no more entries, and waits for the existing ones, with a timeout. After a failure none is retried.</summary>
     public async ValueTask DisposeAsync()
     {
         lock (_lock)
@@ -123,7 +125,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         : _queue.Count >= maxWaiting ? $"{maxWaiting} wait for the store already, and {_obstacle}"
         : null;
 
-    /// <summary>Sees to it that another worker looks after what waits, if there may be one. Call it under the lock.</summary>
+    /// <summary>Schedules another worker for the waiting entries, if the limit allows one. Call it under the lock.</summary>
     private void CallHelper()
     {
         if (_working < workers && !_isHelperDue && !_isClosed)
@@ -150,7 +152,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                 return;
             }
 
-            if (clock.GetElapsedTime(_began) < Patience) // the groups go on: the next one takes along what waits
+            if (clock.GetElapsedTime(_began) < Patience) // groups make progress: the next one takes the waiting entries
             {
                 CallHelper();
                 return;
@@ -179,7 +181,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                 AbandonAllIfClosed(failure.Message);
                 await Task.Delay(pause.Next(), clock, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
-            catch (Exception mistake) // callers must hear of it: nobody else awaits this task
+            catch (Exception mistake) // callers must get it: nothing awaits this task
             {
                 foreach (var entry in group)
                 {

@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Groups;
 
-/// <summary>Tries again what does no harm if it takes place twice.</summary>
+/// <summary>Retries idempotent operations.</summary>
 internal static class Retry
 {
     /// <summary>Runs an attempt until it succeeds.</summary>
@@ -21,7 +21,7 @@ internal static class Retry
             }
             catch (DatabaseException failure)
             {
-                reason = giveUp.IsCancellationRequested ? reason ?? failure : failure; // an attempt that was cut off only knows that
+                reason = giveUp.IsCancellationRequested ? reason ?? failure : failure; // a cancelled attempt reports only its cancellation
                 await PauseAsync(pause.Next(), options, giveUp).ConfigureAwait(false);
                 if (giveUp.IsCancellationRequested)
                 {
@@ -41,7 +41,7 @@ internal static class Retry
         options,
         giveUp);
 
-    /// <summary>Ends after a time, or when it no longer pays to wait.</summary>
+    /// <summary>Completes after the pause, or on cancellation.</summary>
     private static async Task PauseAsync(TimeSpan pause, StoreOptions options, CancellationToken giveUp)
     {
         var end = new TaskCompletionSource(options.Resumption);

@@ -1,7 +1,7 @@
 namespace Mesh.Storage;
 
-/// <summary>Lets a number of callers go on at a time, and the others in the order in which they came. Thread-safe.</summary>
-/// <param name="places">How many.</param>
+/// <summary>An asynchronous semaphore that admits waiting callers in order of arrival. Thread-safe.</summary>
+/// <param name="places">How many callers it admits at a time.</param>
 /// <param name="resumption">See <see cref="StoreOptions.Resumption"/>.</param>
 internal sealed class Turns(int places, TaskCreationOptions resumption)
 {
@@ -12,7 +12,7 @@ internal sealed class Turns(int places, TaskCreationOptions resumption)
     /// <summary>Waits for a place, which the caller then has to <see cref="Release"/>; false if it has given up.</summary>
     public ValueTask<bool> TakeAsync(CancellationToken giveUp) => TakeAsync(isUrgent: false, giveUp);
 
-    /// <summary>The same; one that is urgent goes before all that wait.</summary>
+    /// <summary>Waits for a place; an urgent caller goes to the front of the queue.</summary>
     public ValueTask<bool> TakeAsync(bool isUrgent, CancellationToken giveUp)
     {
         TaskCompletionSource<bool> turn;

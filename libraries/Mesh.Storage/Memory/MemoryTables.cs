@@ -19,7 +19,7 @@ internal sealed partial record MemoryTables
     /// <summary>Every key that has a row, with it.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
-    /// <summary>Every message, also those that were set aside, with the key that it is for.</summary>
+    /// <summary>Every message, including postponed and parked ones, with the key that it is for.</summary>
     public IEnumerable<(DurableKey Key, Mail Mail)> AllMail => Mailboxes.SelectMany(box => box.Value.Select(mail => (box.Key, mail)));
 
     /// <summary>Whether a message waits for its turn, or something is due.</summary>
@@ -37,7 +37,7 @@ internal sealed partial record MemoryTables
     public MemoryTables Release(DurableKey key, long claim) =>
         Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim ? this with { Rows = Rows.Remove(key) } : this;
 
-    /// <summary>Stores the state and the reminders of a commit, or returns null if a guard is against it.</summary>
+    /// <summary>Stores the state and the reminders of a commit, or returns null if a guard rejects it.</summary>
     public MemoryTables? CommitState(KeyCommit commit, StoreSafeguards safeguards)
     {
         var (key, claim, version) = commit.Before;
@@ -65,7 +65,7 @@ internal sealed partial record MemoryTables
         return commit.Sent.Aggregate(tables, (before, message) => before.Send(message)).Keep(commit.Reply, safeguards);
     }
 
-    /// <summary>Returns what a mailbox has for now; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
+    /// <summary>Returns the messages that are ready in a mailbox; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
     public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now)
     {
         var mailbox = MailOf(key);
@@ -125,7 +125,7 @@ internal sealed partial record MemoryTables
 
     private ImmutableList<Mail> MailOf(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
 
-    /// <summary>Finds a message by what it is known by; without the guard by its number alone, whoever has it.</summary>
+    /// <summary>Finds a message by its identity; without the guard by its number alone, in any mailbox.</summary>
     private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, StoreSafeguards safeguards)
     {
         if (!safeguards.MessageIds)
@@ -154,7 +154,7 @@ internal sealed partial record MemoryTables
 
     /// <summary>A message in its mailbox.</summary>
     /// <param name="Message">The message.</param>
-    /// <param name="Due">When it comes again; null if it was not set aside, or only people move it on.</param>
-    /// <param name="IsParked">Whether it was set aside.</param>
+    /// <param name="Due">When it is retried; null if it is not postponed, or waits for an operator.</param>
+    /// <param name="IsParked">Whether it is postponed or parked.</param>
     internal sealed record Mail(StoredMessage Message, DateTimeOffset? Due, bool IsParked);
 }

@@ -6,7 +6,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The parameters of <see cref="PostgresStatements.Commit"/>: one array for each column of each table.</summary>
 internal static class CommitArrays
 {
-    /// <summary>Returns what a group has.</summary>
+    /// <summary>Classifies a group by its contents.</summary>
     public static CommitGroup Of(IReadOnlyList<KeyCommit> commits)
     {
         for (var index = 0; index < commits.Count; index++)
@@ -88,7 +88,7 @@ internal static class CommitArrays
         Add(parameters, NpgsqlDbType.Smallint, sent, one => (short)one.Item.Tries);
     }
 
-    /// <summary>Lists what the commits of a group have many of, each with the place of its commit, from 1.</summary>
+    /// <summary>Flattens a list of each commit of a group; each item has its commit's position, from 1.</summary>
     private static List<(long Place, TItem Item)> Flatten<TItem>(IReadOnlyList<KeyCommit> commits, Func<KeyCommit, IReadOnlyList<TItem>> items)
     {
         var all = new List<(long, TItem)>();

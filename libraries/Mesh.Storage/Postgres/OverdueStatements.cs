@@ -3,8 +3,8 @@ using System.Collections.Concurrent;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>
-/// Ends statements that get no answer, since their connection or their server may be gone; but none while commits wait for a standby. To cancel such
-/// a commit would not undo it: it would be there for everybody, and lost in a failover.
+/// Cancels statements that get no answer, since their connection or their server may be gone; but none while commits wait for a standby.
+/// Cancelling such a commit would not undo it: it would be visible to all, and lost in a failover.
 /// </summary>
 /// <remarks>PostgreSQL itself ends what takes long (<c>statement_timeout</c>), but not the wait for a standby.</remarks>
 internal sealed class OverdueStatements : IAsyncDisposable
@@ -30,10 +30,10 @@ internal sealed class OverdueStatements : IAsyncDisposable
     /// <summary>Whether there are no sessions.</summary>
     public bool IsEmpty => _sessions.IsEmpty;
 
-    /// <summary>Looks after a session from now on.</summary>
+    /// <summary>Starts to monitor a session.</summary>
     public void Add(PostgresSession session) => _sessions[session] = true;
 
-    /// <summary>No longer does.</summary>
+    /// <summary>Stops monitoring a session.</summary>
     public void Remove(PostgresSession session) => _sessions.TryRemove(session, out _);
 
     /// <inheritdoc/>

@@ -6,7 +6,7 @@ using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>What operators do with a PostgreSQL.</summary>
+/// <summary>The operator functions for PostgreSQL.</summary>
 internal sealed class PostgresArchive(PostgresConnections connections) : IStateArchive
 {
     private const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
@@ -25,10 +25,10 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
 
     private const string IsParked = "parked and due is null"; // see the second step of PostgresSchema
 
-    /// <summary>One moment for all that is read, however slow the reader is.</summary>
+    /// <summary>One snapshot for the whole export, however slow the reader is.</summary>
     private const string Snapshot = "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0";
 
-    /// <summary>Sorts them itself: by the numbers' index it would read all that wait.</summary>
+    /// <summary>Forces a sort: using the index on the numbers would read all waiting messages.</summary>
     private const string List = $"""
         select {Columns} from (
           select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes from (
@@ -136,7 +136,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellation) => connections.PingAsync(cancellation);
 
-    /// <summary>Keys that have messages and no row come as well: who imports them replaces their messages.</summary>
+    /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
     private static (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
         ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} from mesh_state s where {filter} order by service, key", ReadKey),

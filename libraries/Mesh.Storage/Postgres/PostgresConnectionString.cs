@@ -2,19 +2,21 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>Completes a connection string: its author's words hold, and where they say nothing, what is right for a store. Pure.</summary>
+/// <summary>Completes a connection string with defaults for a store; explicit settings take precedence. Pure.</summary>
 internal static class PostgresConnectionString
 {
     /// <summary>
-    /// The store uses at most 9 connections at a time, and those who export and import state two more. Firewalls and balancers forget connections
-    /// that are idle, some without a word. The server ends statements after 5 s by itself.
+    /// The store uses at most 9 connections at a time, and export and import two more. Firewalls and balancers drop idle connections, some
+    /// silently. The server ends statements after 5 s by itself.
     /// </summary>
     private const string Defaults = "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;Keepalive=15;";
 
     /// <summary>For commits that wait for a standby, since <c>Keepalive</c> asks idle connections only. A Unix socket does not know them.</summary>
     private const string TcpDefaults = "Tcp Keepalive Time=15;Tcp Keepalive Interval=5;";
 
-    /// <summary>Returns all settings, and which of its hosts is wanted. For that Npgsql has a place of its own, since one host alone may be a standby.</summary>
+    /// <summary>
+    /// Returns all settings, and which kind of host is wanted. That is passed to Npgsql separately, since a single host may be a standby.
+    /// </summary>
     /// <exception cref="ArgumentException">It is no connection string.</exception>
     public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(string given)
     {
@@ -28,7 +30,7 @@ internal static class PostgresConnectionString
             Multiplexing = false,
         };
 
-        // Npgsql refuses what its author has left to defaults that differ here.
+        // Npgsql would reject explicit settings that conflict with the defaults above.
         settings.MaxPoolSize = Math.Max(settings.MaxPoolSize, settings.MinPoolSize);
         settings.ConnectionIdleLifetime = Math.Max(settings.ConnectionIdleLifetime, settings.ConnectionPruningInterval);
         settings.TcpKeepAliveInterval = settings.TcpKeepAliveTime == 0 ? 0 : settings.TcpKeepAliveInterval;

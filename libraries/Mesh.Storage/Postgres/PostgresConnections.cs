@@ -65,7 +65,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             Interlocked.Increment(ref _answers);
             if (Volatile.Read(ref _isCut) && Interlocked.Exchange(ref _isCut, false))
             {
-                Interlocked.Increment(ref _lost); // not before: nobody could check a key meanwhile
+                Interlocked.Increment(ref _lost); // not earlier: no key could be checked meanwhile
             }
 
             return result;
@@ -90,7 +90,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns a session for what takes long. Requests don't wait for it: where it was the only one, they take the reserved one.</summary>
+    /// <summary>
+    /// Returns a session for a long operation. Requests don't wait for it: if it was the only session, they take the reserved connection.
+    /// </summary>
     /// <exception cref="DatabaseException">There is none.</exception>
     public async Task<PostgresSession> OpenAsync(CancellationToken cancellation)
     {
@@ -102,11 +104,13 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <inheritdoc cref="PostgresSource.ConnectAsync(CancellationToken)"/>
     public Task<NpgsqlConnection> ConnectAsync(CancellationToken cancellation) => _source.ConnectAsync(cancellation);
 
-    /// <summary>Opens the connection for <see cref="PingAsync"/>, while others can't have taken its place.</summary>
+    /// <summary>Opens the connection for <see cref="PingAsync"/>, before others can take its slot.</summary>
     /// <exception cref="DatabaseException">There is none.</exception>
     public Task ReserveAsync(CancellationToken cancellation) => AskAsync(_ => Task.FromResult(true), cancellation);
 
-    /// <summary>Completes if the server stores something. Where it allows this store no connection more, one of those for requests asks.</summary>
+    /// <summary>
+    /// Completes if the server accepts a write. If it allows this store no further connection, the check uses one of those for requests.
+    /// </summary>
     /// <exception cref="DatabaseException">It does not, or not in time.</exception>
     public async Task PingAsync(CancellationToken giveUp)
     {
@@ -123,7 +127,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             }
             catch (DatabaseException busy) when (PostgresFaults.IsFull(busy) && Volatile.Read(ref _answers) != answers)
             {
-                // All of them have something to do, and it is done.
+                // All connections are busy, and make progress.
             }
         }
     }
@@ -194,7 +198,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
         catch (DatabaseException failure)
         {
-            return failure.InnerException is PostgresException; // it is there, and does not say
+            return failure.InnerException is PostgresException; // the server is reachable, but returned an error
         }
     }
 
@@ -221,7 +225,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             }
             else if (_overdue.IsEmpty && await _reserved.TakeAsync().ConfigureAwait(false) is { } reserved)
             {
-                return reserved; // others have all that the server allows, and would have this one, too, if it were closed
+                return reserved; // other clients hold all remaining slots, and would take this one, too, if it were closed
             }
 
             throw fault;

@@ -79,7 +79,7 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public Task<StoredRow?> ReadConfirmedAsync(DurableKey key) =>
-        ReadAsync(PostgresStatements.ReadConfirmed, key, seconds: 1); // others want to read as well, and it can be tried again
+        ReadAsync(PostgresStatements.ReadConfirmed, key, seconds: 1); // other reads wait for the connection, and this one can be retried
 
     /// <inheritdoc/>
     public Task<StoredReply?> FindReplyAsync(Guid id) => _replies.FindAsync(id);

@@ -18,7 +18,7 @@ internal static class PostgresFaults
         ? new DatabaseException(Judge(error.SqlState), $"PostgreSQL says: {error.MessageText} ({error.SqlState}){Advice(error.SqlState)}", error)
         : new DatabaseException(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
 
-    /// <summary>The server took too long, and has undone the statement when it was told so.</summary>
+    /// <summary>The server took too long, and has rolled back the statement after its cancellation.</summary>
     public static DatabaseException Cancelled(Exception failure) =>
         new(DatabaseFault.Delayed, "PostgreSQL did not answer in time", failure);
 
@@ -33,7 +33,7 @@ internal static class PostgresFaults
     public static Exception OfServers(IReadOnlyList<Exception> failures)
     {
         var reasons = failures.Select(Reason).ToList();
-        return reasons.Find(reason => reason is PostgresException or { InnerException: DatabaseException }) // it would do, if it were not for what it says
+        return reasons.Find(reason => reason is PostgresException or { InnerException: DatabaseException }) // the server is suitable, apart from this error
             ?? (reasons.Count == 1 ? reasons[0] : new NpgsqlException(string.Join("; ", reasons.Select(Words).Distinct())));
     }
 
@@ -41,11 +41,11 @@ internal static class PostgresFaults
     private static bool IsOfFile(Exception fault) =>
         fault is UnauthorizedAccessException or (IOException { InnerException: null } and not EndOfStreamException);
 
-    /// <summary>Returns what Npgsql has in an exception within the one that it throws: one or two of them, since it may ask a server twice.</summary>
+    /// <summary>Unwraps the cause from Npgsql's exception, which has one or two, since it may ask a server twice.</summary>
     private static Exception Reason(Exception failure) => failure switch
     {
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var denied] } } when IsOfFile(denied) =>
-            new NpgsqlException("a file that mesh.state.postgres names can't be read", denied), // the password's may be somebody else's
+            new NpgsqlException("a file that mesh.state.postgres names can't be read", denied), // the password file may belong to another user
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var reason] } } => reason,
         NpgsqlException { InnerException: null } and not PostgresException => new NpgsqlException("the server is a standby"),
         _ => failure,
@@ -59,7 +59,7 @@ internal static class PostgresFaults
     public static DatabaseException MadeAnew(DatabaseId known) => new(
         DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {ToBeginAnew}");
 
-    /// <summary>Says what people have to do where the error alone doesn't.</summary>
+    /// <summary>Says what operators have to do where the error alone doesn't.</summary>
     private static string Advice(string state) => state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {ToBeginAnew}" : "";
 
     /// <summary>Whether a notice says that the transaction took place, and that its wait for a standby was ended: a failover may lose it.</summary>
@@ -77,7 +77,7 @@ internal static class PostgresFaults
         _ => state[..2] switch
         {
             "22" or "23" or "54" => DatabaseFault.Refused, // invalid data, a broken constraint, a limit
-            _ => DatabaseFault.NotReached, // full, read-only, without rights: somebody has to see to it, and then it goes on
+            _ => DatabaseFault.NotReached, // disk full, read-only, no permission: succeeds once an operator has fixed it
         },
     };
 

@@ -39,7 +39,7 @@ internal static class PostgresImport
             on conflict (id) do update set message = excluded.message
         """;
 
-    /// <summary>What the reminders of keys have called.</summary>
+    /// <summary>The stored replies to the calls of reminders.</summary>
     private const string Reminders = """
         with called as materialized (
           select k.service, k.key, a.* from unnest($1, $2, $3) as k(service, key, answers),

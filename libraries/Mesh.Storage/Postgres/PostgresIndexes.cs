@@ -2,10 +2,10 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>Makes indexes of tables that may have many rows, while others write them. That takes as long as it takes.</summary>
+/// <summary>Builds indexes of tables that may have many rows, without blocking writers and without a timeout.</summary>
 internal static class PostgresIndexes
 {
-    private const long Lock = 0x4D455349; // of who makes them; nobody waits for it in the database, since PostgreSQL would wait for that statement, too
+    private const long Lock = 0x4D455349; // held while indexes are built; never awaited in the database, since PostgreSQL would wait for that statement, too
 
     /// <summary>Makes those that are missing, or were left unfinished.</summary>
     /// <param name="connect">Connects.</param>
@@ -21,7 +21,7 @@ internal static class PostgresIndexes
         }
         catch (OperationCanceledException) when (giveUp.IsCancellationRequested)
         {
-            _ = making.ContinueWith(static task => task.Exception, TaskScheduler.Default); // whoever tries next sees what became of it
+            _ = making.ContinueWith(static task => task.Exception, TaskScheduler.Default); // the next attempt sees the result
             throw StillMaking();
         }
     }
@@ -52,7 +52,7 @@ internal static class PostgresIndexes
     {
         if (await IsWholeAsync(connection, index).ConfigureAwait(false) is false)
         {
-            // Whoever makes an index holds this lock, people included. If it is free, this one was left unfinished.
+            // Every session that builds an index holds this lock, an operator's included. If it is free, this index was left unfinished.
             await PostgresMigration.ExecuteAsync(connection, $"do $$ begin lock table {index.Table} in share update exclusive mode; end $$").ConfigureAwait(false);
             if (await IsWholeAsync(connection, index).ConfigureAwait(false) is false)
             {

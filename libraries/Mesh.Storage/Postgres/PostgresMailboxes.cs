@@ -6,7 +6,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Messages in PostgreSQL, and the search for keys that have something to do.</summary>
 internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSafeguards safeguards)
 {
-    /// <summary>What is set aside has an index of its own, so that a mailbox full of it is as quick as any other.</summary>
+    /// <summary>Postponed and parked messages have their own index, so that a mailbox full of them is as fast as any other.</summary>
     public const string Take = """
         with unsynced as (select set_config('synchronous_commit', 'off', true)), found as materialized (
           select k.n, m.seq, m.method, m.body, m.tries, m.id

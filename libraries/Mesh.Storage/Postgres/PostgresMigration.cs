@@ -13,7 +13,7 @@ internal static class PostgresMigration
 
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
     /// <exception cref="StoreRefusedException">The tables can't be used or made.</exception>
-    /// <exception cref="DatabaseException">The database could not be reached, or somebody is still at work on the tables.</exception>
+    /// <exception cref="DatabaseException">The database could not be reached, or another session is still changing the tables.</exception>
     public static async Task<DatabaseId?> RunAsync(PostgresConnections connections, CancellationToken cancellation)
     {
         try
@@ -115,7 +115,7 @@ internal static class PostgresMigration
         return version;
     }
 
-    /// <summary>Says what people have to do, or returns null if PostgreSQL's own words are enough.</summary>
+    /// <summary>Says what operators have to do, or returns null if PostgreSQL's own message is enough.</summary>
     private static string? Explain(PostgresException error) => error.SqlState switch
     {
         PostgresErrorCodes.InsufficientPrivilege =>

@@ -5,7 +5,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Stored replies in PostgreSQL, and how long they are kept.</summary>
 internal sealed class PostgresReplies(PostgresConnections connections, OlderNodes older)
 {
-    /// <summary>Notes whose a reminder is. Nothing is synced: the commit of its first call brings it along.</summary>
+    /// <summary>Records the key of a reminder. Not synced: the commit of its first call flushes it, too.</summary>
     public const string NoteReminder = """
         with unsynced as (select set_config('synchronous_commit', 'off', true))
         insert into mesh_origin (id, service, key, mark) select $1, $2, $3, $4 from unsynced on conflict do nothing
@@ -24,7 +24,7 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         select id from page order by id desc limit 1
         """;
 
-    /// <summary>Deletes reminders that no longer are, nor became messages. Their answers go the next time.</summary>
+    /// <summary>Deletes reminders that no longer exist, and did not become messages. Their replies are deleted in the next run.</summary>
     public const string RemoveReminders = """
         delete from mesh_origin o where not exists (
           select from mesh_state s where s.service = any (array[o.service]) and s.key = o.key and position(o.mark in s.reminders::text) > 0)
@@ -46,7 +46,7 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
     /// <summary>Whether replies of older nodes count: they are there, or have left some.</summary>
     public bool HasOlder => _hasOlder || (_hasOlder = older.AreThere);
 
-    /// <summary>Looks whether there are any of older nodes.</summary>
+    /// <summary>Checks whether there are replies of older nodes.</summary>
     public async Task OpenAsync() => _hasOlder = await connections.RunAsync(
         "select from mesh_reply where slot < 3 limit 1", _ => { }, rows => rows.ReadAsync()).ConfigureAwait(false);
 

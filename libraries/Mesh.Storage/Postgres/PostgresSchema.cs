@@ -104,7 +104,7 @@ internal static class PostgresSchema
         """),
     ];
 
-    /// <summary>The SQL for people whose nodes may not create tables. It brings tables of any version up to date.</summary>
+    /// <summary>The SQL for operators whose nodes may not create tables. It brings tables of any version up to date.</summary>
     public static string Script() => $"""
         -- Mesh's tables for durable keys, version {Version}. This makes them, or adds what tables of an earlier version lack, in one transaction.
         -- The role of the nodes needs these rights:
@@ -133,7 +133,7 @@ internal static class PostgresSchema
 
         """;
 
-    /// <summary>What leads from one version to another. Indexes that are there already stay.</summary>
+    /// <summary>The migration from one version to another. Existing indexes stay.</summary>
     public static string Statements(int from, int to) =>
         $"{string.Join("\n\n", Steps[from..to].Select(step => step.Text))}\n\nupdate mesh_schema set version = {to};";
 
@@ -141,11 +141,11 @@ internal static class PostgresSchema
     public static IEnumerable<SchemaIndex> IndexesSince(int version) => Steps[version..].SelectMany(step => step.Indexes);
 }
 
-/// <summary>What leads from one version of the tables to the next.</summary>
-/// <param name="Changes">What takes no time, however large the tables are.</param>
+/// <summary>The migration from one version of the tables to the next.</summary>
+/// <param name="Changes">The statements that are fast, however large the tables are.</param>
 internal sealed record SchemaStep(string Changes)
 {
-    /// <summary>What does take time, and is made before the changes.</summary>
+    /// <summary>The indexes, which take time, and are built before the changes.</summary>
     public SchemaIndex[] Indexes { get; init; } = [];
 
     /// <summary>All of it, for one transaction.</summary>

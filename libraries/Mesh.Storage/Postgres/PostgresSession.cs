@@ -8,11 +8,11 @@ internal sealed class PostgresSession : IAsyncDisposable
 {
     private readonly Func<PostgresSession, ValueTask> _release;
     private volatile IDisposable? _running; // a command or a batch
-    private long _began; // when it did
+    private long _began; // its start
     private bool _isUnconfirmed;
 
     /// <param name="connection">It is open, and belongs to the session from then on.</param>
-    /// <param name="release">Gets the session back from whoever disposes it.</param>
+    /// <param name="release">Takes the session back when it is disposed.</param>
     public PostgresSession(NpgsqlConnection connection, Func<PostgresSession, ValueTask> release)
     {
         (Connection, _release) = (connection, release);
@@ -22,10 +22,10 @@ internal sealed class PostgresSession : IAsyncDisposable
     /// <summary>The connection, for what takes more than one statement.</summary>
     public NpgsqlConnection Connection { get; }
 
-    /// <summary>Since when nobody has it: a timestamp of <see cref="Stopwatch"/>.</summary>
+    /// <summary>Since when it is idle: a timestamp of <see cref="Stopwatch"/>.</summary>
     public long IdleSince { get; set; }
 
-    /// <summary>Whether the connection still stands, as far as anybody knows.</summary>
+    /// <summary>Whether the connection is open, as far as Npgsql knows.</summary>
     public bool IsOpen => Connection.State == System.Data.ConnectionState.Open;
 
     /// <summary>Runs a statement that is prepared once for each connection, and returns what is read from its rows.</summary>

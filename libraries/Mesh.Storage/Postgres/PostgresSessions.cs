@@ -8,9 +8,9 @@ namespace Mesh.Storage.Postgres;
 /// back to it, and others take their places.
 /// </summary>
 /// <param name="connect">Opens a connection, or throws a <see cref="DatabaseException"/>.</param>
-/// <param name="overdue">Looks after all sessions.</param>
+/// <param name="overdue">Monitors all sessions.</param>
 /// <param name="most">How many there may be.</param>
-/// <param name="idleLifetime">How long those may be idle that nobody needs.</param>
+/// <param name="idleLifetime">How long a surplus session may be idle.</param>
 internal sealed class PostgresSessions(
     Func<CancellationToken, Task<NpgsqlConnection>> connect, OverdueStatements overdue, int most, TimeSpan idleLifetime)
 {
@@ -20,7 +20,7 @@ internal sealed class PostgresSessions(
     private readonly Turns _places = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Turns _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously); // one for each session that is idle
     private readonly Lock _lock = new();
-    private readonly List<PostgresSession> _idle = []; // the last one used is the next: its process at the server has all it needs at hand
+    private readonly List<PostgresSession> _idle = []; // a stack: the server process of the last one used has warm caches
     private int _clearings;
     private long _refused; // when the server allowed no more
 

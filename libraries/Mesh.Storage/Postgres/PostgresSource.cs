@@ -5,11 +5,11 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Connections to the primary among some servers: a pool for each. Each connection has the settings that Mesh's statements need.</summary>
 internal sealed class PostgresSource : IAsyncDisposable
 {
-    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1); // so that Npgsql, which knows more, is the first to say what is wrong
+    private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1); // so that Npgsql times out first, with a more precise error
 
     private readonly NpgsqlMultiHostDataSource[] _servers; // one each: several would be left to Npgsql, which begins with the first one every time
     private readonly TargetSessionAttributes _target;
-    private int _next; // the server to begin with: the last one that was of use, or the one after that which was not
+    private int _next; // the server to try first: the last that worked, or the one after the last that failed
     private volatile bool _isPooled;
 
     /// <param name="settings">See <see cref="PostgresConnectionString"/>.</param>
@@ -23,8 +23,8 @@ internal sealed class PostgresSource : IAsyncDisposable
     }
 
     /// <summary>
-    /// The database, once it was opened. Connections to any other are refused from then on: one that was dropped and made anew has none of the keys, and
-    /// they would silently begin again.
+    /// The database, once it was opened. Connections to any other are refused from then on: one that was dropped and recreated has none of
+    /// the keys, and they would silently begin again.
     /// </summary>
     public DatabaseId? Database { get; set; }
 
@@ -32,7 +32,7 @@ internal sealed class PostgresSource : IAsyncDisposable
     public TimeSpan Limit { get; }
 
     /// <summary>
-    /// Whether a pooler stands between, as far as the connections show that were opened: then each transaction may reach another process of the server.
+    /// Whether the connections opened so far lead through a pooler: then each transaction may reach another process of the server.
     /// </summary>
     public bool IsPooled => _isPooled;
 
@@ -54,7 +54,7 @@ internal sealed class PostgresSource : IAsyncDisposable
             }
             catch (Exception failure) when (failure is NpgsqlException or TimeoutException or OperationCanceledException)
             {
-                Volatile.Write(ref _next, (server + 1) % _servers.Length); // also if whoever asks has no more time
+                Volatile.Write(ref _next, (server + 1) % _servers.Length); // also if the caller has timed out
                 cancellation.ThrowIfCancellationRequested();
                 failures.Add(failure);
             }
@@ -120,7 +120,9 @@ internal sealed class PostgresSource : IAsyncDisposable
         }
     }
 
-    /// <summary>Gives a connection its settings. A pooler has a number of its own for it, and its connections are also those of others.</summary>
+    /// <summary>
+    /// Applies the settings to a connection. A pooler reports a process id of its own, and shares its connections with other clients.
+    /// </summary>
     private async Task SetAsync(NpgsqlConnection connection)
     {
         await using var command = new NpgsqlCommand(PostgresStatements.SettingsOfConnection(connection.ProcessID), connection);

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>What is done with the tables. Each is one transaction in one message, so that a node that freezes leaves no lock behind.</summary>
+/// <summary>The SQL statements. Each is one transaction in one message, so that a node that freezes leaves no lock behind.</summary>
 internal static class PostgresStatements
 {
     /// <summary>
@@ -29,8 +29,8 @@ internal static class PostgresStatements
         $"select exists (select from pg_stat_activity where wait_event = 'SyncRep' and state_change < clock_timestamp() - interval '{time.TotalSeconds} s')");
 
     /// <summary>
-    /// The settings for a connection. Returns whether it leads to another process than the one that was named when it was opened: then a pooler stands
-    /// between, and the settings end with this statement, since others use the pooler's connections, too.
+    /// The settings for a connection. Returns whether it leads to another process than the one that was named when it was opened: then a
+    /// pooler is in between, and the settings end with this statement, since others use the pooler's connections, too.
     /// </summary>
     /// <param name="processId">The process that was named.</param>
     public static string SettingsOfConnection(int processId) =>
@@ -80,7 +80,7 @@ internal static class PostgresStatements
         update mesh_state set claim = claim where service = '' and key = ''
         """;
 
-    /// <summary>Stores the replies of what won.</summary>
+    /// <summary>Stores the replies of the commits that succeeded.</summary>
     private const string Replies = """
         , kept as (
           insert into mesh_reply (id, slot, digest, answer)
@@ -88,7 +88,7 @@ internal static class PostgresStatements
         )
         """;
 
-    /// <summary>Stores those for longer whose request may come again at any time.</summary>
+    /// <summary>Stores the replies that are kept longer, because their request may be repeated at any time.</summary>
     private const string Answers = """
         , answered as (
           insert into mesh_answer (id, digest, answer, message, origin)
@@ -105,7 +105,7 @@ internal static class PostgresStatements
         union all select digest, answer from mesh_answer where id = $1 limit 1
         """;
 
-    /// <summary>Stores the rest of commits whose state is stored, where a test wants to see what comes of two transactions.</summary>
+    /// <summary>Stores the rest of commits whose state is stored, for tests of what happens with two transactions.</summary>
     public static string CommitRest(StoreSafeguards safeguards) => $"""
         with won as (select id, digest, answer, n from unnest($9, $10, $11) with ordinality as i(id, digest, answer, n)){Replies}{Messages(safeguards)}
         select n from won
@@ -120,7 +120,7 @@ internal static class PostgresStatements
     /// has few rows. A connection keeps that plan until the table is analyzed again: up to a minute in which each commit reads all that was stored since.
     /// </remarks>
     /// <param name="safeguards">What keeps them right.</param>
-    /// <param name="group">What the group has: the less, the less PostgreSQL has to prepare each time.</param>
+    /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
     /// <param name="hasOlder">Whether the replies of older nodes count.</param>
     public static string Commit(StoreSafeguards safeguards, CommitGroup group, bool hasOlder)
     {
@@ -169,7 +169,7 @@ internal static class PostgresStatements
         """;
 }
 
-/// <summary>What a group of commits has.</summary>
+/// <summary>The contents of a group of commits.</summary>
 internal enum CommitGroup
 {
     /// <summary>One commit, without messages: then each parameter is a value, not an array.</summary>

@@ -8,13 +8,13 @@ namespace Mesh.Storage.Sqlite;
 /// ends.
 /// </summary>
 /// <remarks>
-/// SQLite coordinates processes by memory that they share, which two machines can't, even if both see the same files. So the lock file names the
-/// machine. Whoever finds the file unused writes it; whoever uses the directory keeps it from being written. Mesh 0.6.0 locks the file for one
-/// process.
+/// SQLite coordinates processes by memory that they share, which two machines can't, even if both see the same files. So the lock file
+/// names the machine. A process that finds the file unused writes it; each process that uses the directory blocks writes to it. Mesh 0.6.0
+/// locks the file for one process.
 /// </remarks>
 internal sealed class DirectoryLock : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1); // for those who write the file, which takes a moment
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1); // for a process that is writing the file, which takes a moment
 
     private const int MostTries = 100;
 
@@ -25,10 +25,10 @@ internal sealed class DirectoryLock : IDisposable
 
     private DirectoryLock(FileStream file, string id) => (_lock, Id) = (file, id);
 
-    /// <summary>Known only to processes that use the directory at the same time: another one each time that nobody has used it.</summary>
+    /// <summary>Known only to processes that use the directory at the same time; it changes whenever the directory was unused.</summary>
     public string Id { get; }
 
-    /// <summary>Takes part in a directory, which is made if it is missing.</summary>
+    /// <summary>Takes a shared lock on a directory, which is created if it is missing.</summary>
     /// <exception cref="StoreRefusedException">It can't be written, or those who use it don't share it with this process.</exception>
     public static DirectoryLock Take(string directory)
     {
@@ -100,7 +100,7 @@ internal sealed class DirectoryLock : IDisposable
         }
         catch (IOException) when (File.Exists(file))
         {
-            return false; // somebody is writing it, or has it for himself
+            return false; // another process is writing it, or holds it exclusively
         }
 
         using var reader = new StreamReader(shared, leaveOpen: true);

@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>Tells the machines apart whose processes can share memory.</summary>
+/// <summary>Identifies the machine: only processes of one machine can share memory.</summary>
 internal static class Machine
 {
     private const string BootId = "/proc/sys/kernel/random/boot_id";

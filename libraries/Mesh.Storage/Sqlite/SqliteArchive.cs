@@ -4,7 +4,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>What operators do with an SQLite file.</summary>
+/// <summary>The operator functions for an SQLite file.</summary>
 /// <param name="file">The file.</param>
 /// <param name="writer">The connection that writes.</param>
 /// <param name="reader">A connection for short reads.</param>
@@ -140,7 +140,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         }
     }
 
-    /// <summary>Keys that have messages and no row come as well: who imports them replaces their messages.</summary>
+    /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
     private static (string Sql, Func<SqliteDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
         ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} from mesh_state s where {filter} order by service, key", ReadKey),

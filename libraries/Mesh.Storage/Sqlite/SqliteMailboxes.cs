@@ -5,7 +5,7 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>Messages in SQLite, and the search for keys that have something to do.</summary>
 internal static class SqliteMailboxes
 {
-    /// <summary>Returns what a mailbox has for now, and counts each message as begun.</summary>
+    /// <summary>Returns the messages that are ready in a mailbox, and counts each message as begun.</summary>
     public static List<StoredMessage> Take(SqliteSession session, DurableKey mailbox, DateTimeOffset now)
     {
         var messages = session.All(
@@ -29,7 +29,7 @@ internal static class SqliteMailboxes
         return messages;
     }
 
-    /// <summary>Sets a message aside.</summary>
+    /// <summary>Postpones or parks a message.</summary>
     /// <param name="session">The connection.</param>
     /// <param name="name">See <see cref="SqliteStatements.NameOf"/>.</param>
     /// <param name="key">The receiver.</param>

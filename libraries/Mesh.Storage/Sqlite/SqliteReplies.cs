@@ -39,7 +39,7 @@ internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older
         if (older.AreThere != _writesBoth)
         {
             _writesBoth = !_writesBoth;
-            if (_writesBoth) // they know no others
+            if (_writesBoth) // older nodes read only their own tables
             {
                 session.Execute($"""
                     insert into mesh_reply_{First(session, OldSlot)}
@@ -69,7 +69,7 @@ internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older
     public static int Check(SqliteSession session) => session.Execute(
         $"insert into mesh_reply_{3 + (PeriodOf(session) % 3)} (id, digest, answer) values ($0, 0, x'')", Bytes(Guid.NewGuid()));
 
-    /// <summary>Notes whose a reminder is.</summary>
+    /// <summary>Records the key of a reminder.</summary>
     public static int NoteReminder(SqliteSession session, Guid id, DurableKey key, string mark) => session.Execute(
         "insert into mesh_origin (id, service, key, mark) values ($0, $1, $2, $3) on conflict do nothing", Bytes(id), key.Service, key.Key, mark);
 
@@ -107,7 +107,7 @@ internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older
         return period;
     }
 
-    /// <summary>As the databases of all builds have an id.</summary>
+    /// <summary>Encodes an id as all builds store it.</summary>
     public static byte[]? Bytes(Guid? id) => id?.ToByteArray(bigEndian: true);
 
     private static long PeriodOf(SqliteSession session) => First(session, "period from mesh_schema");

@@ -99,7 +99,7 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
         }
 
         connection.Dispose();
-        _turn.Release(); // who comes later hears that the connection is closed
+        _turn.Release(); // later callers find the connection closed
     }
 
     /// <summary>Runs a transaction, unless another process has one that writes.</summary>
@@ -139,7 +139,7 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
         }
     }
 
-    /// <summary>Without <see cref="SqliteCommand"/>, which looks again only after 150 ms.</summary>
+    /// <summary>Without <see cref="SqliteCommand"/>, which retries only after 150 ms.</summary>
     private bool TryBegin()
     {
         var code = raw.sqlite3_exec(connection.Handle, "begin immediate");

@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>What is done with the tables. JSON goes in and out as UTF-8, so that nobody converts it.</summary>
+/// <summary>The SQL statements. JSON goes in and out as UTF-8, so that it needs no conversion.</summary>
 internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies replies)
 {
     /// <summary>Which message is meant: parameters 0 to 3 are its number, its id, and its receiver.</summary>
@@ -49,7 +49,7 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
         "delete from mesh_state where service = $0 and key = $1 and claim = $2 and state is null and reminders is null and wake is null",
         key.Service, key.Key, claim);
 
-    /// <summary>Lets the disk have all commits; it may be that a reader delays that until the next time.</summary>
+    /// <summary>Flushes all commits to disk; a reader may delay that until the next time.</summary>
     public static bool SyncAll(SqliteSession session) => session.First("pragma wal_checkpoint(passive)", row => row.GetInt64(0) == 0);
 
     /// <summary>Stores what belongs to a commit whose state is stored, and returns true.</summary>

@@ -1,6 +1,6 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>Where programs of Mesh keep their files when nobody says so.</summary>
+/// <summary>The default directory for the files of Mesh's programs.</summary>
 internal static class StateDirectory
 {
     /// <summary>

@@ -1,6 +1,9 @@
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>Decides which commits wait until the disk has them, with all before them. Any other outlives its process, but not the machine.</summary>
+/// <summary>
+/// Decides which commits wait for a flush to disk, which covers all earlier ones. Any other survives a crash of its process, but not of the
+/// machine.
+/// </summary>
 /// <param name="isStrict">Whether all do; otherwise one a second.</param>
 internal sealed class SyncRule(bool isStrict)
 {

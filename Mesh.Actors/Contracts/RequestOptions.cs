@@ -36,7 +36,7 @@ public readonly record struct RequestOptions
     internal TimeSpan? CallersTimeLeft { get; init; }
 
     /// <summary>Whether Mesh itself sends the request: then it counts in no statistics of callers.</summary>
-    internal bool IsOfMesh { get; init; }
+    internal bool IsSystemRequest { get; init; }
 
     /// <summary>The request on whose behalf this one is sent, if that may be retried; null for none.</summary>
     internal CallingRequest? Caller { get; init; }

@@ -18,8 +18,8 @@ public sealed partial class MeshBuilder
     /// <remarks>
     /// <para>
     /// It counts for arguments and results of typed services, between nodes and over HTTP, for stored state, messages and reminders, and for the
-    /// OpenAPI document. So all nodes and callers of a contract need the same, and so does whoever reads what is stored: put it into a method
-    /// beside the contract, and call that everywhere.
+    /// OpenAPI document. So all nodes and callers of a contract need the same, and so does each program that reads what is stored:
+    /// put it into a method beside the contract, and call that everywhere.
     /// </para>
     /// <para>
     /// Not for the application's own endpoints, for which ASP.NET Core has <c>ConfigureHttpJsonOptions</c>.

@@ -273,7 +273,7 @@ public static class MeshHosting
         }
     }
 
-    /// <summary>Drains the node before Akka begins to leave the cluster, whoever requested the shutdown.</summary>
+    /// <summary>Drains the node before Akka begins to leave the cluster, whatever caused the shutdown.</summary>
     private static void DrainBeforeLeaving(CoordinatedShutdown shutdown, MeshRuntime runtime) => shutdown.AddTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind,
         "mesh-drain",

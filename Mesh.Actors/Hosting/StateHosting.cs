@@ -76,14 +76,14 @@ internal static class StateHosting
     }
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
-    private static LookAtMail NotifierOf(RequestRouter router, RequestLimits limits)
+    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits)
     {
         var options = new RequestOptions
         {
             Deadline = NotifyDeadline < limits.MaxDeadline ? NotifyDeadline : limits.MaxDeadline,
             Idempotent = true,
             IsReadOnly = true,
-            IsOfMesh = true,
+            IsSystemRequest = true,
         };
         return async key => await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
     }

@@ -24,12 +24,12 @@ internal sealed class Delivery(
     /// <param name="request">The request.</param>
     /// <param name="answer">The node's answer.</param>
     /// <param name="ended">The batch that completes the request if it ends well; null to complete it at once.</param>
-    /// <param name="goesOnHere">Whether the caller of a request that ends well may resume on this thread.</param>
-    public void Answered(PendingRequest request, in AttemptReply answer, ReplyBatch? ended = null, bool goesOnHere = false)
+    /// <param name="resumesInline">Whether the caller of a request that ends well may resume on this thread.</param>
+    public void Answered(PendingRequest request, in AttemptReply answer, ReplyBatch? ended = null, bool resumesInline = false)
     {
         if (answer.Outcome is Outcome.Replied or Outcome.Refused)
         {
-            request.Complete(RequestResults.Answered(request, answer), ended, goesOnHere); // the usual case
+            request.Complete(RequestResults.Answered(request, answer), ended, resumesInline); // the usual case
             return;
         }
 
@@ -163,10 +163,10 @@ internal sealed class Delivery(
                 break;
             case NextStep.Retry:
                 request.Retry!.Retries++;
-                waiting.Enter(request, request.Retry.NotBefore, wakesOnNews: false);
+                waiting.Enter(request, request.Retry.NotBefore, wakesOnRouteChange: false);
                 break;
             default:
-                waiting.Enter(request, NextAttemptAt(++request.EnsureRetryState().Waits), wakesOnNews: true);
+                waiting.Enter(request, NextAttemptAt(++request.EnsureRetryState().Waits), wakesOnRouteChange: true);
                 break;
         }
     }

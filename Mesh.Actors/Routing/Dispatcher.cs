@@ -9,7 +9,7 @@ namespace Mesh.Routing;
 /// </summary>
 internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, DecisionLog decisions)
 {
-    private static readonly TimeSpan OwnerLook = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan OwnerRecheckInterval = TimeSpan.FromMilliseconds(100);
 
     private RouteTable _routes = RouteTable.Empty;
 
@@ -74,7 +74,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             if (result == SendResult.Dialling || routes.IsStrictFor(request.Key))
             {
                 // A change of the node or of the ring wakes it earlier; this is for a change that came just before it began to wait.
-                waiting.Enter(request, clock.Monotonic() + OwnerLook, wakesOnNews: true);
+                waiting.Enter(request, clock.Monotonic() + OwnerRecheckInterval, wakesOnRouteChange: true);
                 return;
             }
 

@@ -135,14 +135,14 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>Completes the request. Only for its owner.</summary>
     /// <param name="result">The caller's result.</param>
     /// <param name="batch">Resumes the caller together with others; null to resume it on the thread pool.</param>
-    /// <param name="goesOnHere">Whether the caller may resume on this thread.</param>
-    public void Complete(in RequestResult result, ReplyBatch? batch = null, bool goesOnHere = false)
+    /// <param name="resumesInline">Whether the caller may resume on this thread.</param>
+    public void Complete(in RequestResult result, ReplyBatch? batch = null, bool resumesInline = false)
     {
         Retry?.Budget?.Release();
         _result = result;
         Count(result);
         Trace?.End(result);
-        if (goesOnHere || IsOnCallersThread)
+        if (resumesInline || IsOnCallersThread)
         {
             Execute(); // on its own thread the caller is still in SendAsync, and finds the result when it returns
         }

@@ -150,8 +150,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             routes!.IsStrictFor(key),
             caller?.NextId(service, key, payload.Span) ?? options.RequestId,
             holdsCaller,
-            Calls: options.IsOfMesh ? Uncounted : routes.Calls,
-            IsPart: options.IsOfMesh,
+            Calls: options.IsSystemRequest ? Uncounted : routes.Calls,
+            IsPart: options.IsSystemRequest,
             Trace: TraceOf(service, trace),
             Chain: chain,
             IsReadOnly: options.IsReadOnly,
@@ -169,12 +169,12 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     public void Reply(ulong id, in AttemptReply answer) => Reply(id, answer, ended: null);
 
     /// <inheritdoc/>
-    public void ReplyAtEnd(ulong id, in AttemptReply answer) => Reply(id, answer, ended: null, goesOnHere: true);
+    public void ReplyAtEnd(ulong id, in AttemptReply answer) => Reply(id, answer, ended: null, resumesInline: true);
 
     /// <inheritdoc/>
-    public void Reply(ulong id, in AttemptReply answer, ReplyBatch? ended) => Reply(id, answer, ended, goesOnHere: false);
+    public void Reply(ulong id, in AttemptReply answer, ReplyBatch? ended) => Reply(id, answer, ended, resumesInline: false);
 
-    private void Reply(ulong id, in AttemptReply answer, ReplyBatch? ended, bool goesOnHere)
+    private void Reply(ulong id, in AttemptReply answer, ReplyBatch? ended, bool resumesInline)
     {
         if (!_requests.TryClaim(id, out var request))
         {
@@ -184,7 +184,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         request.Trace?.EndAttempt(answer);
         request.EndAttempt(
             LoadOutcomes.Of(answer), request.Load is { NeedsTime: true } ? _clock.Monotonic() : default);
-        _delivery.Answered(request, answer, ended, goesOnHere);
+        _delivery.Answered(request, answer, ended, resumesInline);
     }
 
     /// <inheritdoc cref="RequestSweeps.OnConnectionLost"/>

@@ -12,7 +12,7 @@ namespace Mesh.Routing;
 /// <param name="clock">For deadlines and backoff.</param>
 internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
-    private int _looking; // 1 while a thread scans for overdue requests
+    private int _scanning; // 1 while a thread scans for overdue requests
 
     /// <summary>
     /// Handles the requests that were in flight on a lost connection. A request that was certainly not sent, or that may run twice, goes
@@ -42,7 +42,7 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiti
         {
             requests.ForEachInFlight(this, static (request, generation, sweeps) =>
             {
-                if (sweeps.IsWaiting(request) && request.Retry is { WakesOnNews: true })
+                if (sweeps.IsWaiting(request) && request.Retry is { WakesOnRouteChange: true })
                 {
                     sweeps.SendWaiting(request, generation);
                 }
@@ -53,16 +53,16 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiti
     /// <summary>Ends requests that are past their deadline or cancelled, and sends those whose backoff is over. Called every few milliseconds.</summary>
     public void EndOverdue()
     {
-        if (Interlocked.Exchange(ref _looking, 1) != 0)
+        if (Interlocked.Exchange(ref _scanning, 1) != 0)
         {
             return; // the previous call has not finished
         }
 
         requests.ForEachInFlight(
             (Sweeps: this, Now: clock.Monotonic()),
-            static (request, generation, state) => state.Sweeps.Look(request, generation, state.Now));
+            static (request, generation, state) => state.Sweeps.Check(request, generation, state.Now));
         delivery.Budgets.Publish();
-        Volatile.Write(ref _looking, 0);
+        Volatile.Write(ref _scanning, 0);
     }
 
     /// <summary>Ends all of them, because this node stops.</summary>
@@ -98,7 +98,7 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiti
         }
     }
 
-    private void Look(PendingRequest request, long generation, TimeSpan now)
+    private void Check(PendingRequest request, long generation, TimeSpan now)
     {
         delivery.Budgets.Count(request.Service);
         if (request.Deadline <= now)

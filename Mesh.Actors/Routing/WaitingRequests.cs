@@ -28,13 +28,13 @@ internal sealed class WaitingRequests : IPeer
     /// <summary>Lets a request wait. Only its owner may call this, and must not touch the request afterwards.</summary>
     /// <param name="request">The request.</param>
     /// <param name="notBefore">When it is sent again at the latest; its deadline may be earlier.</param>
-    /// <param name="wakesOnNews">Whether a change of routes or links may end the wait early.</param>
-    public void Enter(PendingRequest request, TimeSpan notBefore, bool wakesOnNews)
+    /// <param name="wakesOnRouteChange">Whether a change of routes or links may end the wait early.</param>
+    public void Enter(PendingRequest request, TimeSpan notBefore, bool wakesOnRouteChange)
     {
         var retryState = request.EnsureRetryState();
         retryState.Node = request.Peer is null or WaitingRequests ? retryState.Node : request.Peer.Name;
         retryState.NotBefore = notBefore;
-        retryState.WakesOnNews = wakesOnNews;
+        retryState.WakesOnRouteChange = wakesOnRouteChange;
         request.Peer = this;
         TrySend(request);
     }

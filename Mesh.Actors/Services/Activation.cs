@@ -65,10 +65,10 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
     /// <summary>Adds a call.</summary>
     /// <param name="call">The call.</param>
-    /// <param name="isCrowded">Whether <see cref="Sweep"/> must be called from here on, because a call waits.</param>
-    public Entry TryEnter(KeyedCall call, out bool isCrowded)
+    /// <param name="needsSweep">Whether <see cref="Sweep"/> must be called from here on, because a call waits.</param>
+    public Entry TryEnter(KeyedCall call, out bool needsSweep)
     {
-        isCrowded = false;
+        needsSweep = false;
         using (_gate.Enter())
         {
             if (_isClosed)
@@ -88,7 +88,7 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
             }
 
             Append(call);
-            isCrowded = !_isWatched;
+            needsSweep = !_isWatched;
             _isWatched = true;
             return Entry.Waits;
         }

@@ -9,9 +9,9 @@ namespace Mesh.Services;
 /// <param name="request">The request.</param>
 /// <param name="host">The host of its service.</param>
 /// <param name="activation">The key, which the request has entered.</param>
-/// <param name="isSecond">Whether an actor of the key stopped before it reached this request.</param>
+/// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
 /// <param name="isReader">Whether the call is read-only, and interleaves with others.</param>
-internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host, Activation activation, bool isSecond = false, bool isReader = false)
+internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host, Activation activation, bool isRedelivery = false, bool isReader = false)
     : IConfirmedWork
 {
     /// <summary>How many calls a thread of the pool runs one after the other before others get their turn.</summary>
@@ -40,7 +40,7 @@ internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host,
 
     public bool IsReader => isReader;
 
-    public bool IsSecond => isSecond;
+    public bool IsRedelivery => isRedelivery;
 
     /// <summary>When its last caller stops waiting, as monotonic time.</summary>
     public TimeSpan Deadline => _tracked?.Deadline ?? request.WaitedForUntil;

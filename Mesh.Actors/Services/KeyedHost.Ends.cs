@@ -63,13 +63,13 @@ internal sealed partial class KeyedHost
     /// <summary>Sends a request that its key's actor has not reached to the next one, once.</summary>
     public void SendAgain(KeyedCall call)
     {
-        if (call.IsSecond)
+        if (call.IsRedelivery)
         {
             GiveUp(call);
         }
         else if (Owner is { } owner)
         {
-            owner.Tell(new KeyedServiceActor.Activate(call.Request, IsSecond: true), ActorRefs.NoSender);
+            owner.Tell(new KeyedServiceActor.Activate(call.Request, IsRedelivery: true), ActorRefs.NoSender);
         }
         else
         {

@@ -144,18 +144,18 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>Passes the request to its key, or answers it if too many wait there; false if the key is stopping.</summary>
     /// <param name="activation">The key.</param>
     /// <param name="request">The request.</param>
-    /// <param name="isSecond">Whether an actor of the key stopped before it reached this request.</param>
+    /// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
     /// <param name="runsHere">Whether it may run on this thread, and block it.</param>
-    public bool TryDispatch(Activation activation, in IncomingRequest request, bool isSecond = false, bool runsHere = false)
+    public bool TryDispatch(Activation activation, in IncomingRequest request, bool isRedelivery = false, bool runsHere = false)
     {
         if (activation.Handler.IsReadOnly(request.Payload.Span))
         {
             return TryRead(activation, request, runsHere);
         }
 
-        var call = new KeyedCall(request, this, activation, isSecond);
-        var entry = activation.TryEnter(call, out var isCrowded);
-        if (isCrowded)
+        var call = new KeyedCall(request, this, activation, isRedelivery);
+        var entry = activation.TryEnter(call, out var needsSweep);
+        if (needsSweep)
         {
             _crowded.Enqueue(activation);
         }

@@ -97,7 +97,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         {
             CreateFor(waiting);
         }
-        else if (!_host.TryDispatch(activation, waiting.Request, waiting.IsSecond))
+        else if (!_host.TryDispatch(activation, waiting.Request, waiting.IsRedelivery))
         {
             WaitForStop(Leave(activation), waiting); // it closed itself, and its Stopped is on its way
         }
@@ -128,7 +128,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
             LogIfStandIn(activation);
         }
 
-        _host.TryDispatch(activation, waiting.Request, waiting.IsSecond);
+        _host.TryDispatch(activation, waiting.Request, waiting.IsRedelivery);
     }
 
     private void OnStopIdle()
@@ -224,8 +224,8 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     /// <summary>A request whose key was not active when it arrived.</summary>
     /// <param name="Request">The request.</param>
-    /// <param name="IsSecond">Whether an actor of the key stopped before it reached the request.</param>
-    internal sealed record Activate(IncomingRequest Request, bool IsSecond = false) : INoSerializationVerificationNeeded;
+    /// <param name="IsRedelivery">Whether an actor of the key stopped before it reached the request.</param>
+    internal sealed record Activate(IncomingRequest Request, bool IsRedelivery = false) : INoSerializationVerificationNeeded;
 
     /// <summary>Says that a key is not active any more.</summary>
     internal sealed record Stopped(Activation Activation) : INoSerializationVerificationNeeded;

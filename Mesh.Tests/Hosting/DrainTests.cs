@@ -73,7 +73,7 @@ public sealed class DrainTests
         Accept(1);
         var drain = NewDrain();
         var drained = drain.RunAsync("asked to stop");
-        Assert.Equal("1 request (s 1)", drain.Left);
+        Assert.Equal("1 request (s 1)", drain.RemainingWork);
         _clock.Advance(Options.Announce);
         await Eventually.Async(() => IsRefused(), () => "taken", TimeSpan.FromSeconds(20));
         _clock.Advance(Options.Timeout);

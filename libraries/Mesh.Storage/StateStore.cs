@@ -22,7 +22,7 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _claims;
     private readonly GroupRunner _commits;
     private readonly GroupRunner _takes;
-    private readonly Turns _readers;
+    private readonly FifoSemaphore _readers;
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
@@ -32,7 +32,7 @@ internal sealed class StateStore : IAsyncDisposable
     private StateStore(IStateDatabase database, StoreOptions options)
     {
         (_database, _options) = (database, options);
-        _readers = NewTurns(Readers);
+        _readers = NewSemaphore(Readers);
         _claims = new GroupRunner(group => ClaimEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(group => CommitEntry.RunAsync(database, group, options.Together), database.Writers, options.MaxWaiting, options.Clock);
         _takes = new GroupRunner(
@@ -71,7 +71,7 @@ internal sealed class StateStore : IAsyncDisposable
     }
 
     /// <summary>Creates a semaphore that resumes callers as the store does.</summary>
-    public Turns NewTurns(int places) => new(places, _options.Resumption);
+    public FifoSemaphore NewSemaphore(int places) => new(places, _options.Resumption);
 
     /// <inheritdoc cref="StoreOptions.Resumption"/>
     public TaskCreationOptions Resumption => _options.Resumption;

@@ -15,9 +15,11 @@ internal static partial class AuditLog
     public static partial void AuditedFailure(
         this ILogger log, long id, string who, string role, string command, string outcome, string detail, string others);
 
+    /// <summary>The audit file can't be written at startup, so every audited command will be refused.</summary>
     [LoggerMessage(2002, LogLevel.Error, "Nothing that is audited can be done on this node: {Fault}")]
     public static partial void NothingAuditable(this ILogger log, string fault);
 
+    /// <summary>A command was refused because its audit entry could not be written.</summary>
     [LoggerMessage(2003, LogLevel.Error, "{Node}: {Who}: {Command}: not done: {Fault}")]
     public static partial void NotDone(this ILogger log, string node, string who, string command, string fault);
 

@@ -96,7 +96,7 @@ internal sealed class DisputeActor : ReceiveActor, IWithTimers
             var lease = _plane.Options.Lease.Duration;
             var lastedFor = _plane.Clock.Monotonic() - dispute.Since;
             var verdict = DisputePolicy.Judge(
-                dispute, evidence.Of(dispute, peer, lastedFor, own, lease, _membersAtJoin?.Contains(peer.Node) == true));
+                dispute, evidence.FactsFor(dispute, peer, lastedFor, own, lease, _membersAtJoin?.Contains(peer.Node) == true));
             var why = DisputeText.Of(verdict.Fault, dispute, peer.Name, own, evidence);
             alarms.Add(new(AlarmKind, peer.Name, [peer.Name], why));
             switch (verdict.Step)

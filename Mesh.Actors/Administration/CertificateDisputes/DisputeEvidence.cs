@@ -25,32 +25,32 @@ internal sealed record DisputeEvidence(
     /// <param name="dispute">The dispute.</param>
     /// <param name="peer">The other member.</param>
     /// <param name="lastedFor">How long the dispute has lasted.</param>
-    /// <param name="own">Validity of this node's certificate.</param>
+    /// <param name="ownValidity">Validity of this node's certificate.</param>
     /// <param name="lease">Duration of a lease.</param>
     /// <param name="joinedLast">Whether the peer was already a member when this node joined.</param>
-    public DisputeFacts Of(
-        CertificateDispute dispute, MeshMember peer, TimeSpan lastedFor, ValidityPeriod own, TimeSpan lease, bool joinedLast) =>
-        new(lastedFor, Now, Clocks, own)
+    public DisputeFacts FactsFor(
+        CertificateDispute dispute, MeshMember peer, TimeSpan lastedFor, ValidityPeriod ownValidity, TimeSpan lease, bool joinedLast) =>
+        new(lastedFor, Now, Clocks, ownValidity)
         {
             Lease = lease,
-            OthersSuffice = Suffice(member => member.Node != View.Self?.Node),
-            SufficesWithoutPeer = Suffice(member => member.Address != dispute.Peer && member.Node != peer.Node),
+            OthersSuffice = HasVoterMajority(member => member.Node != View.Self?.Node),
+            SufficesWithoutPeer = HasVoterMajority(member => member.Address != dispute.Peer && member.Node != peer.Node),
             JoinedLast = joinedLast,
         };
 
     /// <summary>
     /// Whether the counted members include a majority of the voters, without those whose own certificate has expired.
     /// </summary>
-    private bool Suffice(Func<MeshMember, bool> isCounted)
+    private bool HasVoterMajority(Func<MeshMember, bool> isCounted)
     {
-        var ended = Answers
+        var expired = Answers
             .Where(answer => answer.Value?.Terms.Any(term => term.Use == CertificateUse.Node && term.Until < Median) == true)
             .Select(answer => answer.Node)
             .ToHashSet(StringComparer.Ordinal);
         return View.Members.Count(member =>
             member.Status == MemberStatus.Up
             && Voters.IndexOf(member.Address) != Quorum.None
-            && !ended.Contains(member.Name)
+            && !expired.Contains(member.Name)
             && isCounted(member)) >= Voters.Majority;
     }
 }

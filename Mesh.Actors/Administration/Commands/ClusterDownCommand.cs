@@ -20,7 +20,7 @@ internal static class ClusterDownCommand
         ],
         Down);
 
-    public static CommandDefinition OfUnreachable { get; } = new(
+    public static CommandDefinition DownUnreachableDefinition { get; } = new(
         "down-unreachable",
         "Declares all unreachable members dead.",
         [],

@@ -2,7 +2,7 @@ using Mesh.Inspection;
 
 namespace Mesh.Administration;
 
-/// <summary>The <c>cluster</c> palette: membership, as this node knows it from Akka's gossip.</summary>
+/// <summary>The <c>pbm cluster</c> commands: membership, as this node knows it from Akka's gossip.</summary>
 internal static class ClusterPalette
 {
     public static Palette Create() => new("cluster", "The members of the cluster, as this node sees them.",
@@ -14,6 +14,6 @@ internal static class ClusterPalette
         ClusterJoinCommand.Definition,
         ClusterLeaveCommand.Definition,
         ClusterDownCommand.Definition,
-        ClusterDownCommand.OfUnreachable,
+        ClusterDownCommand.DownUnreachableDefinition,
     ]);
 }

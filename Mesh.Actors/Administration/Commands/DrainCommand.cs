@@ -6,7 +6,7 @@ namespace Mesh.Administration;
 /// <summary><c>mesh drain</c>: removes a node from the cluster, and shows the requests that it still has to finish.</summary>
 internal static class DrainCommand
 {
-    private static readonly TimeSpan Progress = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     public static CommandDefinition Definition { get; } = new(
         "drain",
@@ -17,30 +17,30 @@ internal static class DrainCommand
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
-        var own = context.Services.GetRequiredService<IMeshState>().NodeName;
-        return context.Arguments.Value("node") is { } node && node != own ? RunThere(context, own, node) : RunHere(context);
+        var self = context.Services.GetRequiredService<IMeshState>().NodeName;
+        return context.Arguments.Value("node") is { } node && node != self ? DrainPeer(context, self, node) : DrainSelf(context);
     }
 
-    private static async IAsyncEnumerable<Output> RunHere(CommandContext context)
+    private static async IAsyncEnumerable<Output> DrainSelf(CommandContext context)
     {
         var drain = context.Services.GetRequiredService<ManagedNode>().Drain;
         try
         {
             var run = drain.RunAsync($"asked by pbm ({context.Client})");
-            var shown = drain.Left;
+            var shown = drain.RemainingWork;
             yield return $"Draining; under way: {shown}.";
             while (!run.IsCompleted)
             {
-                await Task.WhenAny(run, Task.Delay(Progress, context.Cancellation));
+                await Task.WhenAny(run, Task.Delay(PollInterval, context.Cancellation));
                 context.Cancellation.ThrowIfCancellationRequested();
-                if (!run.IsCompleted && drain.Left is var left && left != shown)
+                if (!run.IsCompleted && drain.RemainingWork is var remaining && remaining != shown)
                 {
-                    shown = left;
-                    yield return $"Under way: {left}.";
+                    shown = remaining;
+                    yield return $"Under way: {remaining}.";
                 }
             }
 
-            yield return $"Drained; under way: {drain.Left}. This node leaves the cluster now.";
+            yield return $"Drained; under way: {drain.RemainingWork}. This node leaves the cluster now.";
         }
         finally
         {
@@ -48,7 +48,7 @@ internal static class DrainCommand
         }
     }
 
-    private static async IAsyncEnumerable<Output> RunThere(CommandContext context, string own, string node)
+    private static async IAsyncEnumerable<Output> DrainPeer(CommandContext context, string self, string node)
     {
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
         var clock = context.Services.GetRequiredService<TimeProvider>();
@@ -58,13 +58,13 @@ internal static class DrainCommand
         }
 
         var answer = await AskAsync(begin: true);
-        var now = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
-        yield return $"Draining {node}; under way: {now.UnderWay}.";
-        while (!now.Done)
+        var status = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
+        yield return $"Draining {node}; under way: {status.UnderWay}.";
+        while (!status.Done)
         {
-            await Task.Delay(Progress, clock, context.Cancellation);
+            await Task.Delay(PollInterval, clock, context.Cancellation);
             answer = await AskAsync(begin: false);
-            if (answer.Value is { Done: false } reply && reply.UnderWay != now.UnderWay)
+            if (answer.Value is { Done: false } reply && reply.UnderWay != status.UnderWay)
             {
                 yield return $"Under way: {reply.UnderWay}.";
             }
@@ -77,14 +77,14 @@ internal static class DrainCommand
                 break; // it has already left
             }
 
-            now = answer.Value ?? now;
+            status = answer.Value ?? status;
         }
 
-        yield return now.Done
-            ? $"Drained; under way: {now.UnderWay}. {node} leaves the cluster now."
+        yield return status.Done
+            ? $"Drained; under way: {status.UnderWay}. {node} leaves the cluster now."
             : $"{node} has left the cluster.";
 
         Task<NodeAnswer<DrainAnswer>> AskAsync(bool begin) =>
-            queryClient.AskAsync(node, NodeQueryKinds.Drain, new DrainQuery(begin, $"{context.Client} through {own}"), context.Cancellation);
+            queryClient.AskAsync(node, NodeQueryKinds.Drain, new DrainQuery(begin, $"{context.Client} through {self}"), context.Cancellation);
     }
 }

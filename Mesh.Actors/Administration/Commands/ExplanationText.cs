@@ -11,19 +11,19 @@ internal static class ExplanationText
     /// <summary>Formats the explanation.</summary>
     /// <param name="route">Input and result of the routing decision.</param>
     /// <param name="observer">The node that explains the route; others may judge their peers differently.</param>
-    /// <param name="words">Which nodes have the same ring.</param>
-    public static IEnumerable<OutputPart> Parts(RouteExplanation route, string observer, RingAgreementText words) =>
+    /// <param name="ringAgreement">Which nodes have the same ring.</param>
+    public static IEnumerable<OutputPart> Parts(RouteExplanation route, string observer, RingAgreementText ringAgreement) =>
     [
         .. LabelledText.Parts("Request", $"{route.Service} / {route.Key}"),
         .. LabelledText.Parts("Goes to", route.Chosen),
         .. LabelledText.Parts("Because", route.Rule),
-        .. LabelledText.Parts("Else to", ElseTo(route)),
+        .. LabelledText.Parts("Else to", Fallbacks(route)),
         .. LabelledText.Parts("Owner", route.Owner),
-        .. LabelledText.Parts("Position", Text(
-            $"{route.Position:x16}, the key's hash: {Around(route.Position):P2} around the ring")),
-        .. LabelledText.Parts("Ring", Text(
+        .. LabelledText.Parts("Position", Invariant(
+            $"{route.Position:x16}, the key's hash: {RingFraction(route.Position):P2} around the ring")),
+        .. LabelledText.Parts("Ring", Invariant(
             $"digest {route.RingDigest:x16}, version {route.RingVersion} here, {Count(route.PreferenceList.Length)}")),
-        .. words.Parts(),
+        .. ringAgreement.Parts(),
         .. LabelledText.Parts("Policy", $"{route.Policy}, affinity {route.Affinity}"),
         .. LabelledText.Parts("Seen by", observer),
         Output.LineOf(""),
@@ -31,7 +31,7 @@ internal static class ExplanationText
         .. Notes(route),
     ];
 
-    private static string ElseTo(RouteExplanation route) => route.Next is { } next
+    private static string Fallbacks(RouteExplanation route) => route.Next is { } next
         ? string.Join(", then ", [next, .. route.Then])
         : route.Affinity == "strict"
             ? "nobody: a strict key waits for its owner"
@@ -48,7 +48,7 @@ internal static class ExplanationText
             .. route.PreferenceList.Where(one => one.Draining)
                 .SelectMany(one => LabelledText.Paragraph($"{one.Node} is draining: it takes no new work.", Tone.Doubtful)),
             .. route.PreferenceList.Where(one => one.KeyShare < 1).SelectMany(one => LabelledText.Paragraph(
-                Text($"{one.Node} is new: it gets {one.KeyShare:P0} of its keys by now."), Tone.Doubtful)),
+                Invariant($"{one.Node} is new: it gets {one.KeyShare:P0} of its keys by now."), Tone.Doubtful)),
         ];
         return notes is [] ? [] : [Output.LineOf(""), .. notes];
     }
@@ -64,9 +64,9 @@ internal static class ExplanationText
         _ => $"{candidate.Node} is suspect.",
     };
 
-    private static double Around(ulong position) => position / Math.Pow(2, 64);
+    private static double RingFraction(ulong position) => position / Math.Pow(2, 64);
 
     private static string Count(int nodes) => nodes == 1 ? "1 node" : $"{nodes} nodes";
 
-    private static string Text(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
+    private static string Invariant(FormattableString text) => text.ToString(CultureInfo.InvariantCulture);
 }

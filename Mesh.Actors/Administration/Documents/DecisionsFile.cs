@@ -55,7 +55,7 @@ internal static class DecisionsFile
         decision.Attempt,
         decision.Member < 0 ? null : epoch.Members[decision.Member].Name,
         EnumNames.Of(decision.Rule),
-        decision.Flags.HasFlag(DecisionFlags.Looked),
+        decision.Flags.HasFlag(DecisionFlags.UsedPeerState),
         NamesOf(decision.Tried, epoch),
         NamesOf(decision.Barred, epoch),
         NamesOf(decision.Doubted, epoch),
@@ -132,7 +132,7 @@ internal static class DecisionsFile
                 ? rules[at]
                 : throw new FormatException($"a rule is \"{document.Rule}\", which this node does not know"),
             Flags = (document.Keyed ? DecisionFlags.Keyed : DecisionFlags.None)
-                | (document.Looked ? DecisionFlags.Looked : DecisionFlags.None),
+                | (document.Looked ? DecisionFlags.UsedPeerState : DecisionFlags.None),
         };
     }
 

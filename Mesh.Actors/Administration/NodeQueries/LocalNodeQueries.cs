@@ -48,6 +48,6 @@ internal static class LocalNodeQueries
             action.End("done", "the drain has begun");
         }
 
-        return new(node.Drain.Left, node.Drain.IsDone);
+        return new(node.Drain.RemainingWork, node.Drain.IsDone);
     }
 }

@@ -18,8 +18,8 @@ namespace Mesh.Administration;
 /// {"keys":1,"messages":1}
 /// </code>
 /// <c>answers</c> has what other services have answered to a message that has failed, or to reminders: they get the same answers the next time.
-/// State, reminders and arguments stay as they are stored, but for blanks between values. Members without a value are left out. Whoever reads it
-/// makes <c>wake</c> from the reminders: people may have changed them.
+/// State, reminders and arguments stay as they are stored, but for blanks between values. Members without a value are left out.
+/// The import computes <c>wake</c> from the reminders: an operator may have edited them.
 /// </remarks>
 internal static class StateLine
 {

@@ -11,7 +11,7 @@ internal sealed class HistoryFeature(ManagedNode node) : INodeFeature
     public FeatureActor DescribeActor(FeatureContext context) => new(
         "chronicle", // a documented path
         _ => Props.Create(() => new NodeHistoryActor(
-            node.Context, node.History, node.Plane.Leases, node.Plane.States, node.Router, node.Services, () => node.Drain.Left)))
+            node.Context, node.History, node.Plane.Leases, node.Plane.States, node.Router, node.Services, () => node.Drain.RemainingWork)))
     {
         ReceivesAlarms = true,
     };

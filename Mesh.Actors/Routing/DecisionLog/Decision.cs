@@ -73,6 +73,6 @@ internal enum DecisionFlags : byte
     /// <summary>The request has a key.</summary>
     Keyed = 1,
 
-    /// <summary>See <see cref="Route.Looked"/>.</summary>
-    Looked = 2,
+    /// <summary>See <see cref="Route.UsedPeerState"/>.</summary>
+    UsedPeerState = 2,
 }

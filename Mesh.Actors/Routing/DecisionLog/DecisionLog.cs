@@ -69,7 +69,7 @@ internal sealed class DecisionLog
             Attempt = (byte)Math.Min(request.Attempt, byte.MaxValue),
             Rule = route.Rule,
             Flags = (request.Key is null ? DecisionFlags.None : DecisionFlags.Keyed)
-                | (route.Looked ? DecisionFlags.Looked : DecisionFlags.None),
+                | (route.UsedPeerState ? DecisionFlags.UsedPeerState : DecisionFlags.None),
         };
         decision.Checksum = decision.Sum();
         stripe.Next() = decision;

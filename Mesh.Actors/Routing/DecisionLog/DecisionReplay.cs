@@ -36,7 +36,7 @@ internal sealed class DecisionReplay
     /// </summary>
     public bool CanReplay(in Decision decision) =>
         decision.Rule != RouteRule.StandIn
-        && (_peers.Length <= CandidateSnapshot.MaxMembers || (decision.Flags & DecisionFlags.Looked) == 0);
+        && (_peers.Length <= CandidateSnapshot.MaxMembers || (decision.Flags & DecisionFlags.UsedPeerState) == 0);
 
     /// <summary>Repeats the choice.</summary>
     public Route Choose(in Decision decision)

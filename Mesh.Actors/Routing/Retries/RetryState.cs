@@ -47,7 +47,7 @@ internal sealed class RetryState
     public TimeSpan NotBefore { get; set; }
 
     /// <summary>While the request waits: whether a change of routes or links may end the wait early.</summary>
-    public bool WakesOnNews { get; set; }
+    public bool WakesOnRouteChange { get; set; }
 
     /// <summary>Records that the connection of an attempt that may have run was lost.</summary>
     public void AddLost(IPeer peer) => _lost = _lost.Add(peer);

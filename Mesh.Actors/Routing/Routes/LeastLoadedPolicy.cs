@@ -16,14 +16,14 @@ internal sealed class LeastLoadedPolicy : IRoutePolicy
 
     public Route Choose(in RouteQuery query)
     {
-        var looked = false;
-        var one = MemberDraw.Next(query, 0, except: -1, ref looked);
+        var usedPeerState = false;
+        var one = MemberDraw.Next(query, 0, except: -1, ref usedPeerState);
         if (one < 0)
         {
             return RandomPolicy.FirstUntried(query);
         }
 
-        var other = MemberDraw.Next(query, 1, except: one, ref looked);
-        return new Route(other >= 0 && query.Prefers(other, one) ? other : one, RouteRule.LessLoaded, looked);
+        var other = MemberDraw.Next(query, 1, except: one, ref usedPeerState);
+        return new Route(other >= 0 && query.Prefers(other, one) ? other : one, RouteRule.LessLoaded, usedPeerState);
     }
 }

@@ -9,8 +9,8 @@ internal static class MemberDraw
     /// <param name="query">The query to draw for.</param>
     /// <param name="number">The number of the draw, from 0.</param>
     /// <param name="except">A member to leave out; -1 for none.</param>
-    /// <param name="looked">Set when a member was skipped because of its state.</param>
-    public static int Next(in RouteQuery query, uint number, int except, ref bool looked)
+    /// <param name="usedPeerState">Set when a member was skipped because of its state.</param>
+    public static int Next(in RouteQuery query, uint number, int except, ref bool usedPeerState)
     {
         const uint Tries = 4;
         var weighed = query;
@@ -23,7 +23,7 @@ internal static class MemberDraw
                 return member;
             }
 
-            looked |= member != except;
+            usedPeerState |= member != except;
             weighed = attempt == 0 ? query.WithFailOpen() : weighed;
         }
 

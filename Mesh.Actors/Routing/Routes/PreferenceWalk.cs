@@ -41,7 +41,7 @@ internal static class PreferenceWalk
             }
         }
 
-        return best < 0 ? Route.None : new Route(best, Rule(weighed, list[0], best, fitness, bounded), Looked: true);
+        return best < 0 ? Route.None : new Route(best, Rule(weighed, list[0], best, fitness, bounded), UsedPeerState: true);
     }
 
     private static Fitness FitnessOf(in RouteQuery query, int member, bool bounded) =>

@@ -11,9 +11,9 @@ internal sealed class RandomPolicy : IRoutePolicy
 
     public Route Choose(in RouteQuery query)
     {
-        var looked = false;
-        var member = MemberDraw.Next(query, 0, except: -1, ref looked);
-        return member < 0 ? FirstUntried(query) : new Route(member, RouteRule.Drawn, looked);
+        var usedPeerState = false;
+        var member = MemberDraw.Next(query, 0, except: -1, ref usedPeerState);
+        return member < 0 ? FirstUntried(query) : new Route(member, RouteRule.Drawn, usedPeerState);
     }
 
     /// <summary>Chooses a random untried node, for when all nodes should be avoided.</summary>
@@ -25,7 +25,7 @@ internal sealed class RandomPolicy : IRoutePolicy
             var member = (first + step) % query.Peers.Length;
             if (!query.WasTried(member))
             {
-                return new Route(member, RouteRule.AllSuspect, Looked: true);
+                return new Route(member, RouteRule.AllSuspect, UsedPeerState: true);
             }
         }
 

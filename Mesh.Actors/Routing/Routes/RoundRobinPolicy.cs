@@ -11,8 +11,8 @@ internal sealed class RoundRobinPolicy : IRoutePolicy
     {
         var members = (uint)query.Peers.Length;
         var first = (uint)(query.Position % members);
-        var looked = query.WasTried((int)first) || query.Avoids((int)first);
-        var weighed = looked ? query.WithFailOpen() : query;
+        var usedPeerState = query.WasTried((int)first) || query.Avoids((int)first);
+        var weighed = usedPeerState ? query.WithFailOpen() : query;
         var fallback = -1;
         for (var step = 0u; step < members; step++)
         {
@@ -24,12 +24,12 @@ internal sealed class RoundRobinPolicy : IRoutePolicy
 
             if (!weighed.Avoids(member))
             {
-                return new Route(member, RouteRule.Turn, looked);
+                return new Route(member, RouteRule.Turn, usedPeerState);
             }
 
             fallback = fallback < 0 ? member : fallback;
         }
 
-        return fallback < 0 ? Route.None : new Route(fallback, RouteRule.AllSuspect, Looked: true);
+        return fallback < 0 ? Route.None : new Route(fallback, RouteRule.AllSuspect, UsedPeerState: true);
     }
 }

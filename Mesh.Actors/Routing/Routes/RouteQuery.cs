@@ -129,10 +129,10 @@ internal readonly ref struct RouteQuery(
 /// <summary>The node chosen for a request, with the reason.</summary>
 /// <param name="Member">An index into the ring's members; -1 when no node is left.</param>
 /// <param name="Rule">The rule that chose the node.</param>
-/// <param name="Looked">Whether the choice depends on the state of members, not only on the ring and the number.</param>
-internal readonly record struct Route(int Member, RouteRule Rule, bool Looked = false)
+/// <param name="UsedPeerState">Whether the choice depends on the state of members, not only on the ring and the number.</param>
+internal readonly record struct Route(int Member, RouteRule Rule, bool UsedPeerState = false)
 {
-    public static Route None => new(-1, RouteRule.NobodyLeft, Looked: true);
+    public static Route None => new(-1, RouteRule.NobodyLeft, UsedPeerState: true);
 }
 
 /// <summary>The rules that can choose a node.</summary>

@@ -88,7 +88,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     /// <param name="key">The request's key, or null.</param>
     /// <param name="position">The key's position, or a number that varies.</param>
     /// <param name="tried">Names of the nodes that must not get the request again.</param>
-    /// <param name="snapshot">The state that the choice depends on, if it is marked <see cref="Route.Looked"/>: the same state gives
+    /// <param name="snapshot">The state that the choice depends on, if it is marked <see cref="Route.UsedPeerState"/>: the same state gives
     /// the same choice. Empty on rings of more than <see cref="CandidateSnapshot.MaxMembers"/> members.</param>
     public Route Choose(string? key, ulong position, ReadOnlySpan<string> tried, out CandidateSnapshot snapshot)
     {
@@ -101,10 +101,10 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
         var policy = PolicyFor(key);
         var query = Query(position, tried);
         var route = policy.Choose(query);
-        if (route.Looked && Peers.Length <= CandidateSnapshot.MaxMembers)
+        if (route.UsedPeerState && Peers.Length <= CandidateSnapshot.MaxMembers)
         {
             snapshot = query.TakeSnapshot(policy.NeedsInFlight);
-            route = policy.Choose(query with { Snapshot = new(in snapshot) }) with { Looked = true };
+            route = policy.Choose(query with { Snapshot = new(in snapshot) }) with { UsedPeerState = true };
         }
 
         return route;

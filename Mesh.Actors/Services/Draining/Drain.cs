@@ -16,7 +16,7 @@ internal sealed class Drain(
     private Task? _run;
 
     /// <summary>Describes what waits or runs on this node.</summary>
-    public string Left => DrainPlan.InWords(
+    public string RemainingWork => DrainPlan.InWords(
         [.. services.All.Select(host => (host.Definition.Name, host.Pending))]);
 
     /// <summary>Whether a drain has completed.</summary>
@@ -40,17 +40,17 @@ internal sealed class Drain(
         var began = node.Clock.Monotonic();
         services.IsDraining = true;
         states.Publish(state => state with { Draining = true });
-        node.Log.DrainBegun(why, options.Timeout, Left);
-        using var patience = new CancellationTokenSource(options.Timeout, node.Clock);
+        node.Log.DrainBegun(why, options.Timeout, RemainingWork);
+        using var timeout = new CancellationTokenSource(options.Timeout, node.Clock);
         try
         {
-            await Task.Delay(DrainPlan.Announce(options, isMember()), node.Clock, patience.Token).ConfigureAwait(false);
-            await FinishAsync(patience.Token).ConfigureAwait(false);
+            await Task.Delay(DrainPlan.Announce(options, isMember()), node.Clock, timeout.Token).ConfigureAwait(false);
+            await FinishAsync(timeout.Token).ConfigureAwait(false);
             node.Log.DrainEnded((node.Clock.Monotonic() - began).TotalSeconds);
         }
         catch (OperationCanceledException)
         {
-            node.Log.DrainCutShort(options.Timeout, Left);
+            node.Log.DrainCutShort(options.Timeout, RemainingWork);
             services.Stop();
         }
         catch (Exception fault)
@@ -61,9 +61,9 @@ internal sealed class Drain(
 
     private async Task FinishAsync(CancellationToken cancellation)
     {
-        var patience = Task.Delay(DrainPlan.WaitForOthers(options), node.Clock, cancellation);
+        var othersTimeout = Task.Delay(DrainPlan.WaitForOthers(options), node.Clock, cancellation);
         var others = DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation);
-        await Task.WhenAny(others, patience).ConfigureAwait(false);
+        await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
         await Task.WhenAll(others, DrainAllAsync(DrainPlan.IsLast, cancellation)).ConfigureAwait(false);
     }
 

@@ -9,7 +9,7 @@ internal static class ReplyEntry
     private const int Fixed = 1 + 8 + 1 + 1 + 1 + 4 + 2 + 4;
 
     public static int SizeOf(in AttemptReply answer) =>
-        Fixed + (Math.Min(answer.Detail?.Length ?? 0, ThrownText.MostChars) * 3) + (InParts(answer) ? 0 : answer.Payload.Length);
+        Fixed + (Math.Min(answer.Detail?.Length ?? 0, ThrownText.MaxChars) * 3) + (InParts(answer) ? 0 : answer.Payload.Length);
 
     public static bool InParts(in AttemptReply answer) => answer.Payload.Length > Wire.MaxInline;
 

@@ -7,8 +7,8 @@ namespace Mesh.TypedServices;
 /// <summary>Says which value of some JSON does not fit its type, and what is wanted there.</summary>
 internal static class JsonMisfit
 {
-    private const int MostValueLength = 40;
-    private const int MostNames = 8;
+    private const int MaxValueLength = 40;
+    private const int MaxNames = 8;
 
     /// <summary>Returns a sentence such as <c>status is "Paused"; Ready or Running is wanted.</c></summary>
     /// <param name="json">The JSON.</param>
@@ -92,12 +92,12 @@ internal static class JsonMisfit
         }
 
         var names = Enum.GetNames(value);
-        return names.Length > MostNames ? $"a name of {TypeNames.Of(value)}"
+        return names.Length > MaxNames ? $"a name of {TypeNames.Of(value)}"
             : names.Length > 1 ? $"{string.Join(", ", names[..^1])} or {names[^1]}"
             : string.Concat(names);
     }
 
-    private static string Shorten(string value) => value.Length <= MostValueLength ? value : $"{value[..MostValueLength]}…";
+    private static string Shorten(string value) => value.Length <= MaxValueLength ? value : $"{value[..MaxValueLength]}…";
 
     private static string Brief(Exception fault) => fault.Message.Split(" Path:")[0].Split(" LineNumber:")[0];
 }

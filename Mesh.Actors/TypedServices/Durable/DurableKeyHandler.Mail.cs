@@ -94,7 +94,7 @@ internal sealed partial class DurableKeyHandler<TState>
         {
             var tries = _taken.TriesOf(message);
             var step = MailRules.Judge(tries.Failures, tries.UnknownEnds);
-            if (ran > 0 && (run.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MostSentBytes))
+            if (ran > 0 && (run.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MaxSentBytes))
             {
                 break;
             }
@@ -241,7 +241,7 @@ internal sealed partial class DurableKeyHandler<TState>
     {
         using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
         var toOthers = changes.Sent.Where(message => message.To != key);
-        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MostWaitingForMail, deadline.Token).ConfigureAwait(false) is not { } full)
+        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MailboxLimitForMail, deadline.Token).ConfigureAwait(false) is not { } full)
         {
             return await CommitAsync(before, changes, answer: null, deadline.Token).ConfigureAwait(false);
         }

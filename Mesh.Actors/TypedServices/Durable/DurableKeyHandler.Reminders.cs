@@ -93,7 +93,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
 
         store.Log.Of($"{key.Service} {reminder.Method}")
-            .ReminderFailed(fault.Value.Exception, key.Service, reminder.Method, begun.Wake - now, fault.Value.Why);
+            .ReminderFailed(fault.Value.Exception, key.Service, reminder.Method, begun.NextAttemptAt - now, fault.Value.Why);
         return (await ReplaceAsync(before, name, begun with { UnknownEnds = 0 }).ConfigureAwait(false)).Result;
     }
 

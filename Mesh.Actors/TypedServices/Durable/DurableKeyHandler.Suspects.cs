@@ -17,7 +17,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
 
         // The sweep brings the key back to such a message, since it is due. A reminder becomes a message in order to be parked.
-        if (tries.UnknownEnds >= MailRules.MostUnknownEnds && ParkedReminder.CalledOf(message.Body) is null
+        if (tries.UnknownEnds >= MailRules.MaxUnknownEnds && ParkedReminder.CalledOf(message.Body) is null
             && store.Suspects.MayStillRun(key, message.Name))
         {
             return false;

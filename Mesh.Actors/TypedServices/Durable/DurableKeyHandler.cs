@@ -78,7 +78,7 @@ internal sealed partial class DurableKeyHandler<TState>(
         }
 
         if (changes.Sent.Count > 0
-            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MostWaiting, deadline.Token).ConfigureAwait(false) is { } full)
+            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MailboxLimit, deadline.Token).ConfigureAwait(false) is { } full)
         {
             return Reply.Rejected(Reason.Overloaded, full, RetryAfter);
         }

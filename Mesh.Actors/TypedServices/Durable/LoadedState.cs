@@ -8,19 +8,19 @@ namespace Mesh.TypedServices;
 /// <param name="State">The state.</param>
 /// <param name="Reminders">The reminders.</param>
 /// <param name="Shape">See <see cref="StoredState"/>.</param>
-/// <param name="Look">When it was loaded, or last checked against the store.</param>
-internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreLook Look)
+/// <param name="LastCheck">When it was loaded, or last checked against the store.</param>
+internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreCheck LastCheck)
     where T : class, new()
 {
     /// <summary>Reads what a claim has returned. State that does not fit its type stays as it is, and only a method that reads it fails.</summary>
     /// <param name="key">The key.</param>
     /// <param name="claimed">What the claim has returned.</param>
-    /// <param name="look">The conditions at the time of the claim.</param>
+    /// <param name="check">The conditions at the time of the claim.</param>
     /// <param name="hasNewerNodes">See <see cref="UnknownMembers.Keep"/>.</param>
     /// <param name="json">How the state is stored; null for the default.</param>
     /// <exception cref="IncompatibleStateException">The stored reminders can't be read.</exception>
     public static LoadedState<T> Of(
-        in DurableKey key, ClaimedKey claimed, in StoreLook look, Func<bool> hasNewerNodes, JsonSerializerOptions? json = null)
+        in DurableKey key, ClaimedKey claimed, in StoreCheck check, Func<bool> hasNewerNodes, JsonSerializerOptions? json = null)
     {
         var stored = claimed.Stored;
         return new(
@@ -28,7 +28,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             StateInMemory<T>.Of(key, stored.State, hasNewerNodes, json),
             RemindersOf(key, stored.Reminders),
             stored.Shape,
-            look);
+            check);
     }
 
     /// <summary>Whether nothing is stored.</summary>

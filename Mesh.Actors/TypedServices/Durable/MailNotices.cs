@@ -4,13 +4,13 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>Makes a key check its mailbox, on whichever node it is. Completes when it has, or after a timeout.</summary>
-internal delegate Task LookAtMail(DurableKey key);
+internal delegate Task CheckMailbox(DurableKey key);
 
 /// <summary>
 /// Notifies keys of their mail, many at a time and each once. Notifications that overflow or get lost are left to the next round of the
 /// <see cref="MailSweep"/>. Thread-safe.
 /// </summary>
-internal sealed class MailNotices(LookAtMail look)
+internal sealed class MailNotices(CheckMailbox checkMailbox)
 {
     private const int MaxKeys = 10_000;
     private const int MaxUnderWay = 1_024;
@@ -25,20 +25,20 @@ internal sealed class MailNotices(LookAtMail look)
     {
         foreach (var message in messages)
         {
-            TryAdd(message.To, isNews: true);
+            TryAdd(message.To, isNewMessage: true);
         }
     }
 
     /// <summary>Notifies a key, unless that is under way; false if too many wait.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="isNews">Whether it must be notified again if a notification is under way.</param>
-    public bool TryAdd(DurableKey key, bool isNews)
+    /// <param name="isNewMessage">Whether it must be notified again if a notification is under way.</param>
+    public bool TryAdd(DurableKey key, bool isNewMessage)
     {
         lock (_gate)
         {
             if (_notices.TryGetValue(key, out var notice))
             {
-                _notices[key] = notice == Notice.Waits || !isNews ? notice : Notice.IsLate;
+                _notices[key] = notice == Notice.Waits || !isNewMessage ? notice : Notice.IsLate;
                 return true;
             }
 
@@ -66,7 +66,7 @@ internal sealed class MailNotices(LookAtMail look)
     {
         while (TakeNext() is { } key)
         {
-            await look(key).ConfigureAwait(false);
+            await checkMailbox(key).ConfigureAwait(false);
             lock (_gate)
             {
                 if (_notices.Remove(key, out var notice) && notice == Notice.IsLate)

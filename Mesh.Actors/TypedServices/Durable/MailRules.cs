@@ -18,25 +18,25 @@ internal static class MailRules
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
     /// <summary>The time limit of a whole mailbox turn: one that takes longer hangs.</summary>
-    public static readonly TimeSpan LookTime = TurnTime + LoadTime + CallTime + (2 * StoreTime);
+    public static readonly TimeSpan TurnTimeout = TurnTime + LoadTime + CallTime + (2 * StoreTime);
 
     /// <summary>When messages have sent this many bytes, their changes are committed before the next one begins.</summary>
-    public const int MostSentBytes = 262_144;
+    public const int MaxSentBytes = 262_144;
 
     /// <summary>The mailbox limit, parked messages included, for messages that a caller's request sends.</summary>
-    public const int MostWaiting = 10_000;
+    public const int MailboxLimit = 10_000;
 
     /// <summary>
     /// The mailbox limit for messages that a message or a reminder sends. It is higher, so that two mailboxes which callers have filled
     /// never deadlock.
     /// </summary>
-    public const int MostWaitingForMail = 10 * MostWaiting;
+    public const int MailboxLimitForMail = 10 * MailboxLimit;
 
     /// <summary>How often a message is tried. After that it is parked.</summary>
-    public const int MostTries = 10;
+    public const int MaxTries = 10;
 
     /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
-    public const int MostUnknownEnds = 2;
+    public const int MaxUnknownEnds = 2;
 
     /// <summary>Within this time a live node has stored the outcome of a message that it has begun.</summary>
     public static readonly TimeSpan EndIsKnownAfter = CallTime + StoreTime;
@@ -58,7 +58,7 @@ internal static class MailRules
     /// <param name="failures">How often its method has failed.</param>
     /// <param name="unknownEnds">How often it began without a recorded outcome.</param>
     public static MailStep Judge(int failures, int unknownEnds) =>
-        unknownEnds >= MostUnknownEnds || failures >= MostTries ? MailStep.Park
+        unknownEnds >= MaxUnknownEnds || failures >= MaxTries ? MailStep.Park
         : unknownEnds > 0 ? MailStep.RunAlone
         : MailStep.Run;
 
@@ -68,7 +68,7 @@ internal static class MailRules
     /// <param name="now">The time.</param>
     public static (int Tries, DateTimeOffset? Due) AfterFailure(int tries, bool needsOtherVersion, DateTimeOffset now) =>
         needsOtherVersion ? (tries, now + VersionPause)
-        : tries + 1 >= MostTries ? (tries + 1, null)
+        : tries + 1 >= MaxTries ? (tries + 1, null)
         : (tries + 1, now + Pause(tries));
 
     /// <summary>

@@ -13,8 +13,8 @@ namespace Mesh.TypedServices;
 /// <param name="node">This node.</param>
 /// <param name="services">The services that are stored here.</param>
 /// <param name="view">Returns the members of the cluster.</param>
-/// <param name="look">Wakes a key.</param>
-internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, LookAtMail look) : IDisposable
+/// <param name="checkMailbox">Wakes a key.</param>
+internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, CheckMailbox checkMailbox) : IDisposable
 {
     /// <summary>The longest delay of a reminder on an idle system.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
@@ -27,7 +27,7 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
     private const int RoundsBetweenMail = 4; // a message counts as stranded when two searches have found it
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly MailNotices _notices = new(look); // apart from those for messages that were just sent
+    private readonly MailNotices _notices = new(checkMailbox); // apart from those for messages that were just sent
 
     /// <summary>Begins, once the store is open.</summary>
     public void Start()
@@ -125,7 +125,7 @@ internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList
     }
 
     /// <summary>Wakes keys; false if so many wait that the others have to wait for the next round.</summary>
-    private bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNews: false));
+    private bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNewMessage: false));
 
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
     private sealed class Search

@@ -60,8 +60,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
         try
         {
-            var waiting = await store.CountMailAsync(key, MailRules.MostWaitingForMail, giveUp).ConfigureAwait(false);
-            if (waiting >= MailRules.MostWaiting)
+            var waiting = await store.CountMailAsync(key, MailRules.MailboxLimitForMail, giveUp).ConfigureAwait(false);
+            if (waiting >= MailRules.MailboxLimit)
             {
                 _crowds[key] = new(waiting, now);
             }

@@ -34,7 +34,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
             _next = turn = new MailboxTurn(this, clock);
         }
 
-        served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, clock.Monotonic() + MailRules.LookTime));
+        served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, clock.Monotonic() + MailRules.TurnTimeout));
         return turn.End;
     }
 
@@ -67,7 +67,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
 
         /// <summary>It waits for its turn as long as that takes. From then on its time is limited.</summary>
         public TimeSpan? WaitsUntil =>
-            (Volatile.Read(ref _began) is >= 0 and var began ? new TimeSpan(began) : clock.Monotonic()) + MailRules.LookTime;
+            (Volatile.Read(ref _began) is >= 0 and var began ? new TimeSpan(began) : clock.Monotonic()) + MailRules.TurnTimeout;
 
         public void Begin() => Volatile.Write(ref _began, clock.Monotonic().Ticks);
 

@@ -28,10 +28,10 @@ internal sealed partial class NodeStore
             node.Log.StateInMemory(why);
         }
 
-        for (var patience = FirstTry; options.Kind != StateStoreKind.Memory; patience = LogInterval)
+        for (var timeout = FirstTry; options.Kind != StateStoreKind.Memory; timeout = LogInterval)
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            attempt.CancelAfter(patience);
+            attempt.CancelAfter(timeout);
             try
             {
                 _shared = await JoinAsync(attempt.Token).ConfigureAwait(false);

@@ -11,52 +11,52 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>A key that is read twice within this time is claimed, so that it need not be read again.</summary>
     private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
-    private readonly Turns _turn = store.Store.NewTurns(1); // one claim or commit at a time
+    private readonly FifoSemaphore _turn = store.Store.NewSemaphore(1); // one claim or commit at a time
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
     private ClaimedKey? _unreadable; // the last claim, if it could not be read; guarded by _turn
     private volatile bool _hasCommitted;
     private volatile KeyCommit? _underWay; // the commit in progress, if read-only methods must take it into account
     private long _began; // its start, in monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
-    private long _looks; // number of checks against the store; written under _turn
-    private long _lastLook; // the number of the last check that found memory and store equal
+    private long _checks; // number of checks against the store; written under _turn
+    private long _lastMatchingCheck; // the number of the last check that found memory and store equal
 
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> has to find it out.</summary>
     public LoadedState<T>? Loaded =>
-        IsSettled && _loaded is { } loaded && loaded.Look.HoldsAt(Now) ? loaded : null; // in this order: a commit sets the state before it ends
+        IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(Now) ? loaded : null; // in this order: a commit sets the state before it ends
 
     /// <summary>Whether no commit is under way that others may have seen.</summary>
     private bool IsSettled => _underWay is not { } commit
         || ReadRules.MaySeeStateBefore(commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _began)));
 
-    private StoreLook Now => new(store.Store.LostConnections, served.Epoch);
+    private StoreCheck Now => new(store.Store.LostConnections, served.Epoch);
 
     /// <summary>
     /// Whether a state in memory was the last committed one at some moment since this call. A node whose clock was paused can't know that
     /// by itself.
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded) =>
-        served.NeedsConfirmation && loaded.Look.HoldsAt(Now) ? ConfirmAsync(loaded) : new(loaded.Look.HoldsAt(Now));
+        served.NeedsConfirmation && loaded.LastCheck.HoldsAt(Now) ? ConfirmAsync(loaded) : new(loaded.LastCheck.HoldsAt(Now));
 
     /// <summary>Returns the last committed state, which may need a claim; null if the key is not served here any more.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store can't have such a key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken giveUp)
     {
-        var looksBefore = Volatile.Read(ref _looks);
+        var checksBefore = Volatile.Read(ref _checks);
         await TakeTurnAsync(giveUp).ConfigureAwait(false);
         try
         {
-            if (_loaded is { } known && _lastLook > looksBefore)
+            if (_loaded is { } known && _lastMatchingCheck > checksBefore)
             {
                 return known; // it was checked against the store after this request arrived
             }
 
-            var look = _looks + 1;
-            Volatile.Write(ref _looks, look);
+            var check = _checks + 1;
+            Volatile.Write(ref _checks, check);
             if (_loaded is { } newest && await IsNewestAsync(newest).ConfigureAwait(false))
             {
-                _lastLook = look;
+                _lastMatchingCheck = check;
                 return newest;
             }
 
@@ -65,8 +65,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             {
                 if (await store.Store.IsCurrentAsync(loaded.Version, giveUp).ConfigureAwait(false))
                 {
-                    _lastLook = look;
-                    return _loaded = loaded with { Look = now };
+                    _lastMatchingCheck = check;
+                    return _loaded = loaded with { LastCheck = now };
                 }
 
                 _loaded = null;
@@ -83,7 +83,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered before.
             if (await served.IsTakenAsync(giveUp).ConfigureAwait(false))
             {
-                _lastLook = look;
+                _lastMatchingCheck = check;
                 _unreadable = claimed;
                 _loaded = Read(claimed, now);
                 _unreadable = null;
@@ -110,10 +110,10 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         var now = store.Clock.Monotonic();
         var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
-        var look = Now;
+        var check = Now;
 
         // Without an epoch others may answer from memory, or commit.
-        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || look.Epoch is null || key.Fault() is not null
+        if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
             || !store.TryBeginUnclaimedRead())
         {
             return await LoadAsync(giveUp).ConfigureAwait(false);
@@ -121,7 +121,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         try
         {
-            return await ReadAsync(look, giveUp).ConfigureAwait(false);
+            return await ReadAsync(check, giveUp).ConfigureAwait(false);
         }
         finally
         {
@@ -240,7 +240,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     }
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
-        await served.ConfirmAsync().ConfigureAwait(false) && loaded.Look.HoldsAt(Now);
+        await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(Now);
 
     /// <summary>Returns the last committed state while a commit is under way: it waits for that, but not for long, and then asks the store.</summary>
     private async Task<LoadedState<T>?> LoadBesideAsync(CancellationToken giveUp)
@@ -253,22 +253,22 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         catch (StoreUnavailableException) when (!giveUp.IsCancellationRequested)
         {
-            var look = Now;
-            return await (look.Epoch is null ? LoadAsync(giveUp) : ReadAsync(look, giveUp)).ConfigureAwait(false); // without an epoch others may commit
+            var check = Now;
+            return await (check.Epoch is null ? LoadAsync(giveUp) : ReadAsync(check, giveUp)).ConfigureAwait(false); // without an epoch others may commit
         }
     }
 
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
-    private async Task<LoadedState<T>?> ReadAsync(StoreLook look, CancellationToken giveUp)
+    private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken giveUp)
     {
         var stored = await store.Store.ReadAsync(key, giveUp).ConfigureAwait(false);
         store.OnReached();
-        return served.IsHere ? Read(new ClaimedKey(0, stored), look) : null;
+        return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
     }
 
-    private LoadedState<T> Read(ClaimedKey claimed, in StoreLook look)
+    private LoadedState<T> Read(ClaimedKey claimed, in StoreCheck check)
     {
-        var read = LoadedState<T>.Of(key, claimed, look, () => store.HasNewerVersionOf(key.Service), store.Json);
+        var read = LoadedState<T>.Of(key, claimed, check, () => store.HasNewerVersionOf(key.Service), store.Json);
         if (read.State.Misfit is { } why)
         {
             store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, why);

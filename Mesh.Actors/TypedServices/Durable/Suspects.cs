@@ -19,7 +19,7 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
 
     private static readonly TimeSpan ForgottenAfter = TimeSpan.FromHours(1);
 
-    private readonly Turns _looking = store.NewTurns(KeysAtOnce);
+    private readonly FifoSemaphore _looking = store.NewSemaphore(KeysAtOnce);
     private readonly ConcurrentDictionary<(DurableKey, MessageName), TimeSpan> _firstSeen = new(); // monotonic time
     private TaskCompletionSource? _running;
 

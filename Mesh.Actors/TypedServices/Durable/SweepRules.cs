@@ -13,7 +13,7 @@ internal static class SweepRules
     /// <summary>How long a node takes over before it checks again whether that is needed.</summary>
     public static readonly TimeSpan TakenFor = TimeSpan.FromMinutes(1);
 
-    private const int MostBehind = 5; // beyond that, many nodes would run the same search
+    private const int MaxRank = 5; // beyond that, many nodes would run the same search
 
     private static readonly TimeSpan LatePerPlace = TimeSpan.FromSeconds(5);
 
@@ -22,7 +22,7 @@ internal static class SweepRules
     /// it leaves the work to others.
     /// </summary>
     public static TimeSpan? LateFor(string service, string node, MeshView view) =>
-        PlaceOf(service, node, view) is { } place and <= MostBehind ? place * LatePerPlace : null;
+        PlaceOf(service, node, view) is { } place and <= MaxRank ? place * LatePerPlace : null;
 
     /// <summary>Whether a node is the first one that can do it.</summary>
     public static bool IsFirst(string service, string node, MeshView view) => PlaceOf(service, node, view) == 0;

@@ -10,8 +10,8 @@ namespace Mesh.TypedServices;
 /// <param name="json">JSON options for the arguments.</param>
 internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<string, string?> mailboxFault, JsonSerializerOptions json) : IMessages
 {
-    private const int Most = 10_000;
-    private const int MostBytes = 16 * 1024 * 1024; // of all together
+    private const int MaxMessages = 10_000;
+    private const int MaxTotalBytes = 16 * 1024 * 1024; // of all together
 
     private readonly List<OutgoingMessage> _sent = []; // also the lock
     private long _bytes;
@@ -53,10 +53,10 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
         {
             access.ThrowIfReadOnly("Messages can't be sent");
             _bytes += call.Arguments.Length;
-            if (_sent.Count == Most || _bytes > MostBytes)
+            if (_sent.Count == MaxMessages || _bytes > MaxTotalBytes)
             {
                 throw new InvalidOperationException(
-                    $"This request sends {_sent.Count + 1} messages with {_bytes} bytes; {Most} with {MostBytes} bytes is the most. Let a message "
+                    $"This request sends {_sent.Count + 1} messages with {_bytes} bytes; {MaxMessages} with {MaxTotalBytes} bytes is the most. Let a message "
                     + "to the key itself send the others.");
             }
 

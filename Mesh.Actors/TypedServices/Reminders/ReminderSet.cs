@@ -22,7 +22,7 @@ internal sealed class ReminderSet
     public IReadOnlyDictionary<string, StoredReminder> All => _all;
 
     /// <summary>When the key has to be woken; null if it does not have to be.</summary>
-    public DateTimeOffset? Wake => _all.IsEmpty ? null : _all.Values.Min(reminder => reminder.Wake);
+    public DateTimeOffset? Wake => _all.IsEmpty ? null : _all.Values.Min(reminder => reminder.NextAttemptAt);
 
     /// <summary>Reads what <see cref="ToJson"/> has written.</summary>
     /// <param name="json">Null for none.</param>
@@ -45,8 +45,8 @@ internal sealed class ReminderSet
 
     /// <summary>Returns those that are due, earliest first.</summary>
     public IEnumerable<(string Name, StoredReminder Reminder)> DueAt(DateTimeOffset now) => _all
-        .Where(one => one.Value.Wake <= now)
-        .OrderBy(one => one.Value.Wake)
+        .Where(one => one.Value.NextAttemptAt <= now)
+        .OrderBy(one => one.Value.NextAttemptAt)
         .Select(one => (one.Key, one.Value));
 
     /// <summary>Adds a reminder, or replaces the one of that name.</summary>

@@ -33,5 +33,5 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
 
     /// <summary>When its key must be woken: the time of the next attempt.</summary>
     [JsonIgnore]
-    public DateTimeOffset Wake => Next ?? Due;
+    public DateTimeOffset NextAttemptAt => Next ?? Due;
 }

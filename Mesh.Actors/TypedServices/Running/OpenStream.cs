@@ -20,9 +20,9 @@ internal abstract class OpenStream
     /// <summary>
     /// Returns the next part, a <see cref="StreamPage{T}"/>: the items that are ready, or else the first one that arrives.
     /// </summary>
-    /// <param name="patience">How long to wait for that one. A part may be empty.</param>
+    /// <param name="maxWait">How long to wait for that one. A part may be empty.</param>
     /// <param name="cancellation">Ends the wait.</param>
-    public abstract Task<byte[]> ReadAsync(TimeSpan patience, CancellationToken cancellation);
+    public abstract Task<byte[]> ReadAsync(TimeSpan maxWait, CancellationToken cancellation);
 
     /// <summary>Ends the method that makes the items, and then what it uses.</summary>
     public abstract Task CloseAsync();
@@ -50,7 +50,7 @@ internal sealed class OpenStream<T>(
     private readonly IAsyncEnumerator<T> _items = items.GetAsyncEnumerator(end.Token);
     private Task<bool>? _next; // whether there is another item; null until it is asked for
 
-    public override async Task<byte[]> ReadAsync(TimeSpan patience, CancellationToken cancellation)
+    public override async Task<byte[]> ReadAsync(TimeSpan maxWait, CancellationToken cancellation)
     {
         var page = StreamPageWriter<T>.Of(json, format);
         for (var count = 0; count < MaxItems && page.Length < MaxBytes; count++)
@@ -58,7 +58,7 @@ internal sealed class OpenStream<T>(
             _next ??= _items.MoveNextAsync().AsTask();
             if (count == 0)
             {
-                await WaitAsync(_next, patience, cancellation).ConfigureAwait(false);
+                await WaitAsync(_next, maxWait, cancellation).ConfigureAwait(false);
             }
 
             if (!_next.IsCompleted || (count > 0 && !_next.IsCompletedSuccessfully))
@@ -98,12 +98,12 @@ internal sealed class OpenStream<T>(
         }
     }
 
-    private async Task WaitAsync(Task next, TimeSpan patience, CancellationToken cancellation)
+    private async Task WaitAsync(Task next, TimeSpan maxWait, CancellationToken cancellation)
     {
         if (!next.IsCompleted)
         {
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-            await Task.WhenAny(next, Task.Delay(patience, clock, stop.Token)).ConfigureAwait(false);
+            await Task.WhenAny(next, Task.Delay(maxWait, clock, stop.Token)).ConfigureAwait(false);
             await stop.CancelAsync().ConfigureAwait(false);
             cancellation.ThrowIfCancellationRequested();
         }

@@ -19,9 +19,9 @@ internal sealed class OpenStreams(TimeProvider clock)
 
     /// <summary>Reads the next part of a stream that waits, or ends it.</summary>
     /// <param name="next">Which one.</param>
-    /// <param name="patience">See <see cref="OpenStream.ReadAsync"/>.</param>
+    /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
     /// <param name="cancellation">Ends the stream.</param>
-    public async ValueTask<Reply> ContinueAsync(StreamRequest next, TimeSpan patience, CancellationToken cancellation)
+    public async ValueTask<Reply> ContinueAsync(StreamRequest next, TimeSpan maxWait, CancellationToken cancellation)
     {
         if (!_streams.TryRemove(next.Id, out var stream))
         {
@@ -36,19 +36,19 @@ internal sealed class OpenStreams(TimeProvider clock)
             return Reply.Empty;
         }
 
-        return await ReadAsync(stream, patience, cancellation).ConfigureAwait(false);
+        return await ReadAsync(stream, maxWait, cancellation).ConfigureAwait(false);
     }
 
     /// <summary>Reads the next part of a stream that nobody else reads.</summary>
     /// <param name="stream">The stream.</param>
-    /// <param name="patience">See <see cref="OpenStream.ReadAsync"/>.</param>
+    /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
     /// <param name="cancellation">Ends the stream.</param>
-    public async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan patience, CancellationToken cancellation)
+    public async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
     {
         var goesOn = false;
         try
         {
-            var page = await stream.ReadAsync(patience, cancellation).ConfigureAwait(false);
+            var page = await stream.ReadAsync(maxWait, cancellation).ConfigureAwait(false);
             goesOn = !stream.HasEnded;
             return Reply.With(page);
         }

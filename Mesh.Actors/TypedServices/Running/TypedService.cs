@@ -56,7 +56,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var format = formatName.IsEmpty ? null : method.Format;
         if (method.IsStream && format is null && StreamRequest.Of(sent) is { } next)
         {
-            return _open.ContinueAsync(next, PatienceOf(request), cancellation);
+            return _open.ContinueAsync(next, MaxWaitOf(request), cancellation);
         }
 
         var arguments = format is null
@@ -74,7 +74,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
     }
 
     /// <summary>How long a part of a stream may wait for an item: well within the deadline of its request.</summary>
-    private static TimeSpan PatienceOf(in Request request) => request.TimeLeft / 2;
+    private static TimeSpan MaxWaitOf(in Request request) => request.TimeLeft / 2;
 
     private async ValueTask<Reply> OpenAsync(
         StreamMethod method,
@@ -102,7 +102,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             throw;
         }
 
-        return await _open.ReadAsync(stream, PatienceOf(request), cancellation).ConfigureAwait(false);
+        return await _open.ReadAsync(stream, MaxWaitOf(request), cancellation).ConfigureAwait(false);
 
         ValueTask Release()
         {

@@ -21,7 +21,7 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
         + $"A method that assigns or clears the state without reading it replaces it, and so does \"{DropCommand}\".",
         fault);
 
-    private string DropCommand => key.Key.Length <= MostKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";
+    private string DropCommand => key.Key.Length <= MaxKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";
 
-    private const int MostKeyLength = 40; // callers get 400 characters of the text
+    private const int MaxKeyLength = 40; // callers get 400 characters of the text
 }

@@ -46,7 +46,7 @@ internal sealed class BankNode : WorldProcess
             (random.NextDouble() - 0.5) * 200e-6,
             WorldTime.Start + random.Between(TimeSpan.FromMilliseconds(-20), TimeSpan.FromMilliseconds(20)));
         var context = new NodeContext(member.Name, Clock, world.Trace, safeguards);
-        LookAtMail tell = key => look(this, key);
+        CheckMailbox tell = key => look(this, key);
         var store = new NodeStore(new StateOptions(StateStoreKind.Postgres, ""), context, MaxPayloadBytes, view) { Notices = new MailNotices(tell) };
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once

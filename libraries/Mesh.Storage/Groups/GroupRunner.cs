@@ -14,7 +14,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     private const string Busy = "the store is busy";
 
     /// <summary>Entries that wait this long behind a group get another worker. It is more than a group takes on a busy machine.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan ExtraWorkerDelay = TimeSpan.FromMilliseconds(20);
 
     /// <summary>An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(50);
@@ -22,7 +22,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     /// <summary>
     /// How long closing the store waits for running groups. PostgreSQL may wait for a standby for as long as that is down.
     /// </summary>
-    private static readonly TimeSpan ClosingPatience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
     private readonly GroupQueue _queue = new();
@@ -31,8 +31,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
     private string _obstacle = Busy;
     private int _working;
     private long _began; // start of the last group
-    private ITimer? _helper;
-    private bool _isHelperDue;
+    private ITimer? _extraWorkerTimer;
+    private bool _isExtraWorkerDue;
     private bool _isClosed;
 
     /// <summary>Queues an entry, and starts on it if nothing is under way, or if it fills a group.</summary>
@@ -47,7 +47,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                 _queue.Add(entry);
                 if (_working == workers || (_working > 0 && _queue.Count < GroupQueue.MaxKeys))
                 {
-                    CallHelper();
+                    ScheduleExtraWorker();
                     return;
                 }
 
@@ -101,10 +101,10 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         }
 
         await _closing.CancelAsync().ConfigureAwait(false);
-        await _idle.Task.WaitAsync(ClosingPatience, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_helper is not null)
+        await _idle.Task.WaitAsync(CloseTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_extraWorkerTimer is not null)
         {
-            await _helper.DisposeAsync().ConfigureAwait(false);
+            await _extraWorkerTimer.DisposeAsync().ConfigureAwait(false);
         }
 
         _closing.Dispose();
@@ -126,35 +126,35 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         : null;
 
     /// <summary>Schedules another worker for the waiting entries, if the limit allows one. Call it under the lock.</summary>
-    private void CallHelper()
+    private void ScheduleExtraWorker()
     {
-        if (_working < workers && !_isHelperDue && !_isClosed)
+        if (_working < workers && !_isExtraWorkerDue && !_isClosed)
         {
-            _isHelperDue = true;
-            _helper ??= NewTimer();
-            _helper.Change(Patience, Timeout.InfiniteTimeSpan);
+            _isExtraWorkerDue = true;
+            _extraWorkerTimer ??= NewTimer();
+            _extraWorkerTimer.Change(ExtraWorkerDelay, Timeout.InfiniteTimeSpan);
         }
     }
 
     private ITimer NewTimer()
     {
         using var isolated = ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow(); // or it would belong to this request's trace
-        return clock.CreateTimer(_ => Help(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        return clock.CreateTimer(_ => StartExtraWorker(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    private void Help()
+    private void StartExtraWorker()
     {
         lock (_lock)
         {
-            _isHelperDue = false;
+            _isExtraWorkerDue = false;
             if (_queue.Count == 0 || _working == workers)
             {
                 return;
             }
 
-            if (clock.GetElapsedTime(_began) < Patience) // groups make progress: the next one takes the waiting entries
+            if (clock.GetElapsedTime(_began) < ExtraWorkerDelay) // groups make progress: the next one takes the waiting entries
             {
-                CallHelper();
+                ScheduleExtraWorker();
                 return;
             }
 

@@ -5,8 +5,8 @@ namespace Mesh.Storage.Memory;
 /// <summary>The tables of durable keys at one moment. Immutable: each change returns others, so that a transaction is one assignment.</summary>
 internal sealed partial record MemoryTables
 {
-    private const int MostTaken = 16;
-    private const int MostBytesTaken = 256 * 1024;
+    private const int MaxTaken = 16;
+    private const int MaxBytesTaken = 256 * 1024;
 
     private ImmutableDictionary<DurableKey, StoredRow> Rows { get; init; } = ImmutableDictionary<DurableKey, StoredRow>.Empty;
 
@@ -70,10 +70,10 @@ internal sealed partial record MemoryTables
     {
         var mailbox = MailOf(key);
         var (messages, bytes) = (new List<StoredMessage>(), 0L);
-        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(MostTaken))
+        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(MaxTaken))
         {
             bytes += mail.Message.Body.Length;
-            if (messages.Count > 0 && bytes > MostBytesTaken)
+            if (messages.Count > 0 && bytes > MaxBytesTaken)
             {
                 break;
             }

@@ -15,7 +15,7 @@ internal sealed class OverdueStatements : IAsyncDisposable
     private readonly TimeSpan _limit;
     private readonly Func<Task<bool>> _mayWaitAsync;
     private readonly ITimer _timer;
-    private int _isLooking;
+    private int _isChecking;
 
     /// <param name="limit">How long a statement may take; zero is without end.</param>
     /// <param name="mayWaitAsync">Asks the server whether commits wait for a standby.</param>
@@ -24,7 +24,7 @@ internal sealed class OverdueStatements : IAsyncDisposable
         (_limit, _mayWaitAsync) = (limit, mayWaitAsync);
         using var isolated = ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow();
         var pace = limit == TimeSpan.Zero ? Timeout.InfiniteTimeSpan : Pace;
-        _timer = TimeProvider.System.CreateTimer(_ => _ = LookAsync(), null, pace, pace);
+        _timer = TimeProvider.System.CreateTimer(_ => _ = CancelOverdueAsync(), null, pace, pace);
     }
 
     /// <summary>Whether there are no sessions.</summary>
@@ -39,9 +39,9 @@ internal sealed class OverdueStatements : IAsyncDisposable
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _timer.DisposeAsync();
 
-    private async Task LookAsync()
+    private async Task CancelOverdueAsync()
     {
-        if (Interlocked.Exchange(ref _isLooking, 1) == 1)
+        if (Interlocked.Exchange(ref _isChecking, 1) == 1)
         {
             return;
         }
@@ -56,7 +56,7 @@ internal sealed class OverdueStatements : IAsyncDisposable
         }
         finally
         {
-            Volatile.Write(ref _isLooking, 0);
+            Volatile.Write(ref _isChecking, 0);
         }
     }
 }

@@ -190,9 +190,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
             return await AskAsync(
                 async connection =>
                 {
-                    using var patience = new CancellationTokenSource(_reserve.Limit); // from now on: the check before may have waited for the standby, too
+                    using var timeout = new CancellationTokenSource(_reserve.Limit); // from now on: the check before may have waited for the standby, too
                     await using var command = new NpgsqlCommand(PostgresStatements.WaitsForStandby(time), connection);
-                    return await command.ExecuteScalarAsync(patience.Token).ConfigureAwait(false) is true;
+                    return await command.ExecuteScalarAsync(timeout.Token).ConfigureAwait(false) is true;
                 },
                 default).ConfigureAwait(false);
         }

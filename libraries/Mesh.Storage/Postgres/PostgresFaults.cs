@@ -5,7 +5,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>What a failure of PostgreSQL means for what was to be stored.</summary>
 internal static class PostgresFaults
 {
-    private const string ToBeginAnew = "Restore it from a backup; or stop all nodes, and they begin with an empty one";
+    private const string RecoveryAdvice = "Restore it from a backup; or stop all nodes, and they begin with an empty one";
 
     private const int OldestServer = 12; // `materialized`, and plan_cache_mode
 
@@ -56,11 +56,11 @@ internal static class PostgresFaults
         new(DatabaseFault.Delayed, "commits wait for a standby that does not answer: see synchronous_standby_names of PostgreSQL");
 
     /// <summary>The database has another id than when it was opened, or none.</summary>
-    public static DatabaseException MadeAnew(DatabaseId known) => new(
-        DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {ToBeginAnew}");
+    public static DatabaseException Recreated(DatabaseId known) => new(
+        DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {RecoveryAdvice}");
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
-    private static string Advice(string state) => state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {ToBeginAnew}" : "";
+    private static string Advice(string state) => state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {RecoveryAdvice}" : "";
 
     /// <summary>Whether a notice says that the transaction took place, and that its wait for a standby was ended: a failover may lose it.</summary>
     public static bool EndsWaitForStandby(PostgresNotice notice) => notice.Routine == "SyncRepWaitForLSN"; // the text has the server's language

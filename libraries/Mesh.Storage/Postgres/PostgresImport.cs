@@ -7,7 +7,7 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Stores the items of an export in one transaction.</summary>
 internal static class PostgresImport
 {
-    private const int MostAtOnce = 1_000;
+    private const int MaxItemsAtOnce = 1_000;
     private const int MaxBytesAtOnce = 4 * 1024 * 1024;
 
     private const string IsEmpty = """
@@ -171,7 +171,7 @@ internal static class PostgresImport
             bytes += item is KeyItem { Stored: var stored }
                 ? (stored.State?.Length ?? 0) + (stored.Reminders?.Length ?? 0)
                 : ((MessageItem)item).Message.Body.Length;
-            if (part.Count == MostAtOnce || bytes > MaxBytesAtOnce)
+            if (part.Count == MaxItemsAtOnce || bytes > MaxBytesAtOnce)
             {
                 yield return part;
                 (part, bytes) = ([], 0);

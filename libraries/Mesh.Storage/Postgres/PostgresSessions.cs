@@ -15,10 +15,10 @@ internal sealed class PostgresSessions(
     Func<CancellationToken, Task<NpgsqlConnection>> connect, OverdueStatements overdue, int most, TimeSpan idleLifetime)
 {
     /// <summary>How long to wait for a session that others use before the server is asked for one more.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan SessionWaitTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly Turns _places = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly Turns _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously); // one for each session that is idle
+    private readonly FifoSemaphore _places = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly FifoSemaphore _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously); // one for each session that is idle
     private readonly Lock _lock = new();
     private readonly List<PostgresSession> _idle = []; // a stack: the server process of the last one used has warm caches
     private int _clearings;
@@ -56,7 +56,7 @@ internal sealed class PostgresSessions(
 
     private async Task<PostgresSession> FindAsync(CancellationToken cancellation)
     {
-        for (var isFull = !overdue.IsEmpty && Stopwatch.GetElapsedTime(Volatile.Read(ref _refused)) < Patience; ; isFull = true)
+        for (var isFull = !overdue.IsEmpty && Stopwatch.GetElapsedTime(Volatile.Read(ref _refused)) < SessionWaitTimeout; ; isFull = true)
         {
             while (_idlePlaces.TryTake() || (isFull && await WaitAsync(cancellation).ConfigureAwait(false)))
             {
@@ -87,9 +87,9 @@ internal sealed class PostgresSessions(
     /// <summary>Waits until a session is idle; false if that takes too long.</summary>
     private async Task<bool> WaitAsync(CancellationToken cancellation)
     {
-        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
-        patience.CancelAfter(Patience);
-        return await _idlePlaces.TakeAsync(patience.Token).ConfigureAwait(false);
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        timeout.CancelAfter(SessionWaitTimeout);
+        return await _idlePlaces.TakeAsync(timeout.Token).ConfigureAwait(false);
     }
 
     private async Task<PostgresSession> OpenAsync(CancellationToken cancellation)

@@ -79,7 +79,7 @@ internal sealed class PostgresSource : IAsyncDisposable
     {
         if (Database is { } known && await PostgresMigration.ReadIdAsync(connection).ConfigureAwait(false) != known.Id)
         {
-            var fault = PostgresFaults.MadeAnew(known);
+            var fault = PostgresFaults.Recreated(known);
             throw new NpgsqlException(fault.Message, fault);
         }
     }

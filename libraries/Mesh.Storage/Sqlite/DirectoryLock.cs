@@ -14,9 +14,9 @@ namespace Mesh.Storage.Sqlite;
 /// </remarks>
 internal sealed class DirectoryLock : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1); // for a process that is writing the file, which takes a moment
+    private static readonly TimeSpan LockTimeout = TimeSpan.FromSeconds(1); // for a process that is writing the file, which takes a moment
 
-    private const int MostTries = 100;
+    private const int MaxTries = 100;
 
     private const string LockName = "state.lock";
     private const string HolderName = "state.pid"; // a file of its own: nobody can read one that Mesh 0.6.0 has locked
@@ -39,7 +39,7 @@ internal sealed class DirectoryLock : IDisposable
                 OwnerOnly.CreateDirectory(directory);
                 return TakeExisting(directory);
             }
-            catch (DirectoryNotFoundException) when (tries < MostTries)
+            catch (DirectoryNotFoundException) when (tries < MaxTries)
             {
                 // Another process has just checked whether it can make the directory, and removed it.
             }
@@ -68,7 +68,7 @@ internal sealed class DirectoryLock : IDisposable
         var holder = Path.Combine(directory, HolderName);
         DirectoryLock? taken = null;
         string? obstacle = null;
-        if (!SpinWait.SpinUntil(() => TryTake(file, out taken, out obstacle), Patience))
+        if (!SpinWait.SpinUntil(() => TryTake(file, out taken, out obstacle), LockTimeout))
         {
             throw new StoreRefusedException(obstacle
                 ?? $"{file} is locked by process {TextIn(holder)}, which shares it with no other: it is Mesh 0.6.0, or moves the state. End it first.");

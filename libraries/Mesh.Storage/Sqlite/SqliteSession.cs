@@ -8,9 +8,9 @@ namespace Mesh.Storage.Sqlite;
 internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
 {
     /// <summary>How long a transaction waits for that of another process. One that is frozen inside of a transaction keeps it.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(1); // SQLite has no queue for processes
+    private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(1); // SQLite has no queue for processes
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly Dictionary<string, SqliteCommand> _commands = [];
@@ -49,12 +49,12 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
                 return result!;
             }
 
-            if (Stopwatch.GetElapsedTime(began) > Patience)
+            if (Stopwatch.GetElapsedTime(began) > BusyTimeout)
             {
                 throw new DatabaseException(DatabaseFault.NotReached, "another process is in the middle of a transaction");
             }
 
-            await Task.Delay(Look, giveUp).ConfigureAwait(false);
+            await Task.Delay(BusyPollInterval, giveUp).ConfigureAwait(false);
         }
     }
 

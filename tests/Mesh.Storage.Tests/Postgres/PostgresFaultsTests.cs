@@ -8,7 +8,7 @@ public sealed class PostgresFaultsTests
     [Fact]
     public void WhatOneServerSaysTwiceIsSaidOnce()
     {
-        var anew = PostgresFaults.MadeAnew(new DatabaseId(Guid.Empty, "mesh at db:5432"));
+        var anew = PostgresFaults.Recreated(new DatabaseId(Guid.Empty, "mesh at db:5432"));
 
         Assert.Same(anew, PostgresFaults.ExplainConnecting(PostgresFaults.OfServers([Refused(anew)])));
     }
@@ -16,7 +16,7 @@ public sealed class PostgresFaultsTests
     [Fact]
     public void ADatabaseThatWasMadeAnewIsNamedAlsoIfAnotherServerIsAway()
     {
-        var anew = PostgresFaults.MadeAnew(new DatabaseId(Guid.Empty, "mesh at db:5432"));
+        var anew = PostgresFaults.Recreated(new DatabaseId(Guid.Empty, "mesh at db:5432"));
         var away = new TimeoutException("no connection was made within 11 s");
 
         Assert.Same(anew, PostgresFaults.ExplainConnecting(PostgresFaults.OfServers([away, Refused(anew)])));

@@ -1,13 +1,13 @@
 namespace Mesh.Storage.Tests.Groups;
 
-public sealed class TurnsTests
+public sealed class FifoSemaphoreTests
 {
-    private readonly Turns _turns = new(1, TaskCreationOptions.None);
+    private readonly FifoSemaphore _turns = new(1, TaskCreationOptions.None);
 
     [Fact]
     public async Task OneThatIsUrgentGoesFirst()
     {
-        var turns = new Turns(1, TaskCreationOptions.RunContinuationsAsynchronously);
+        var turns = new FifoSemaphore(1, TaskCreationOptions.RunContinuationsAsynchronously);
         Assert.True(turns.TryTake());
         var (early, urgent) = (turns.TakeAsync(default).AsTask(), turns.TakeAsync(isUrgent: true, default).AsTask());
 

@@ -5,8 +5,8 @@ namespace Mesh.TypedServices;
 /// </summary>
 /// <param name="LostConnections">How many connections to the store had been lost: the database may be a replica that lags behind.</param>
 /// <param name="Epoch">See <see cref="Services.ServedKey.Epoch"/>.</param>
-internal readonly record struct StoreLook(long LostConnections, long? Epoch)
+internal readonly record struct StoreCheck(long LostConnections, long? Epoch)
 {
     /// <summary>Whether the result of the check is still valid under the current conditions.</summary>
-    public bool HoldsAt(in StoreLook now) => Epoch is not null && this == now;
+    public bool HoldsAt(in StoreCheck now) => Epoch is not null && this == now;
 }

@@ -3,7 +3,7 @@ namespace Mesh.Storage;
 /// <summary>An asynchronous semaphore that admits waiting callers in order of arrival. Thread-safe.</summary>
 /// <param name="places">How many callers it admits at a time.</param>
 /// <param name="resumption">See <see cref="StoreOptions.Resumption"/>.</param>
-internal sealed class Turns(int places, TaskCreationOptions resumption)
+internal sealed class FifoSemaphore(int places, TaskCreationOptions resumption)
 {
     private readonly Lock _lock = new();
     private LinkedList<TaskCompletionSource<bool>>? _waiting; // with those that have given up

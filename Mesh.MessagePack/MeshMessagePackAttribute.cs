@@ -6,10 +6,12 @@ using MessagePack;
 
 namespace Mesh;
 
-/// <summary>Lets the calls of a contract travel between nodes as MessagePack. The service goes on to take JSON, over HTTP above all.</summary>
+/// <summary>
+/// Lets the calls of a contract travel between nodes as MessagePack. The service goes on to take JSON, over HTTP above all.
+/// </summary>
 /// <remarks>
-/// Types need no attributes of MessagePack: members travel by name, so that they may be added and removed. With <c>[MessagePackObject]</c> and
-/// numbers for keys they take fewer bytes.
+/// Types need no attributes of MessagePack: members travel by name, so that they may be added and removed. With <c>[MessagePackObject]</c>
+/// and numbers for keys they take fewer bytes.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
 [Experimental("MESH001")]

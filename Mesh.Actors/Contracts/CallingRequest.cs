@@ -36,8 +36,8 @@ internal sealed class CallingRequest(Request request, string id, long run)
     public static string NameOf(string name, string? origin) => $"{name}{StoredMark}{origin}";
 
     /// <summary>
-    /// Returns the message or the reminder for which a request was made, maybe through other services: while that exists, the request may come again. Null
-    /// for none.
+    /// Returns the message or the reminder for which a request was made, maybe through other services: while that exists, the request may
+    /// come again. Null for none.
     /// </summary>
     public static string? OriginOf(string? id)
     {

@@ -3,7 +3,9 @@ using Mesh.Primitives;
 
 namespace Mesh.Contracts;
 
-/// <summary>What went wrong, for programs and for people. On the wire both are the reply's detail: <c>bad-count: The count is 0.</c></summary>
+/// <summary>
+/// What went wrong, for programs and for people. On the wire both are the reply's detail: <c>bad-count: The count is 0.</c>
+/// </summary>
 /// <param name="Code">1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
 /// <param name="Text">A sentence or more.</param>
 internal readonly record struct ErrorText(string Code, string Text)

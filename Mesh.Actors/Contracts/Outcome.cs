@@ -13,8 +13,8 @@ public enum Outcome : byte
     HandlerFailed = 3,
 
     /// <summary>
-    /// The handler did not run: overload, draining, expired in a queue, too large, unknown service. With <see cref="Reason.StoreUnavailable"/> it
-    /// may have run, but its changes to the key's state are dropped.
+    /// The handler did not run: overload, draining, expired in a queue, too large, unknown service. With
+    /// <see cref="Reason.StoreUnavailable"/> it may have run, but its changes to the key's state are dropped.
     /// </summary>
     Rejected = 4,
 

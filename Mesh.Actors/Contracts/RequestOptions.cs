@@ -27,8 +27,8 @@ public readonly record struct RequestOptions
     public string? RequestId { get; init; }
 
     /// <summary>
-    /// Whether the request changes nothing. Then it needs no id that would keep a strict key's owner from running it twice, which would also
-    /// keep its answer in memory.
+    /// Whether the request changes nothing. Then it needs no id that would keep a strict key's owner from running it twice, which would
+    /// also keep its answer in memory.
     /// </summary>
     internal bool IsReadOnly { get; init; }
 

@@ -9,8 +9,8 @@ internal static class ThrownText
     private const int MaxCharsOutsideTests = 512;
 
     /// <summary>
-    /// Whether they get all of it, with message and stack: in a process that runs tests. Elsewhere they get its type alone, since a message may
-    /// contain what they must not see; the log of the service's node has the rest.
+    /// Whether they get all of it, with message and stack: in a process that runs tests. Elsewhere they get its type alone, since a message
+    /// may contain what they must not see; the log of the service's node has the rest.
     /// </summary>
     public static bool IsWhole { get; set; }
 

@@ -68,7 +68,8 @@ internal sealed class Hedging(
         var result = await send(call, cancellation).ConfigureAwait(false);
         if (result.IsReplied || result.Reason == Reason.Cancelled)
         {
-            // A cancelled attempt took at least this long. If it were left out, slow attempts would be forgotten and all requests sent twice.
+            // A cancelled attempt took at least this long. If it were left out, slow attempts would be forgotten and all requests sent
+            // twice.
             latencies.Record(clock.Monotonic() - began);
         }
 

@@ -132,7 +132,8 @@ internal static class RequestResults
         Outcome = Outcome.Unreachable,
         Reason = Reason.NoCandidate,
         Detail = "this node is in no cluster yet: it was still starting at the deadline. Await IMeshState.WaitUntilReadyAsync() before, in "
-            + "ExecuteAsync of a BackgroundService: the host starts no node while it waits for the StartAsync of a service that was added before.",
+            + "ExecuteAsync of a BackgroundService: the host starts no node while it waits for the StartAsync of a service that was "
+            + "added before.",
     };
 
     /// <summary>The result of a request that was cancelled while it waited for the start of its node.</summary>

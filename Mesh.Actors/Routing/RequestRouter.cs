@@ -16,7 +16,9 @@ namespace Mesh.Routing;
 /// </summary>
 internal sealed class RequestRouter : IReplySink, IRequestSender
 {
-    /// <summary>The least default deadline for durable services: longer than the keys of a node that was killed wait for their next owner.</summary>
+    /// <summary>
+    /// The least default deadline for durable services: longer than the keys of a node that was killed wait for their next owner.
+    /// </summary>
     private static readonly TimeSpan DurableDeadline = TimeSpan.FromSeconds(20);
 
     private static readonly ServiceCalls Uncounted = new("");

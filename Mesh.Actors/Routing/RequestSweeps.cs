@@ -10,7 +10,8 @@ namespace Mesh.Routing;
 /// <param name="dispatcher">Chooses a node, and sends.</param>
 /// <param name="delivery">Decides what follows when an attempt has ended.</param>
 /// <param name="clock">For deadlines and backoff.</param>
-internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
+internal sealed class RequestSweeps(
+    RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
     private int _scanning; // 1 while a thread scans for overdue requests
 
@@ -33,7 +34,8 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiti
 
     /// <summary>Moves the idempotent requests that a suspect has not answered to the next node, if there is one.</summary>
     public void RerouteFrom(ICandidate suspect) =>
-        requests.ForEachInFlight((Sweeps: this, suspect), static (request, generation, state) => state.Sweeps.Reroute(request, generation, state.suspect));
+        requests.ForEachInFlight(
+            (Sweeps: this, suspect), static (request, generation, state) => state.Sweeps.Reroute(request, generation, state.suspect));
 
     /// <summary>Chooses a route again for the requests that wait for an owner, or for a change of membership.</summary>
     public void WakeWaiting()
@@ -50,7 +52,9 @@ internal sealed class RequestSweeps(RequestTable requests, WaitingRequests waiti
         }
     }
 
-    /// <summary>Ends requests that are past their deadline or cancelled, and sends those whose backoff is over. Called every few milliseconds.</summary>
+    /// <summary>
+    /// Ends requests that are past their deadline or cancelled, and sends those whose backoff is over. Called every few milliseconds.
+    /// </summary>
     public void EndOverdue()
     {
         if (Interlocked.Exchange(ref _scanning, 1) != 0)

@@ -16,7 +16,9 @@ internal sealed class ActorCall(Request request, object? state, ActorKey key, Ca
     private const int Ended = 2;
 
     private readonly ExecutionContext? _context = ExecutionContext.Capture();
-    private ManualResetValueTaskSourceCore<Reply> _end = new() { RunContinuationsAsynchronously = state is not null }; // the continuation commits the state
+
+    // The continuation commits the state.
+    private ManualResetValueTaskSourceCore<Reply> _end = new() { RunContinuationsAsynchronously = state is not null };
     private int _progress = Waiting; // only increases
 
     public Request Request => request;

@@ -33,7 +33,9 @@ internal sealed class ActorKey(IActorRef actor, Activation activation) : IKeyHan
     public ValueTask<Reply> AskAsync(Request request, object? state, CancellationToken cancellation)
     {
         var call = new ActorCall(request, state, this, cancellation);
-        Interlocked.Exchange(ref _call, call); // before the check: either this finds that the actor has stopped, or OnStopped finds the call
+
+        // Published before the check below: either this finds that the actor has stopped, or OnStopped finds the call.
+        Interlocked.Exchange(ref _call, call);
         if (_hasStopped)
         {
             call.TakeBack();

@@ -38,9 +38,10 @@ internal static class CallCycle
     public static AttemptReply AnswerTo(in IncomingRequest request, bool hasReaders = false) => AttemptReply.Rejected(
         Reason.CallCycle,
         hasReaders
-            ? $"its key waits for this answer, so it would never run. Call a [ReadOnly] method, or pass on what is needed. {Describe(request)}"
-            : "the actor that this request is for waits for its answer, so it would never run. Let that actor answer first, or keep what both "
-                + $"need in an actor of its own. {Describe(request)}");
+            ? $"its key waits for this answer, so it would never run. Call a [ReadOnly] method, or pass on what is needed. "
+                + $"{Describe(request)}"
+            : "the actor that this request is for waits for its answer, so it would never run. Let that actor answer first, "
+                + $"or keep what both need in an actor of its own. {Describe(request)}");
 
     /// <summary>Names a key of a service, shortened so that it fits into a reply.</summary>
     public static string NameOf(string service, string key) =>

@@ -12,8 +12,8 @@ internal interface IKeyHandler
     bool IsEmpty => true;
 
     /// <summary>
-    /// Whether changes count only once they are stored. Then a reply holds even if the node has lost its lease meanwhile, and a request that was
-    /// interrupted changed nothing.
+    /// Whether changes count only once they are stored. Then a reply holds even if the node has lost its lease meanwhile, and a request
+    /// that was interrupted changed nothing.
     /// </summary>
     bool IsStored => false;
 
@@ -30,11 +30,14 @@ internal interface IKeyHandler
     bool AnswersFromMemory(ReadOnlySpan<byte> payload) => false;
 
     /// <summary>Handles a read-only request.</summary>
-    ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => throw new NotSupportedException("Each request may change the key.");
+    ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) =>
+        throw new NotSupportedException("Each request may change the key.");
 
     /// <summary>Handles a request that may change something. The next one begins when this has completed.</summary>
     ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation);
 
-    /// <summary>Called after the key's last request. Under strict affinity no other node serves the key before this has completed. Doesn't throw.</summary>
+    /// <summary>
+    /// Called after the key's last request. Under strict affinity no other node serves the key before this has completed. Doesn't throw.
+    /// </summary>
     Task StopAsync(Deactivate order) => Task.CompletedTask;
 }

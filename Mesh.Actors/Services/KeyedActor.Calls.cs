@@ -106,7 +106,8 @@ public abstract partial class KeyedActor
     private bool StaysAfter(ActorCall call, Exception fault)
     {
         State?.Use(null);
-        var stays = call.Cancellation.IsCancellationRequested || fault is MeshException { IsRefusal: true } || State?.IsOfState(fault) == true;
+        var stays = call.Cancellation.IsCancellationRequested || fault is MeshException { IsRefusal: true }
+            || State?.IsOfState(fault) == true;
         call.TrySetException(stays ? fault : new ActorCallException(ActorCallEnd.Restarts, fault));
         return stays;
     }

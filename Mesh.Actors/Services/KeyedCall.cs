@@ -11,7 +11,8 @@ namespace Mesh.Services;
 /// <param name="activation">The key, which the request has entered.</param>
 /// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
 /// <param name="isReader">Whether the call is read-only, and interleaves with others.</param>
-internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host, Activation activation, bool isRedelivery = false, bool isReader = false)
+internal sealed partial class KeyedCall(
+    IncomingRequest request, KeyedHost host, Activation activation, bool isRedelivery = false, bool isReader = false)
     : IConfirmedWork
 {
     /// <summary>How many calls a thread of the pool runs one after the other before others get their turn.</summary>
@@ -21,8 +22,8 @@ internal sealed partial class KeyedCall(IncomingRequest request, KeyedHost host,
     private const int BurstHere = 4;
 
     /// <summary>
-    /// The answer to a call that was cut off, if the key's state is stored. The method may have done more than change that, so only idempotent
-    /// requests are sent again.
+    /// The answer to a call that was cut off, if the key's state is stored. The method may have done more than change that, so only
+    /// idempotent requests are sent again.
     /// </summary>
     private static readonly AttemptReply CutOff = new(
         Outcome.Unknown, Reason.StoreUnavailable, default, "the request was cut off on its node while it ran.");

@@ -32,6 +32,8 @@ internal sealed partial class KeyedHost
     public void RejectKey(in IncomingRequest request)
     {
         Interlocked.Decrement(ref _unanswered);
-        Overload(request, $"{KeyLimit} keys of '{Definition.Name}' are in memory here, as many as mesh.services.{Definition.Name}.key-limit allows.");
+        Overload(
+            request,
+            $"{KeyLimit} keys of '{Definition.Name}' are in memory here, as many as mesh.services.{Definition.Name}.key-limit allows.");
     }
 }

@@ -231,7 +231,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>Cancels running requests.</summary>
     public void CancelRequests() => Running.CancelAll(Definition.Name);
 
-    /// <summary>Makes a call cancellable whose handler continues asynchronously. It keeps its key until it ends, unless it only reads.</summary>
+    /// <summary>
+    /// Makes a call cancellable whose handler continues asynchronously. It keeps its key until it ends, unless it only reads.
+    /// </summary>
     public RunningRequest Track(in IncomingRequest request, CancellationTokenSource cancellation, bool isReader)
     {
         var running = Running.Add(request, cancellation, isReader ? this : null);

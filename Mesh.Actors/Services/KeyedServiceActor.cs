@@ -175,7 +175,8 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     private void OnActorStopped(IActorRef actor)
     {
         var key = ActorKeys.KeyOf(actor);
-        if ((_host.Activations.GetValueOrDefault(key) ?? _stopping.GetValueOrDefault(key)?.Activation) is not { Actor: { } stopped } activation
+        if ((_host.Activations.GetValueOrDefault(key) ?? _stopping.GetValueOrDefault(key)?.Activation)
+            is not { Actor: { } stopped } activation
             || !stopped.Actor.Equals(actor))
         {
             return;

@@ -12,7 +12,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Takes a request that the key sends to itself: it gets its turn behind those that wait.</summary>
     public void Accept(in IncomingRequest request) => host.Accept(request);
 
-    /// <summary>Whether the key may be claimed here: the node has its lease, and the key is its own, or that of a node that is silent.</summary>
+    /// <summary>
+    /// Whether the key may be claimed here: the node has its lease, and the key is its own, or that of a node that is silent.
+    /// </summary>
     public virtual bool IsHere => host.RefusalAtBegin(activation) is null && host.Strict?.MayClaimAt(activation.Position) != false;
 
     /// <summary>

@@ -64,7 +64,8 @@ public sealed record ServiceDefinition
     public required int MailboxLimit { get; init; }
 
     /// <summary>
-    /// Number of keys that may have an actor on a node at once; 1 upward. Null means as many as fit into the memory that the process may use.
+    /// Number of keys that may have an actor on a node at once; 1 upward. Null means as many as fit into the memory that the process may
+    /// use.
     /// </summary>
     public int? KeyLimit { get; init; }
 

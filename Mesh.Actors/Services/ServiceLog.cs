@@ -35,6 +35,9 @@ internal static partial class ServiceLog
     [LoggerMessage(1608, LogLevel.Information, "This node answers for keys of '{Service}' in place of {Silent}, which is silent")]
     public static partial void StandsIn(this ILogger log, string service, string silent);
 
-    [LoggerMessage(1609, LogLevel.Warning, "A request for key '{Key}' of '{Service}' ignores that its deadline has passed. Until it ends, others for this key are refused")]
+    [LoggerMessage(
+        1609,
+        LogLevel.Warning,
+        "A request for key '{Key}' of '{Service}' ignores that its deadline has passed. Until it ends, others for this key are refused")]
     public static partial void RequestHangs(this ILogger log, string service, string key);
 }

@@ -5,8 +5,8 @@ using MessagePack.Resolvers;
 namespace Mesh.Formats;
 
 /// <summary>
-/// Limits how deep values are nested when they are written. MessagePack does so only for reading, and an object that contains itself would end
-/// the process. Refuses objects of derived types that their base does not name, too: they would lose their own members.
+/// Limits how deep values are nested when they are written. MessagePack does so only for reading, and an object that contains itself would
+/// end the process. Refuses objects of derived types that their base does not name, too: they would lose their own members.
 /// </summary>
 internal sealed class DepthLimitedResolver : IFormatterResolver
 {
@@ -35,8 +35,10 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
 
     private sealed class Limited<T>(IMessagePackFormatter<T> inner) : IMessagePackFormatter<T>
     {
-        private static readonly bool MayBeDerived = typeof(T) is { IsSealed: false, IsValueType: false, IsAbstract: false } && typeof(T) != typeof(object)
-            && !typeof(T).IsAssignableTo(typeof(System.Collections.IEnumerable)) && !typeof(T).IsDefined(typeof(UnionAttribute), inherit: false);
+        private static readonly bool MayBeDerived =
+            typeof(T) is { IsSealed: false, IsValueType: false, IsAbstract: false } && typeof(T) != typeof(object)
+            && !typeof(T).IsAssignableTo(typeof(System.Collections.IEnumerable))
+            && !typeof(T).IsDefined(typeof(UnionAttribute), inherit: false);
 
         public void Serialize(ref MessagePackWriter writer, T value, MessagePackSerializerOptions options)
         {
@@ -49,8 +51,8 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
             {
                 throw new MeshException(
                     "derived-type",
-                    $"{value.GetType().Name} would come back as {typeof(T).Name}, without members of its own; make {typeof(T).Name} abstract, and add [Union(0, "
-                    + $"typeof({value.GetType().Name}))] and [JsonDerivedType] to it.",
+                    $"{value.GetType().Name} would come back as {typeof(T).Name}, without members of its own; "
+                    + $"make {typeof(T).Name} abstract, and add [Union(0, typeof({value.GetType().Name}))] and [JsonDerivedType] to it.",
                     Outcome.HandlerFailed,
                     Reason.HandlerThrew);
             }

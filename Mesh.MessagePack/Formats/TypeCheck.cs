@@ -120,8 +120,8 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
             .Select(derived => derived.DerivedType).Where(derived => derived != type && !known.Contains(derived)))
         {
             faults.Add(
-                $"{NameOf(missing)} would come back as {NameOf(type)}, or not at all; add [Union({known.Count}, typeof({NameOf(missing)}))] to "
-                + $"{NameOf(type)}{(type.IsAbstract ? "" : ", and make that abstract")}.");
+                $"{NameOf(missing)} would come back as {NameOf(type)}, or not at all; add [Union({known.Count}, "
+                + $"typeof({NameOf(missing)}))] to {NameOf(type)}{(type.IsAbstract ? "" : ", and make that abstract")}.");
         }
 
         foreach (var derived in known)
@@ -142,7 +142,8 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
             {
                 if (member.IsDefined(typeof(JsonIncludeAttribute)) && !isIgnored)
                 {
-                    faults.Add($"{path} has [JsonInclude], but MessagePack loses what is not public; make it public, or add [IgnoreMember] if it may be lost.");
+                    faults.Add($"{path} has [JsonInclude], but MessagePack loses what is not public; make it public, "
+                        + "or add [IgnoreMember] if it may be lost.");
                 }
             }
             else if (member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always })

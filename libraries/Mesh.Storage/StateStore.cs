@@ -6,7 +6,8 @@ namespace Mesh.Storage;
 /// Where durable keys live. The nodes of a process share one, and any thread may call it. A key has one commit under way at a time.
 /// </summary>
 /// <remarks>
-/// While the store can't be reached, calls wait for it until their token is cancelled. The token never stops what has begun: only the wait for it.
+/// While the store can't be reached, calls wait for it until their token is cancelled. The token never stops what has begun: only the wait
+/// for it.
 /// </remarks>
 internal sealed class StateStore : IAsyncDisposable
 {
@@ -34,11 +35,14 @@ internal sealed class StateStore : IAsyncDisposable
         (_database, _options) = (database, options);
         _readers = NewSemaphore(Readers);
         _claims = new GroupRunner(group => ClaimEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
-        _commits = new GroupRunner(group => CommitEntry.RunAsync(database, group, options.Together), database.Writers, options.MaxWaiting, options.Clock);
+        _commits = new GroupRunner(
+            group => CommitEntry.RunAsync(database, group, options.Together), database.Writers, options.MaxWaiting, options.Clock);
         _takes = new GroupRunner(
-            group => TakeEntry.RunAsync(database, group, options.Clock), Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
+            group => TakeEntry.RunAsync(database, group, options.Clock),
+            Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
-        _removalTimer = options.Clock.CreateTimer(_ => _removal = RemoveOldRepliesAsync(), null, ReplyRemovalInterval, ReplyRemovalInterval);
+        _removalTimer =
+            options.Clock.CreateTimer(_ => _removal = RemoveOldRepliesAsync(), null, ReplyRemovalInterval, ReplyRemovalInterval);
     }
 
     /// <summary>How often a connection was lost. Keys that were loaded before the last time are checked before they answer.</summary>
@@ -132,16 +136,21 @@ internal sealed class StateStore : IAsyncDisposable
         return new Guid(bytes);
     }
 
-    /// <summary>Finds the reply to a request that has run. Only for keys that the caller has claimed: otherwise it may still run elsewhere.</summary>
+    /// <summary>
+    /// Finds the reply to a request that has run. Only for keys that the caller has claimed: otherwise it may still run elsewhere.
+    /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken giveUp) => WaitAsync(() => _database.FindReplyAsync(id), giveUp);
 
     /// <summary>Whether a key still has the claim and the version that its owner knows.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<bool> IsCurrentAsync(KeyVersion key, CancellationToken giveUp) =>
-        await ReadRowAsync(key.Key, _database.ReadAsync, giveUp).ConfigureAwait(false) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version;
+        await ReadRowAsync(key.Key, _database.ReadAsync, giveUp).ConfigureAwait(false) is { } row && row.Claim == key.Claim
+        && row.Stored.Version == key.Version;
 
-    /// <summary>Deletes the row of a key that holds nothing, when its owner passivates it. A key with state, reminders or another owner stays.</summary>
+    /// <summary>
+    /// Deletes the row of a key that holds nothing, when its owner passivates it. A key with state, reminders or another owner stays.
+    /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time. The row stays, which does no harm.</exception>
     public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp) => WaitAsync(
         async () =>
@@ -171,7 +180,8 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => WaitAsync(
+    public Task PostponeAsync(
+        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => WaitAsync(
         async () =>
         {
             await _database.PostponeAsync(key, message, tries, due).ConfigureAwait(false);
@@ -275,7 +285,8 @@ internal sealed class StateStore : IAsyncDisposable
         try
         {
             var passed = _period is { } seen && seen.HasPassed(clock) ? seen.Number : (long?)null;
-            var now = await _database.RemoveOldRepliesAsync(passed, dropsOlder: clock.GetElapsedTime(_olderSeenAt) > ReplyPeriod.Length).ConfigureAwait(false);
+            var now = await _database.RemoveOldRepliesAsync(passed, dropsOlder: clock.GetElapsedTime(_olderSeenAt) > ReplyPeriod.Length)
+                .ConfigureAwait(false);
             _period = ReplyPeriod.See(_period, now, clock);
         }
         catch (DatabaseException)

@@ -85,6 +85,7 @@ internal static class DrainCommand
             : $"{node} has left the cluster.";
 
         Task<NodeAnswer<DrainAnswer>> AskAsync(bool begin) =>
-            queryClient.AskAsync(node, NodeQueryKinds.Drain, new DrainQuery(begin, $"{context.Client} through {self}"), context.Cancellation);
+            queryClient.AskAsync(
+                node, NodeQueryKinds.Drain, new DrainQuery(begin, $"{context.Client} through {self}"), context.Cancellation);
     }
 }

@@ -21,7 +21,9 @@ internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
     /// <summary>The same for all attempts, on all nodes; null for none.</summary>
     public string? RequestId { get; set; }
 
-    /// <summary>Whether some attempt may have run. From then on only Replied, Refused, HandlerFailed or Unknown can end the request.</summary>
+    /// <summary>
+    /// Whether some attempt may have run. From then on only Replied, Refused, HandlerFailed or Unknown can end the request.
+    /// </summary>
     public bool MayHaveRun { get; set; }
 
     public ReadOnlyMemory<byte> Payload { get; set; }

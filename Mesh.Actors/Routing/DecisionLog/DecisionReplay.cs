@@ -32,7 +32,8 @@ internal sealed class DecisionReplay
     }
 
     /// <summary>
-    /// Whether the record holds everything that the choice depends on: it holds the state of 64 members, and not who stands in for a strict key's owner.
+    /// Whether the record holds everything that the choice depends on: it holds the state of 64 members, and not who stands in for a strict
+    /// key's owner.
     /// </summary>
     public bool CanReplay(in Decision decision) =>
         decision.Rule != RouteRule.StandIn

@@ -1,6 +1,8 @@
 namespace Mesh.Routing;
 
-/// <summary>Waits until an attempt has taken longer than 95 % of those before it: then a second one is worth sending. Thread-safe.</summary>
+/// <summary>
+/// Waits until an attempt has taken longer than 95 % of those before it: then a second one is worth sending. Thread-safe.
+/// </summary>
 internal sealed class HedgeDelay(TimeProvider clock)
 {
     private const double Share = 0.95;

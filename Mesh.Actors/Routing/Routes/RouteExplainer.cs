@@ -82,7 +82,8 @@ internal static class RouteExplainer
         RouteRule.AwaitsOwner =>
             $"strict affinity: requests wait here for the owner, which is suspect ({routes.Peers[owner].Suspicion.Cause})",
         RouteRule.StandIn =>
-            $"the owner is silent ({routes.Peers[owner].Suspicion.Cause}): the next node stands in for it, since the key's state is in a store",
+            $"the owner is silent ({routes.Peers[owner].Suspicion.Cause}): the next node stands in for it, "
+            + "since the key's state is in a store",
         RouteRule.Turn => "no key: the next healthy node in turn",
         RouteRule.LessLoaded => "no key: the less loaded of two healthy nodes drawn at random",
         RouteRule.Drawn => "no key: a healthy node drawn at random",

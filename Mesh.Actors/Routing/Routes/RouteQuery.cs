@@ -168,6 +168,8 @@ internal enum RouteRule : byte
     /// <summary>All nodes of the ring were tried.</summary>
     NobodyLeft,
 
-    /// <summary>The owner has been silent for long: the next node of the preference list stands in for it. Only for keys whose state is in a store.</summary>
+    /// <summary>
+    /// The owner has been silent for long: the next node of the preference list stands in for it. Only for keys whose state is in a store.
+    /// </summary>
     StandIn,
 }

@@ -6,7 +6,8 @@ namespace Mesh.TypedServices;
 /// <summary>Sends the calls of one method. Prepared once; what it returns is the task that the method's caller awaits.</summary>
 internal abstract class ClientMethod(ContractMethod method)
 {
-    private readonly byte[] _head = method.Format is null ? TypedCall.ToPayload(method.Name, default) : TypedCall.ToHead(method.Name, method.Format);
+    private readonly byte[] _head =
+        method.Format is null ? TypedCall.ToPayload(method.Name, default) : TypedCall.ToHead(method.Name, method.Format);
 
     public static ClientMethod Of(ContractMethod method) => method.ResultType is { } result
         ? (ClientMethod)Activator.CreateInstance(
@@ -135,7 +136,8 @@ internal abstract class ClientMethod(ContractMethod method)
                         break;
                     }
 
-                    result = await proxy.SendOnceAsync(new StreamRequest(next, IsStop: false).ToPayload(_name), either.Token).ConfigureAwait(false);
+                    result = await proxy.SendOnceAsync(new StreamRequest(next, IsStop: false).ToPayload(_name), either.Token)
+                        .ConfigureAwait(false);
                 }
             }
             finally

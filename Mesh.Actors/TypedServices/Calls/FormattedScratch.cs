@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Writes calls and results in the format of a contract, into memory that each thread keeps. <see cref="JsonScratch"/> does it in JSON.</summary>
+/// <summary>
+/// Writes calls and results in the format of a contract, into memory that each thread keeps. <see cref="JsonScratch"/> does it in JSON.
+/// </summary>
 internal sealed class FormattedScratch
 {
     private const int InitialBytes = 1_024;

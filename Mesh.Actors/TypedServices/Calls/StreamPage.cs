@@ -6,11 +6,13 @@ namespace Mesh.TypedServices;
 
 /// <summary>
 /// A part of a stream: the reply to a call of a method that returns an <see cref="IAsyncEnumerable{T}"/>, as JSON
-/// <c>{"items":[…],"next":"ID"}</c>. In the format of a contract: the items and then the id, or nothing for none, as <see cref="ByteParts"/>.
+/// <c>{"items":[…],"next":"ID"}</c>. In the format of a contract: the items and then the id, or nothing for none, as
+/// <see cref="ByteParts"/>.
 /// </summary>
 /// <remarks>
 /// Its caller asks for the next part by calling the same method of the same key with <c>{"$next":"ID"}</c> alone, and ends the stream early
-/// with <c>{"$stop":"ID"}</c>. So callers set the pace, each part is an ordinary request, and programs without the contract can read streams.
+/// with <c>{"$stop":"ID"}</c>. So callers set the pace, each part is an ordinary request, and programs without the contract can read
+/// streams.
 /// </remarks>
 /// <param name="Items">The items in their order; maybe none yet.</param>
 /// <param name="Next">The stream's id; null after the last item.</param>

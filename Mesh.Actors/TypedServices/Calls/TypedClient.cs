@@ -9,7 +9,8 @@ namespace Mesh.TypedServices;
 /// <param name="defaultDeadline">The deadline of calls that set none.</param>
 /// <param name="clock">The clock of the deadlines.</param>
 /// <param name="json">JSON options for the types of contracts; null for the default.</param>
-internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, TimeProvider clock, JsonSerializerOptions? json = null) : IMesh
+internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, TimeProvider clock, JsonSerializerOptions? json = null)
+    : IMesh
 {
     private static readonly TimeSpan ShortestDeadline = TimeSpan.FromMilliseconds(1);
 
@@ -31,7 +32,8 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
     /// <summary>Sends a call, which ends by the deadline of the request that it is made for.</summary>
     public ValueTask<RequestResult> SendAsync(
-        string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, RequestMesh? caller, CancellationToken cancellation)
+        string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, RequestMesh? caller,
+        CancellationToken cancellation)
     {
         if (caller is not null)
         {

@@ -26,8 +26,8 @@ internal static class ContractJson
     /// <summary>Returns why options can't be used; null if they can.</summary>
     public static string? FaultOf(JsonSerializerOptions options) => options.ReferenceHandler is null
         ? null
-        : "ConfigureJson sets a ReferenceHandler, by which objects would come back without members; leave it null, and let one of two objects that "
-            + "refer to each other have [JsonIgnore] there, or the other's id.";
+        : "ConfigureJson sets a ReferenceHandler, by which objects would come back without members; leave it null, "
+            + "and let one of two objects that refer to each other have [JsonIgnore] there, or the other's id.";
 
     /// <summary>Returns the serializer's metadata of a type.</summary>
     public static JsonTypeInfo<T> TypeOf<T>(this JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
@@ -64,14 +64,18 @@ internal static class ContractJson
         }
 
         options.Converters.Add(new JsonStringEnumConverter()); // the first converter for a type wins, so the application's take precedence
-        options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known) // a generated context doesn't have all types
+
+        // A generated context doesn't have all types.
+        options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known)
             .WithAddedModifier(InitialValues.Keep)
             .WithAddedModifier(DerivedTypes.Guard);
         options.MakeReadOnly();
         return options;
     }
 
-    /// <summary>By reflection, so that settings count which later versions of .NET add. A changed chain of resolvers is another resolver.</summary>
+    /// <summary>
+    /// By reflection, so that settings count which later versions of .NET add. A changed chain of resolvers is another resolver.
+    /// </summary>
     private static bool DiffersInConvertersAndNamesAlone(JsonSerializerOptions options, JsonSerializerOptions defaults) =>
         typeof(JsonSerializerOptions).GetProperties(BindingFlags.Public | BindingFlags.Instance)
             .Where(setting => setting.CanWrite && setting.Name != nameof(JsonSerializerOptions.PropertyNamingPolicy))

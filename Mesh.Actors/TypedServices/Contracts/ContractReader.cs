@@ -39,17 +39,23 @@ internal sealed class ContractReader
 
         if (!NameRules.IsService(attribute.Name))
         {
-            Fault(NameOf(_type), $"names the service \"{attribute.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
+            Fault(
+                NameOf(_type),
+                $"names the service \"{attribute.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
         }
 
         if (Format is { } one && !NameRules.IsService(one.Name))
         {
-            Fault(NameOf(_type), $"has a format named \"{one.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
+            Fault(
+                NameOf(_type),
+                $"has a format named \"{one.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
         }
 
         if (_formats.Length > 1)
         {
-            Fault(NameOf(_type), $"has {_formats.Length} formats: {string.Join(" and ", _formats.Select(format => format.Name))}; one at most is wanted.");
+            Fault(
+                NameOf(_type),
+                $"has {_formats.Length} formats: {string.Join(" and ", _formats.Select(format => format.Name))}; one at most is wanted.");
         }
 
         var methods = new[] { _type }.Concat(_type.GetInterfaces())
@@ -72,7 +78,8 @@ internal sealed class ContractReader
         switch (member)
         {
             case PropertyInfo or EventInfo:
-                Fault(PathOf(member), $"is {(member is EventInfo ? "an event" : "a property")}, which no call can carry; make it a method.");
+                Fault(
+                    PathOf(member), $"is {(member is EventInfo ? "an event" : "a property")}, which no call can carry; make it a method.");
                 return null;
             case MethodInfo { IsStatic: true, IsAbstract: true }:
                 Fault(PathOf(member), "is static abstract; a service is called by its key.");
@@ -257,7 +264,9 @@ internal sealed class ContractReader
     private void Fault(string path, string why) => _faults.Add($"{path}: {why}");
 
     private string PathOf(MemberInfo member) =>
-        member.DeclaringType == _type ? $"{NameOf(_type)}.{member.Name}" : $"{NameOf(_type)}.{member.Name} (of {NameOf(member.DeclaringType!)})";
+        member.DeclaringType == _type
+            ? $"{NameOf(_type)}.{member.Name}"
+            : $"{NameOf(_type)}.{member.Name} (of {NameOf(member.DeclaringType!)})";
 
     private static string NameOf(Type type) => TypeNames.Of(type);
 }

@@ -22,7 +22,8 @@ internal static class DerivedTypes
         switch (type.PolymorphismOptions)
         {
             case { UnknownDerivedTypeHandling: JsonUnknownDerivedTypeHandling.FailSerialization } named:
-                named.UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType; // so that the check below throws its error, not the serializer
+                // Falls back, so that the check below throws instead of the serializer.
+                named.UnknownDerivedTypeHandling = JsonUnknownDerivedTypeHandling.FallBackToBaseType;
                 break;
             case not null:
                 return; // the application has chosen to fall back to the base
@@ -51,7 +52,8 @@ internal static class DerivedTypes
     public static string FaultOf(Type derived, Type declared)
     {
         var (name, known) = (TypeNames.Of(derived), TypeNames.Of(declared));
-        return $"{name} would come back as {known}, without members of its own; add [JsonDerivedType(typeof({name}), \"name\")] to {known}, or "
+        return $"{name} would come back as {known}, without members of its own; add [JsonDerivedType(typeof({name}), "
+            + $"\"name\")] to {known}, or "
             + (declared.IsGenericType || derived.IsGenericType
                 ? "let one sealed type have all members: JSON can't name generic types for every T."
                 : $"seal {known} and don't derive from it.");
@@ -71,7 +73,9 @@ internal static class DerivedTypes
         }
     }
 
-    /// <summary>Returns the type that a generic one becomes when it derives from a base; itself if that leaves it open; null if it doesn't derive.</summary>
+    /// <summary>
+    /// Returns the type that a generic one becomes when it derives from a base; itself if that leaves it open; null if it doesn't derive.
+    /// </summary>
     private static Type? Close(Type open, Type declared)
     {
         if (!declared.IsGenericType)
@@ -79,7 +83,8 @@ internal static class DerivedTypes
             return open.IsAssignableTo(declared) ? open : null;
         }
 
-        return AncestorsOf(open).FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == declared.GetGenericTypeDefinition())
+        return AncestorsOf(open)
+            .FirstOrDefault(one => one.IsGenericType && one.GetGenericTypeDefinition() == declared.GetGenericTypeDefinition())
             is { } ancestor ? Close(open, ancestor.GetGenericArguments(), declared.GenericTypeArguments) : null;
     }
 

@@ -2,7 +2,9 @@ using System.Buffers;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Writes and reads the values of a parameter in the format of its contract. Prepared once, so that a call needs no reflection.</summary>
+/// <summary>
+/// Writes and reads the values of a parameter in the format of its contract. Prepared once, so that a call needs no reflection.
+/// </summary>
 internal abstract class FormattedValue
 {
     public static FormattedValue Of(Type type, MeshFormatAttribute format) =>

@@ -29,7 +29,8 @@ internal static class HiddenFields
                         yield return property.Name;
                     }
                 }
-                else if (owner.GetEvent(field.Name, Declared) is null && !restored.Any(one => Uses(one.GetMethod, field) || Uses(one.SetMethod, field)))
+                else if (owner.GetEvent(field.Name, Declared) is null
+                    && !restored.Any(one => Uses(one.GetMethod, field) || Uses(one.SetMethod, field)))
                 {
                     yield return NameOf(field);
                 }

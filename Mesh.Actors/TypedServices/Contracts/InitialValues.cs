@@ -39,7 +39,8 @@ internal static class InitialValues
         try
         {
             return type.CreateObject is { } create ? create()
-                : type.ConstructorAttributeProvider is ConstructorInfo constructor ? constructor.Invoke([.. constructor.GetParameters().Select(DefaultOf)])
+                : type.ConstructorAttributeProvider is ConstructorInfo constructor
+                    ? constructor.Invoke([.. constructor.GetParameters().Select(DefaultOf)])
                 : null;
         }
         catch (Exception) // constructors may throw anything
@@ -64,7 +65,8 @@ internal static class InitialValues
         {
             JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !IsFixed(value) && ((IEnumerable)value).Cast<object?>().Any() =>
                 "has elements from the start, which would come back each time that it is read",
-            JsonTypeInfoKind.Object when type.Properties.FirstOrDefault(part => IsConditional(part) && !IsDefault(part, value)) is { } part =>
+            JsonTypeInfoKind.Object
+                when type.Properties.FirstOrDefault(part => IsConditional(part) && !IsDefault(part, value)) is { } part =>
                 $"has a value in {part.Name} from the start, which would come back when JSON leaves it out",
             _ => null,
         };
@@ -79,7 +81,9 @@ internal static class InitialValues
             is JsonIgnoreCondition.WhenWritingDefault or JsonIgnoreCondition.WhenWritingNull;
 
     private static JsonIgnoreCondition? ConditionOf(JsonPropertyInfo member) =>
-        member.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true) is [JsonIgnoreAttribute ignore, ..] ? ignore.Condition : null;
+        member.AttributeProvider?.GetCustomAttributes(typeof(JsonIgnoreAttribute), inherit: true) is [JsonIgnoreAttribute ignore, ..]
+            ? ignore.Condition
+            : null;
 
     private static bool IsDefault(JsonPropertyInfo member, object owner)
     {
@@ -93,7 +97,8 @@ internal static class InitialValues
         }
     }
 
-    private static object? DefaultOf(ParameterInfo parameter) => parameter.HasDefaultValue ? parameter.DefaultValue ?? DefaultOf(parameter.ParameterType)
+    private static object? DefaultOf(ParameterInfo parameter) =>
+        parameter.HasDefaultValue ? parameter.DefaultValue ?? DefaultOf(parameter.ParameterType)
         : DefaultOf(parameter.ParameterType);
 
     /// <summary>The value of a type without one; <see cref="Activator"/> would run a structure's constructor.</summary>

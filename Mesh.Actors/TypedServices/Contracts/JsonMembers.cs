@@ -30,9 +30,12 @@ internal static class JsonMembers
 
     /// <summary>Whether JSON has the structure that a type expects: an object with members, a list, or a dictionary.</summary>
     public static bool IsKnown(JsonElement json, JsonTypeInfo type) => (json.ValueKind, type.Kind)
-        is (JsonValueKind.Object, JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary) or (JsonValueKind.Array, JsonTypeInfoKind.Enumerable);
+        is (JsonValueKind.Object, JsonTypeInfoKind.Object or JsonTypeInfoKind.Dictionary)
+        or (JsonValueKind.Array, JsonTypeInfoKind.Enumerable);
 
-    /// <summary>Returns the derived type that JSON names; the declared one if it names none, or one that this build does not have.</summary>
+    /// <summary>
+    /// Returns the derived type that JSON names; the declared one if it names none, or one that this build does not have.
+    /// </summary>
     public static JsonTypeInfo OwnTypeOf(JsonElement json, JsonTypeInfo declared) =>
         declared is { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: { } options }
         && json.TryGetProperty(options.TypeDiscriminatorPropertyName, out var kind)
@@ -70,7 +73,8 @@ internal static class JsonMembers
 
     /// <summary>Whether a member is deserialized; others are computed.</summary>
     public static bool IsRead(JsonPropertyInfo member) =>
-        member.Set is not null || member.AssociatedParameter is not null || member.ObjectCreationHandling == JsonObjectCreationHandling.Populate;
+        member.Set is not null || member.AssociatedParameter is not null
+        || member.ObjectCreationHandling == JsonObjectCreationHandling.Populate;
 
     /// <summary>Whether a type keeps unknown members itself, as extension data.</summary>
     public static bool KeepsOthers(JsonTypeInfo type) => type.Properties.Any(member => member.IsExtensionData);

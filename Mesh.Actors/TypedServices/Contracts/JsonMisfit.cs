@@ -25,7 +25,8 @@ internal static class JsonMisfit
         {
             using var document = JsonDocument.Parse(json, type.Options.Reading());
             var (name, found, wanted) = Find(path, document.RootElement, type);
-            return found is { } value && wanted is not null && fault.Message.StartsWith("The JSON value could not", StringComparison.Ordinal)
+            return found is { } value && wanted is not null
+                && fault.Message.StartsWith("The JSON value could not", StringComparison.Ordinal)
                 ? $"{name} is {Shorten(value.GetRawText())}; {Describe(wanted)} is wanted."
                 : $"{name}: {Brief(fault)}";
         }
@@ -44,7 +45,8 @@ internal static class JsonMisfit
         {
             found = found switch
             {
-                { ValueKind: JsonValueKind.Array } list when int.TryParse(step, CultureInfo.InvariantCulture, out var at) && at < list.GetArrayLength() =>
+                { ValueKind: JsonValueKind.Array } list
+                    when int.TryParse(step, CultureInfo.InvariantCulture, out var at) && at < list.GetArrayLength() =>
                     list[at],
                 { ValueKind: JsonValueKind.Object } members => members.EnumerateObject()
                     .Where(member => member.Name.Equals(step, StringComparison.OrdinalIgnoreCase))
@@ -74,7 +76,8 @@ internal static class JsonMisfit
     {
         for (var at = 1; at < path.Length;)
         {
-            var (start, end) = path[at..].StartsWith("['", StringComparison.Ordinal) ? (at + 2, path.IndexOf("']", at, StringComparison.Ordinal))
+            var (start, end) = path[at..].StartsWith("['", StringComparison.Ordinal)
+                ? (at + 2, path.IndexOf("']", at, StringComparison.Ordinal))
                 : path[at] == '[' ? (at + 1, path.IndexOf(']', at))
                 : (at + 1, path.IndexOfAny(['.', '['], at + 1));
             end = end < 0 ? path.Length : end;

@@ -52,7 +52,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
 
         if (ContractMethod.IsStreamType(type))
         {
-            faults.Add($"{what} is a {TypeNames.Of(type)}, which JSON has no place for; a method returns a stream itself, and a list can travel.");
+            faults.Add(
+                $"{what} is a {TypeNames.Of(type)}, which JSON has no place for; a method returns a stream itself, and a list can travel.");
             return;
         }
 
@@ -96,7 +97,15 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             json = options.GetTypeInfo(type);
             if (json.PolymorphismOptions is null)
             {
-                JsonSerializer.Deserialize(json.Kind switch { JsonTypeInfoKind.Enumerable => "[]", JsonTypeInfoKind.None => "0", JsonTypeInfoKind.Dictionary => """{"1":null}""", _ => "{}" }, json);
+                JsonSerializer.Deserialize(
+                    json.Kind switch
+                    {
+                        JsonTypeInfoKind.Enumerable => "[]",
+                        JsonTypeInfoKind.None => "0",
+                        JsonTypeInfoKind.Dictionary => """{"1":null}""",
+                        _ => "{}",
+                    },
+                    json);
             }
 
             return null;
@@ -159,8 +168,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         foreach (var hidden in HiddenFields.LostOf(json))
         {
             faults.Add(
-                $"{name}.{hidden} is not public and would be lost: no property that JSON can set has what is in it. Let one have it, or add "
-                + "[JsonIgnore] if it may be lost.");
+                $"{name}.{hidden} is not public and would be lost: no property that JSON can set has what is in it. Let one have it, "
+                + "or add [JsonIgnore] if it may be lost.");
         }
 
         foreach (var property in json.Properties.Where(property => property.Get is not null))
@@ -175,14 +184,15 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             if (property is { Set: null, AssociatedParameter: null } && !isPopulated && member is not null && IsStored(member))
             {
                 faults.Add(
-                    $"{name}.{member.Name} would be lost: nothing can set it when it is read. Give it a public set or init, or a parameter of the "
-                    + "constructor; or add [JsonIgnore] if the constructor computes it.");
+                    $"{name}.{member.Name} would be lost: nothing can set it when it is read. Give it a public set or init, "
+                    + "or a parameter of the constructor; or add [JsonIgnore] if the constructor computes it.");
             }
             else if (InitialValues.FaultOfPopulated(json, property) is { } fault)
             {
                 faults.Add($"{name}.{member?.Name ?? property.Name} {fault}; let it begin empty, or don't let JSON populate it.");
             }
-            else if (property is { CustomConverter: null } && (property.Set is not null || property.AssociatedParameter is not null || isPopulated))
+            else if (property is { CustomConverter: null }
+                && (property.Set is not null || property.AssociatedParameter is not null || isPopulated))
             {
                 Check(property.PropertyType, $"{name}.{member?.Name ?? property.Name}", faults);
             }

@@ -11,7 +11,8 @@ namespace Mesh.TypedServices;
 /// </remarks>
 internal abstract class JsonValueReader
 {
-    public static JsonValueReader Of(JsonTypeInfo json) => json is { Kind: not JsonTypeInfoKind.None, PolymorphismOptions: null } && json.Converter.Type == json.Type
+    public static JsonValueReader Of(JsonTypeInfo json) =>
+        json is { Kind: not JsonTypeInfoKind.None, PolymorphismOptions: null } && json.Converter.Type == json.Type
         ? (JsonValueReader)Activator.CreateInstance(typeof(ByConverter<>).MakeGenericType(json.Type), json)!
         : new BySerializer(json);
 

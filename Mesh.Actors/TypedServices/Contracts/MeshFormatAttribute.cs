@@ -7,16 +7,16 @@ namespace Mesh;
 /// Lets the calls of a contract travel between nodes in another format than JSON. Packages that bring a format derive an attribute from it.
 /// </summary>
 /// <remarks>
-/// The service takes JSON as well: over HTTP, and from callers whose contract doesn't have the attribute yet. State in memory isn't affected.
-/// One object serves all threads.
+/// The service takes JSON as well: over HTTP, and from callers whose contract doesn't have the attribute yet. State in memory isn't
+/// affected. One object serves all threads.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
 [Experimental("MESH001")]
 public abstract class MeshFormatAttribute : Attribute
 {
     /// <summary>
-    /// What caller and service compare, so that neither misreads the other: 1 to 63 lower-case letters, digits and hyphens, a letter first. A
-    /// format that can't read its older self needs another name.
+    /// What caller and service compare, so that neither misreads the other: 1 to 63 lower-case letters, digits and hyphens, a letter first.
+    /// A format that can't read its older self needs another name.
     /// </summary>
     public abstract string Name { get; }
 

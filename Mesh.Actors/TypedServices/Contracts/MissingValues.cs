@@ -23,7 +23,8 @@ internal static class MissingValues
         {
             using var document = JsonDocument.Parse(arguments, method.Json.Reading());
             return document.RootElement.ValueKind == JsonValueKind.Object
-                ? method.Parameters.Select(parameter => FaultOf(document.RootElement, parameter, method.Json)).FirstOrDefault(fault => fault is not null)
+                ? method.Parameters.Select(parameter => FaultOf(document.RootElement, parameter, method.Json))
+                    .FirstOrDefault(fault => fault is not null)
                 : null;
         }
         catch (JsonException)
@@ -47,9 +48,11 @@ internal static class MissingValues
         return type.Kind switch
         {
             JsonTypeInfoKind.Enumerable => json.EnumerateArray()
-                .Select((item, at) => FaultOf(item, type.ElementType!, $"{path}[{at}]", options)).FirstOrDefault(fault => fault is not null),
+                .Select((item, at) => FaultOf(item, type.ElementType!, $"{path}[{at}]", options))
+                .FirstOrDefault(fault => fault is not null),
             JsonTypeInfoKind.Dictionary => json.EnumerateObject()
-                .Select(entry => FaultOf(entry.Value, type.ElementType!, $"{path}.{entry.Name}", options)).FirstOrDefault(fault => fault is not null),
+                .Select(entry => FaultOf(entry.Value, type.ElementType!, $"{path}.{entry.Name}", options))
+                .FirstOrDefault(fault => fault is not null),
             _ => JsonMembers.OwnTypeOf(json, type).Properties
                 .Where(member => JsonMembers.IsRead(member) && member.CustomConverter is null)
                 .Select(member => FaultOf(json, member, $"{path}.{member.Name}", options)).FirstOrDefault(fault => fault is not null),
@@ -71,7 +74,8 @@ internal static class MissingValues
     }
 
     /// <summary>Finds a member by its name, in any case, as the serializer does: the last one counts.</summary>
-    private static JsonElement? Find(JsonElement owner, string name) => owner.TryGetProperty(name, out var value) ? value : owner.EnumerateObject()
+    private static JsonElement? Find(JsonElement owner, string name) =>
+        owner.TryGetProperty(name, out var value) ? value : owner.EnumerateObject()
         .Where(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
         .Select(member => (JsonElement?)member.Value)
         .LastOrDefault();

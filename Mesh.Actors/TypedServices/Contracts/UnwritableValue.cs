@@ -15,7 +15,8 @@ internal static class UnwritableValue
     private const int DefaultDepth = 64; // that of the serializer
 
     /// <summary>Whether an exception may be the serializer's. Others belong to Mesh, or to code that it runs.</summary>
-    public static bool Caused(Exception fault) => fault is JsonException or NotSupportedException or ArgumentException or InvalidOperationException;
+    public static bool Caused(Exception fault) =>
+        fault is JsonException or NotSupportedException or ArgumentException or InvalidOperationException;
 
     /// <summary>Returns a sentence with the value's place and the remedy.</summary>
     /// <param name="what">What the object is, for example "the result".</param>
@@ -33,7 +34,8 @@ internal static class UnwritableValue
             return Unknown();
         }
 
-        string Deep() => $"{what} has more than the {DepthOf(type.Options)} levels of objects within objects that JSON may have; raise MaxDepth with "
+        string Deep() =>
+            $"{what} has more than the {DepthOf(type.Options)} levels of objects within objects that JSON may have; raise MaxDepth with "
             + "mesh.ConfigureJson, or keep them in a list, each with the id of the one that it belongs to.";
 
         string Unknown() => $"{what} can't be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]}";
@@ -42,7 +44,8 @@ internal static class UnwritableValue
     /// <summary>
     /// Whether the serializer has hit its depth limit. It reports that as a cycle, and recommends a setting that Mesh can't use.
     /// </summary>
-    private static bool IsTooDeep(Exception fault) => fault is JsonException && fault.Message.Contains("object cycle", StringComparison.Ordinal);
+    private static bool IsTooDeep(Exception fault) =>
+        fault is JsonException && fault.Message.Contains("object cycle", StringComparison.Ordinal);
 
     private static int DepthOf(JsonSerializerOptions options) => options.MaxDepth > 0 ? options.MaxDepth : DefaultDepth;
 
@@ -56,7 +59,8 @@ internal static class UnwritableValue
         if (value is double or float)
         {
             return !double.IsFinite(Convert.ToDouble(value, null)) && !at.TakesNames(declared.Options)
-                ? $"{at} is {value}, which JSON has no number for; add [JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] to "
+                ? $"{at} is {value}, which JSON has no number for; add "
+                    + "[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] to "
                     + "the member, or let it be nullable and null."
                 : null;
         }
@@ -68,8 +72,8 @@ internal static class UnwritableValue
 
         if (owners.Exists(owner => ReferenceEquals(owner, value)))
         {
-            return $"{at} refers to an object that it belongs to, and JSON has no end then; add [JsonIgnore] to the member, or let it have the "
-                + "object's id.";
+            return $"{at} refers to an object that it belongs to, and JSON has no end then; add [JsonIgnore] to the member, "
+                + "or let it have the object's id.";
         }
 
         owners.Add(value);

@@ -14,7 +14,8 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
     public bool IsReadOnly(ReadOnlySpan<byte> payload) => false;
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation) => RunAsync(request, state!, cancellation);
+    public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation) =>
+        RunAsync(request, state!, cancellation);
 
     /// <inheritdoc/>
     public Task StopAsync(Deactivate order) => actor.StopAsync(order);

@@ -18,7 +18,8 @@ internal sealed class ActorState<T> : IState<T>, IActorState
     }
 
     private IState<T> OfRequest => _ofRequest
-        ?? throw new InvalidOperationException("An actor has its state only while HandleAsync runs: not in its constructor, OnActivate or OnMessage.");
+        ?? throw new InvalidOperationException(
+            "An actor has its state only while HandleAsync runs: not in its constructor, OnActivate or OnMessage.");
 
     /// <inheritdoc/>
     public void Clear() => OfRequest.Clear();

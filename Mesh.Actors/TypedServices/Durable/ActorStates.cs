@@ -19,10 +19,12 @@ internal static class ActorStates
     /// <summary>Returns what is wrong with the state of an actor, a sentence each.</summary>
     /// <param name="actor">Its class.</param>
     /// <param name="json">How the state is stored.</param>
-    public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) => StateParameters.FaultsOf(actor, AllOf(actor), json);
+    public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) =>
+        StateParameters.FaultsOf(actor, AllOf(actor), json);
 
     /// <summary>Returns the producer of a service's actors.</summary>
-    public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider) => TypeOf(service.Type!) is { } state
+    public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider) =>
+        TypeOf(service.Type!) is { } state
         ? new Producer(provider, service.Type!, typeof(ActorState<>).MakeGenericType(state))
         : new KeyedActorProducer(provider, service.Type!);
 
@@ -30,7 +32,8 @@ internal static class ActorStates
     /// <param name="service">The service.</param>
     /// <param name="props">The props of its actors.</param>
     /// <param name="provider">Has the node's store.</param>
-    public static IKeyFactory KeysOf(ServiceDefinition service, Props props, IServiceProvider provider) => TypeOf(service.Type!) is { } state
+    public static IKeyFactory KeysOf(ServiceDefinition service, Props props, IServiceProvider provider) =>
+        TypeOf(service.Type!) is { } state
         ? (IKeyFactory)Activator.CreateInstance(
             typeof(Keys<>).MakeGenericType(state), props, provider.GetRequiredService<NodeStore>(), service.IsDurable)!
         : new ActorKeys(props);

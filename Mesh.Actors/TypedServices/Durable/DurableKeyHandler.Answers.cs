@@ -19,7 +19,8 @@ internal sealed partial class DurableKeyHandler<TState>
     private static Reply AnswerOf(in CommitResult result, in Reply reply) => result.Outcome switch
     {
         CommitOutcome.Committed => reply,
-        CommitOutcome.Refused => Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store does not accept the state.")),
+        CommitOutcome.Refused =>
+            Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store does not accept the state.")),
         CommitOutcome.Unavailable => NotNow(result.Detail ?? "the store can't be reached."),
 
         // Nothing was stored, but the method has run, and may have done more than change the state.
@@ -29,7 +30,9 @@ internal sealed partial class DurableKeyHandler<TState>
         _ => Reply.Unknown(Reason.StoreUnavailable, result.Detail ?? "the connection to the store was lost while the state was stored."),
     };
 
-    /// <summary>Returns the answer to a request that has changed nothing: the reply, unless another node has changed what the request has read.</summary>
+    /// <summary>
+    /// Returns the answer to a request that has changed nothing: the reply, unless another node has changed what the request has read.
+    /// </summary>
     private async ValueTask<Reply> AnswerUnchangedAsync(Request request, LoadedState<TState> loaded, Reply reply, StoreDeadline deadline)
     {
         try

@@ -6,12 +6,14 @@ namespace Mesh.TypedServices;
 /// <content>Reminders. What the method of one changes is stored together with its end.</content>
 internal sealed partial class DurableKeyHandler<TState>
 {
-    private (string Name, StoredReminder Before, int UnknownEnds) _lastBegun = ("", null!, 0); // the reminder before its last start, and the count that this node stored
+    // The reminder before its last start, and the count that this node stored.
+    private (string Name, StoredReminder Before, int UnknownEnds) _lastBegun = ("", null!, 0);
 
     /// <summary>Runs the first reminder that is due; returns null if there is none, or if others have to come first.</summary>
     private async Task<CommitResult?> RunReminderAsync(LoadedState<TState> loaded, MailRun run)
     {
-        if (store.HoldsReminders || loaded.Reminders.DueAt(store.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
+        if (store.HoldsReminders
+            || loaded.Reminders.DueAt(store.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
         {
             return null;
         }
@@ -50,7 +52,8 @@ internal sealed partial class DurableKeyHandler<TState>
 
     private async Task<CommitResult?> RunReminderAsync(LoadedState<TState> loaded, MailRun run, string name, StoredReminder reminder)
     {
-        var id = await MailNames.OfAsync(store, key, name, reminder, makesCalls: service.Class is { MakesCalls: true }).ConfigureAwait(false);
+        var id = await MailNames.OfAsync(store, key, name, reminder, makesCalls: service.Class is { MakesCalls: true })
+            .ConfigureAwait(false);
         var now = store.Clock.GetUtcNow();
         var begun = MailRules.Begin(reminder, now);
         _lastBegun = (name, reminder, begun.UnknownEnds);

@@ -4,7 +4,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Runs the requests of one key whose state is in a store: what a request changed and its reply are stored together, or not at all.</summary>
+/// <summary>
+/// Runs the requests of one key whose state is in a store: what a request changed and its reply are stored together, or not at all.
+/// </summary>
 /// <param name="service">Runs them.</param>
 /// <param name="store">The store.</param>
 /// <param name="key">The key.</param>
@@ -29,7 +31,8 @@ internal sealed partial class DurableKeyHandler<TState>(
         !MailboxTurns.IsTurn(payload) && (service.IsReadOnly(payload) || KeyCalls.IsMail(payload) || KeyCalls.IsRefresh(payload));
 
     /// <inheritdoc/>
-    public bool AnswersFromMemory(ReadOnlySpan<byte> payload) => _key.Loaded is not null && !KeyCalls.IsMail(payload) && !KeyCalls.IsRefresh(payload);
+    public bool AnswersFromMemory(ReadOnlySpan<byte> payload) =>
+        _key.Loaded is not null && !KeyCalls.IsMail(payload) && !KeyCalls.IsRefresh(payload);
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) =>
@@ -78,7 +81,8 @@ internal sealed partial class DurableKeyHandler<TState>(
         }
 
         if (changes.Sent.Count > 0
-            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MailboxLimit, deadline.Token).ConfigureAwait(false) is { } full)
+            && await store.Mailboxes.FaultAsync(store.Store, changes.Sent, MailRules.MailboxLimit, deadline.Token)
+                .ConfigureAwait(false) is { } full)
         {
             return Reply.Rejected(Reason.Overloaded, full, RetryAfter);
         }
@@ -109,7 +113,8 @@ internal sealed partial class DurableKeyHandler<TState>(
         var (loaded, known) = await PrepareAsync(request with { MayHaveRun = false }, deadline, isReadOnly: true).ConfigureAwait(false);
         return loaded is null
             ? known
-            : await service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, ReaderOf(loaded), cancellation).ConfigureAwait(false);
+            : await service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, ReaderOf(loaded), cancellation)
+                .ConfigureAwait(false);
     }
 
     private async ValueTask<Reply> RefreshAsync(Request request)
@@ -127,7 +132,8 @@ internal sealed partial class DurableKeyHandler<TState>(
     }
 
     /// <summary>Returns the state for a method that only reads.</summary>
-    private KeyState ReaderOf(LoadedState<TState> loaded) => service.Class is { NeedsStore: true } ? loaded.Begin(service.Class, store) : loaded.State;
+    private KeyState ReaderOf(LoadedState<TState> loaded) =>
+        service.Class is { NeedsStore: true } ? loaded.Begin(service.Class, store) : loaded.State;
 
     /// <summary>
     /// Returns the state for a request, or the reply if it must not run: it has run before, or the state can't be loaded.
@@ -148,7 +154,8 @@ internal sealed partial class DurableKeyHandler<TState>(
                 return (null, NotNow($"the state of '{key.Service}' is in an SQLite file, which {member} does not have."));
             }
 
-            loaded ??= await (isReadOnly ? _key.ReadUnclaimedAsync(deadline.OrStopped) : _key.LoadAsync(deadline.OrStopped)).ConfigureAwait(false);
+            loaded ??= await (isReadOnly ? _key.ReadUnclaimedAsync(deadline.OrStopped) : _key.LoadAsync(deadline.OrStopped))
+                .ConfigureAwait(false);
             if (loaded is null)
             {
                 return (null, Moved);

@@ -11,7 +11,8 @@ namespace Mesh.TypedServices;
 /// <param name="version">The key's committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
 /// <param name="reminders">The committed reminders.</param>
-internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long version, StateInMemory<T> state, ReminderSet reminders) : KeyState
+internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long version, StateInMemory<T> state, ReminderSet reminders)
+    : KeyState
     where T : class, new()
 {
     private List<OutgoingMessage>? _sent; // most requests have neither of the two
@@ -47,7 +48,8 @@ internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);
 
     /// <inheritdoc/>
-    public override RequestState Begin(bool isReadOnly) => service is { NeedsStore: true } ? new Access(this, isReadOnly) : state.Begin(isReadOnly);
+    public override RequestState Begin(bool isReadOnly) =>
+        service is { NeedsStore: true } ? new Access(this, isReadOnly) : state.Begin(isReadOnly);
 
     private sealed class Access(KeyChanges<T> key, bool isReadOnly) : RequestState
     {
@@ -59,7 +61,8 @@ internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long
         public override object Of(Type parameter) =>
             parameter == typeof(IMessages) ? _messages ??= new(_access, key.Store.MaxPayloadBytes, key.Store.MailboxFault, key.Store.Json)
             : parameter.GetGenericTypeDefinition() == typeof(IState<>) ? _state
-            : _reminders ??= key.Service.Reminders!.Begin(_access, key.Reminders, key.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId);
+            : _reminders ??= key.Service.Reminders!.Begin(
+                _access, key.Reminders, key.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId);
 
         public override void Commit()
         {

@@ -12,7 +12,9 @@ namespace Mesh.TypedServices;
 internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreCheck LastCheck)
     where T : class, new()
 {
-    /// <summary>Reads what a claim has returned. State that does not fit its type stays as it is, and only a method that reads it fails.</summary>
+    /// <summary>
+    /// Reads what a claim has returned. State that does not fit its type stays as it is, and only a method that reads it fails.
+    /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="claimed">What the claim has returned.</param>
     /// <param name="check">The conditions at the time of the claim.</param>

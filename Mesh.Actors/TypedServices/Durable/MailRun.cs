@@ -38,9 +38,11 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
         using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
         try
         {
-            var request = turn with { Payload = payload, TimeLeft = MailRules.CallTime, AttemptsId = id, MayHaveRun = true, IsStored = true };
+            var request =
+                turn with { Payload = payload, TimeLeft = MailRules.CallTime, AttemptsId = id, MayHaveRun = true, IsStored = true };
             var reply = await service.HandleAsync(request, changes, either.Token).ConfigureAwait(false);
-            return reply.Reason != Reason.None ? new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable)
+            return reply.Reason != Reason.None
+                ? new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable)
                 : reply.Payload.Length > maxReplyBytes ? new($"its result has {reply.Payload.Length} bytes; {maxReplyBytes} is the most.")
                 : null;
         }
@@ -58,7 +60,8 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
 /// <summary>Why a stored call failed.</summary>
 /// <param name="Why">For people.</param>
 /// <param name="NeedsOtherVersion">
-/// Whether nodes with another version of the service may do it: this one does not have the method, or can't change what a newer one has stored.
+/// Whether nodes with another version of the service may do it: this one does not have the method, or can't change what a newer one has
+/// stored.
 /// </param>
 /// <param name="Exception">What the method has thrown; null if it refused.</param>
 internal readonly record struct MailFault(string Why, bool NeedsOtherVersion = false, Exception? Exception = null)

@@ -6,15 +6,16 @@ using Mesh.Telemetry;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Wakes keys for their reminders, and for messages that they were not notified of. One node does it for each service, see <see cref="SweepRules"/>;
-/// if two do for a moment, that does no harm.
+/// Wakes keys for their reminders, and for messages that they were not notified of. One node does it for each service, see
+/// <see cref="SweepRules"/>; if two do for a moment, that does no harm.
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="node">This node.</param>
 /// <param name="services">The services that are stored here.</param>
 /// <param name="view">Returns the members of the cluster.</param>
 /// <param name="checkMailbox">Wakes a key.</param>
-internal sealed class MailSweep(NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, CheckMailbox checkMailbox) : IDisposable
+internal sealed class MailSweep(
+    NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, CheckMailbox checkMailbox) : IDisposable
 {
     /// <summary>The longest delay of a reminder on an idle system.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);

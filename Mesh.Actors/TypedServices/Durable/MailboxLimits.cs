@@ -40,8 +40,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
     }
 
     /// <summary>
-    /// Whether a message has its mailbox counted, by its number among all messages. Multiples of the golden ratio are spread evenly, so that it is
-    /// one of 64 also among every second, or every hundredth: requests may send to the same keys in the same order each time.
+    /// Whether a message has its mailbox counted, by its number among all messages. Multiples of the golden ratio are spread evenly, so
+    /// that it is one of 64 also among every second, or every hundredth: requests may send to the same keys in the same order each time.
     /// </summary>
     private static bool IsCounted(long number) => unchecked((ulong)number * GoldenRatio) >> CountedShare == 0;
 

@@ -52,7 +52,9 @@ internal sealed partial class NodeStore
             catch (Exception failure) when (failure is StoreUnavailableException or OperationCanceledException)
             {
                 cancellation.ThrowIfCancellationRequested();
-                _awaited = failure is StoreUnavailableException ? failure.Message.TrimEnd('.') : "another node of this process is opening it";
+                _awaited = failure is StoreUnavailableException
+                    ? failure.Message.TrimEnd('.')
+                    : "another node of this process is opening it";
                 node.Log.StoreAwaited(_awaited);
                 onAwaited();
             }
@@ -61,7 +63,9 @@ internal sealed partial class NodeStore
         return null;
     }
 
-    /// <summary>Opens it, or joins the other nodes of this process. A replica can be opened, too, but keys could not be served with it.</summary>
+    /// <summary>
+    /// Opens it, or joins the other nodes of this process. A replica can be opened, too, but keys could not be served with it.
+    /// </summary>
     private async Task<SharedStore> JoinAsync(CancellationToken giveUp)
     {
         var shared = await SharedStore.JoinAsync(options, node.Safeguards.Store, giveUp).ConfigureAwait(false);

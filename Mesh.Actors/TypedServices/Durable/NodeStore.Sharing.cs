@@ -28,15 +28,17 @@ internal sealed partial class NodeStore
         var (now, known) = (view(), _older);
         if (known?.Item1 != (object)now)
         {
-            _older = known = new(now, now.Members.Any(member => member.TablesVersion < StateStore.TablesVersion && member.Services.Any(member.StoresStateOf)));
+            _older = known = new(
+                now,
+                now.Members.Any(member => member.TablesVersion < StateStore.TablesVersion && member.Services.Any(member.StoresStateOf)));
         }
 
         return known.Item2;
     }
 
     /// <summary>
-    /// Returns a node that offers the service and does not have this SQLite file; null if there is none. Keys that move to such a node would lose
-    /// their state.
+    /// Returns a node that offers the service and does not have this SQLite file; null if there is none. Keys that move to such a node
+    /// would lose their state.
     /// </summary>
     public string? FindMemberWithoutStore(string service)
     {

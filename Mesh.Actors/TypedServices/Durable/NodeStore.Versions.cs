@@ -10,7 +10,8 @@ internal sealed partial class NodeStore
     /// <summary>How long a node may be away while it is replaced or restarted. After that its version is forgotten.</summary>
     private static readonly TimeSpan NewerVersionLasts = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, TimeSpan> _newerSeen = new(); // by service, when a node with a newer version was last there
+    // By service, when a node with a newer version was last there.
+    private readonly ConcurrentDictionary<string, TimeSpan> _newerSeen = new();
 
     /// <summary>Records whether other nodes have a newer version; called periodically.</summary>
     public void NoticeVersions(string service, MeshView members)
@@ -18,7 +19,8 @@ internal sealed partial class NodeStore
         if (members.Services.TryGetValue(service, out var known)
             && known.Members.FirstOrDefault(member => member.Name == node.Name)?.StateVersionOf(service) is { } text
             && StateVersion.Parse(text) is { } own
-            && known.Members.Any(member => member.StateVersionOf(service) is { } other && other != text && StateVersion.Parse(other)?.MayFollow(own) == true))
+            && known.Members.Any(member =>
+                member.StateVersionOf(service) is { } other && other != text && StateVersion.Parse(other)?.MayFollow(own) == true))
         {
             _newerSeen[service] = node.Clock.Monotonic();
         }

@@ -11,7 +11,8 @@ namespace Mesh.TypedServices;
 /// <param name="node">The node's name, clock and log.</param>
 /// <param name="maxPayloadBytes">The largest payload of a request and of a reply.</param>
 /// <param name="view">Returns the members of the cluster.</param>
-internal sealed partial class NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> view) : IAsyncDisposable, IDisposable
+internal sealed partial class NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> view)
+    : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
@@ -69,16 +70,18 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
         store.Older.Ask(SeesOlderNodes);
     }
 
-    /// <summary>Says why no key of a service can get messages, or returns null: also if no node offers the service yet, since messages wait.</summary>
+    /// <summary>
+    /// Says why no key of a service can get messages, or returns null: also if no node offers the service yet, since messages wait.
+    /// </summary>
     public string? MailboxFault(string service) =>
         view().Services.TryGetValue(service, out var known) && known.Members.All(member => !member.StoresStateOf(service))
-            ? $"'{service}' can get no messages: its nodes keep nothing of its keys in a store. It needs IState, IMessages or IReminders, and "
-                + "mesh.state.postgres or mesh.state.directory."
+            ? $"'{service}' can get no messages: its nodes keep nothing of its keys in a store. It needs IState, "
+                + "IMessages or IReminders, and mesh.state.postgres or mesh.state.directory."
             : null;
 
     /// <summary>
-    /// Whether a key may be read without a claim; <see cref="EndUnclaimedRead"/> must follow. Not while others do: claims share their transactions, and
-    /// take less time when there are many.
+    /// Whether a key may be read without a claim; <see cref="EndUnclaimedRead"/> must follow. Not while others do: claims share their
+    /// transactions, and take less time when there are many.
     /// </summary>
     public bool TryBeginUnclaimedRead()
     {

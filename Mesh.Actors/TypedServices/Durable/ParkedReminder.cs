@@ -29,7 +29,8 @@ internal static class ParkedReminder
         return new(key, reminder.Method, body)
         {
             Id = MailNames.IdOf(key, called, reminder),
-            Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored, // the next mailbox turn parks it
+            // The next mailbox turn parks it.
+            Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored,
         };
     }
 

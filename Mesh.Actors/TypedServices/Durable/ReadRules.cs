@@ -16,5 +16,6 @@ internal static class ReadRules
     /// </param>
     /// <param name="sendsMessages">Whether it sends messages.</param>
     /// <param name="lasts">For how long it has been under way.</param>
-    public static bool MaySeeStateBefore(bool mayBeSeen, bool sendsMessages, TimeSpan lasts) => !mayBeSeen || (!sendsMessages && lasts < LongCommit);
+    public static bool MaySeeStateBefore(bool mayBeSeen, bool sendsMessages, TimeSpan lasts) =>
+        !mayBeSeen || (!sendsMessages && lasts < LongCommit);
 }

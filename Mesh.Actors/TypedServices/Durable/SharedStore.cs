@@ -37,7 +37,10 @@ internal sealed class SharedStore
                 IStateDatabase database = isFile
                     ? new SqliteDatabase(place.Location, safeguards, place.Syncs)
                     : new PostgresDatabase(place.Location, safeguards);
-                Open[place] = shared = new(place, await StateStore.OpenAsync(database, new StoreOptions { Together = PostponedWrites.Run }, giveUp).ConfigureAwait(false));
+                Open[place] = shared = new(
+                    place,
+                    await StateStore.OpenAsync(database, new StoreOptions { Together = PostponedWrites.Run }, giveUp)
+                        .ConfigureAwait(false));
             }
 
             shared._users++;

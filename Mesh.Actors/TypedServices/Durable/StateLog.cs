@@ -17,32 +17,43 @@ internal static partial class StateLog
     [LoggerMessage(2303, LogLevel.Warning, "A key of '{Service}' was claimed by somebody else, and is loaded again; nothing is lost")]
     public static partial void ClaimLost(this ILogger log, string service);
 
-    [LoggerMessage(2304, LogLevel.Error, "'{Service}' is also offered by {Node}, which does not have this node's SQLite file. Keys are refused: give the nodes of a machine one mesh.state.directory, or set mesh.state.postgres on all nodes")]
+    [LoggerMessage(2304, LogLevel.Error, "'{Service}' is also offered by {Node}, which does not have this node's SQLite file. "
+        + "Keys are refused: give the nodes of a machine one mesh.state.directory, or set mesh.state.postgres on all nodes")]
     public static partial void StoreNotShared(this ILogger log, string service, string node);
 
     [LoggerMessage(2305, LogLevel.Warning, "The connection was lost while a key of '{Service}' was stored; the key is loaded again")]
     public static partial void CommitInDoubt(this ILogger log, string service);
 
     [LoggerMessage(2306, LogLevel.Warning, "A message for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
-    public static partial void MessageFailed(this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
+    public static partial void MessageFailed(
+        this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
 
     [LoggerMessage(2307, LogLevel.Error, "Message {Number} for {Method} of '{Service}' to '{Key}' is parked after {Tries} tries: {Why}")]
     public static partial void MessageParked(
         this ILogger log, Exception? exception, string service, string method, string key, long number, int tries, string why);
 
     [LoggerMessage(2308, LogLevel.Warning, "A reminder for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
-    public static partial void ReminderFailed(this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
+    public static partial void ReminderFailed(
+        this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
 
-    [LoggerMessage(2309, LogLevel.Information, "Reminders or messages of '{Service}' were left lying: this node wakes their keys in place of the first one")]
+    [LoggerMessage(
+        2309,
+        LogLevel.Information,
+        "Reminders or messages of '{Service}' were left lying: this node wakes their keys in place of the first one")]
     public static partial void SweepsInstead(this ILogger log, string service);
 
-    [LoggerMessage(2310, LogLevel.Warning, "State is in memory, and lost with its node: {Why}. Set mesh.state.postgres, or mesh.state.store = memory if it may be lost")]
+    [LoggerMessage(
+        2310,
+        LogLevel.Warning,
+        "State is in memory, and lost with its node: {Why}. Set mesh.state.postgres, or mesh.state.store = memory if it may be lost")]
     public static partial void StateInMemory(this ILogger log, string why);
 
-    [LoggerMessage(2311, LogLevel.Warning, "'{Service}' is also offered by {Node}, which keeps state in memory: keys that move there begin empty")]
+    [LoggerMessage(
+        2311, LogLevel.Warning, "'{Service}' is also offered by {Node}, which keeps state in memory: keys that move there begin empty")]
     public static partial void StateKeptElsewhere(this ILogger log, string service, string node);
 
-    [LoggerMessage(2312, LogLevel.Error, "Key '{Key}' of '{Service}' can't be loaded, so that neither its messages nor its reminders run: {Why}")]
+    [LoggerMessage(
+        2312, LogLevel.Error, "Key '{Key}' of '{Service}' can't be loaded, so that neither its messages nor its reminders run: {Why}")]
     public static partial void KeyUnreadable(this ILogger log, string service, string key, string why);
 
     [LoggerMessage(2313, LogLevel.Warning, "Messages to key '{Key}' of '{Service}' wait, since their methods send others: {Why}")]
@@ -51,7 +62,8 @@ internal static partial class StateLog
     [LoggerMessage(2314, LogLevel.Warning, "A key of '{Service}' has state that this version can't read: {Why}")]
     public static partial void StateUnreadable(this ILogger log, string service, string why);
 
-    [LoggerMessage(2320, LogLevel.Warning, "Reminders and messages that have failed wait until nodes start without mesh.state.hold-reminders")]
+    [LoggerMessage(
+        2320, LogLevel.Warning, "Reminders and messages that have failed wait until nodes start without mesh.state.hold-reminders")]
     public static partial void RemindersHeld(this ILogger log);
 
     [LoggerMessage(2321, LogLevel.Warning, "Stored keys can't be served here: {Why}")]

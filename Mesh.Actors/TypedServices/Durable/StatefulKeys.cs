@@ -24,7 +24,8 @@ internal static class StatefulKeys
     /// <param name="isDurable">Whether the state belongs there, or into memory.</param>
     /// <param name="activation">The key.</param>
     /// <param name="served">Says whether the key is still served here.</param>
-    public static IKeyHandler Create<TState>(IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
+    public static IKeyHandler Create<TState>(
+        IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
         where TState : class, new() => isDurable
             ? new DurableKeyHandler<TState>(requests, store, new DurableKey(served.Service, activation.Key), served, activation.Work)
             : new MemoryKeyHandler<TState>(requests, store.Json);

@@ -9,7 +9,8 @@ namespace Mesh.TypedServices;
 /// <param name="timeLeft">The time to the deadline.</param>
 /// <param name="stopping">Cancelled when the key is to be served elsewhere.</param>
 /// <param name="shared">The deadlines of many requests; null for a timer of its own.</param>
-internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, CancellationToken stopping, SharedDeadlines? shared = null) : IDisposable
+internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, CancellationToken stopping, SharedDeadlines? shared = null)
+    : IDisposable
 {
     private static readonly TimeSpan Margin = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan Shortest = TimeSpan.FromMilliseconds(1);

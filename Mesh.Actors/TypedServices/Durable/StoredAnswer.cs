@@ -3,7 +3,9 @@ using System.Text;
 namespace Mesh.TypedServices;
 
 /// <summary>A reply as bytes: its <see cref="Reason"/>, then the payload or, for a refusal, the text.</summary>
-/// <remarks>A stored format: later versions must read it. Replies are kept for five minutes, and read by nodes of both versions during an upgrade.</remarks>
+/// <remarks>
+/// A stored format: later versions must read it. Replies are kept for five minutes, and read by nodes of both versions during an upgrade.
+/// </remarks>
 internal static class StoredAnswer
 {
     /// <summary>Whether the reply is worth storing: the service has run, and its caller can get the reply.</summary>

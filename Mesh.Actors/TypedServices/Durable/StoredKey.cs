@@ -23,11 +23,13 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> has to find it out.</summary>
     public LoadedState<T>? Loaded =>
-        IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(Now) ? loaded : null; // in this order: a commit sets the state before it ends
+        // In this order: a commit sets the state before it ends.
+        IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(Now) ? loaded : null;
 
     /// <summary>Whether no commit is under way that others may have seen.</summary>
     private bool IsSettled => _underWay is not { } commit
-        || ReadRules.MaySeeStateBefore(commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _began)));
+        || ReadRules.MaySeeStateBefore(
+            commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _began)));
 
     private StoreCheck Now => new(store.Store.LostConnections, served.Epoch);
 
@@ -80,7 +82,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             var claimed = await store.Store.ClaimAsync(key, giveUp).ConfigureAwait(false);
             store.OnReached();
 
-            // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered before.
+            // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered
+            // before.
             if (await served.IsTakenAsync(giveUp).ConfigureAwait(false))
             {
                 _lastMatchingCheck = check;
@@ -242,7 +245,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(Now);
 
-    /// <summary>Returns the last committed state while a commit is under way: it waits for that, but not for long, and then asks the store.</summary>
+    /// <summary>
+    /// Returns the last committed state while a commit is under way: it waits for that, but not for long, and then asks the store.
+    /// </summary>
     private async Task<LoadedState<T>?> LoadBesideAsync(CancellationToken giveUp)
     {
         using var timeout = new CancellationTokenSource(ReadRules.LongCommit, store.Clock);
@@ -254,7 +259,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         catch (StoreUnavailableException) when (!giveUp.IsCancellationRequested)
         {
             var check = Now;
-            return await (check.Epoch is null ? LoadAsync(giveUp) : ReadAsync(check, giveUp)).ConfigureAwait(false); // without an epoch others may commit
+
+            // Without an epoch others may commit.
+            return await (check.Epoch is null ? LoadAsync(giveUp) : ReadAsync(check, giveUp)).ConfigureAwait(false);
         }
     }
 

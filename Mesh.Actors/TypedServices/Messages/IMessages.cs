@@ -5,8 +5,8 @@ namespace Mesh;
 
 /// <summary>Sends messages to other keys: a parameter of the constructor of a typed service whose node has a store.</summary>
 /// <remarks>
-/// Messages are stored together with the request's changes: if its method throws, none leaves. Each takes effect once, whatever fails, and those
-/// from one key to another one in their order. Nothing waits for them, and what their methods return is dropped.
+/// Messages are stored together with the request's changes: if its method throws, none leaves. Each takes effect once, whatever fails, and
+/// those from one key to another one in their order. Nothing waits for them, and what their methods return is dropped.
 /// </remarks>
 [Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]

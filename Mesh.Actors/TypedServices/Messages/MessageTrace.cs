@@ -5,8 +5,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// The span that has sent a message, as the last of its arguments: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a name, and
-/// builds that don't know it ignore it.
+/// The span that has sent a message, as the last of its arguments: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a
+/// name, and builds that don't know it ignore it.
 /// </summary>
 internal static class MessageTrace
 {

@@ -31,7 +31,8 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
         return recorded.Arguments.Length <= maxBytes
             ? recorded
             : throw new ArgumentException(
-                $"The arguments of {recorded.Method} have {recorded.Arguments.Length} bytes as JSON; {maxBytes} is the most.", nameof(call));
+                $"The arguments of {recorded.Method} have {recorded.Arguments.Length} bytes as JSON; {maxBytes} is the most.",
+                nameof(call));
     }
 
     private static class Known<T>

@@ -8,7 +8,8 @@ namespace Mesh.TypedServices;
 /// <param name="maxBytes">The most bytes that a message may have.</param>
 /// <param name="mailboxFault">Says why a service can get no messages, or returns null.</param>
 /// <param name="json">JSON options for the arguments.</param>
-internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<string, string?> mailboxFault, JsonSerializerOptions json) : IMessages
+internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<string, string?> mailboxFault, JsonSerializerOptions json)
+    : IMessages
 {
     private const int MaxMessages = 10_000;
     private const int MaxTotalBytes = 16 * 1024 * 1024; // of all together
@@ -56,8 +57,8 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
             if (_sent.Count == MaxMessages || _bytes > MaxTotalBytes)
             {
                 throw new InvalidOperationException(
-                    $"This request sends {_sent.Count + 1} messages with {_bytes} bytes; {MaxMessages} with {MaxTotalBytes} bytes is the most. Let a message "
-                    + "to the key itself send the others.");
+                    $"This request sends {_sent.Count + 1} messages with {_bytes} bytes; "
+                    + $"{MaxMessages} with {MaxTotalBytes} bytes is the most. Let a message to the key itself send the others.");
             }
 
             _sent.Add(new(to, call.Method, call.Arguments));

@@ -5,8 +5,8 @@ namespace Mesh;
 
 /// <summary>Calls to the key itself at a later time: a parameter of the constructor of a typed service whose node has a store.</summary>
 /// <remarks>
-/// Reminders are stored together with the request's changes. Each takes effect once, within about a second of its time, whichever node has the
-/// key then. If nodes or the store are away at that time, it comes as soon as they are back.
+/// Reminders are stored together with the request's changes. Each takes effect once, within about a second of its time, whichever node has
+/// the key then. If nodes or the store are away at that time, it comes as soon as they are back.
 /// </remarks>
 /// <typeparam name="T">The contract of the service that takes it.</typeparam>
 [Experimental("MESH001")]

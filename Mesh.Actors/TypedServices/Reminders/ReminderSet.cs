@@ -5,8 +5,8 @@ namespace Mesh.TypedServices;
 
 /// <summary>The reminders of a key. Immutable.</summary>
 /// <remarks>
-/// Stored as JSON: <c>{"expiry":{"due":"2026-12-24T18:00:00+00:00","method":"expire","arguments":{}}}</c>. A stored format: later versions must
-/// read it.
+/// Stored as JSON: <c>{"expiry":{"due":"2026-12-24T18:00:00+00:00","method":"expire","arguments":{}}}</c>. A stored format: later versions
+/// must read it.
 /// </remarks>
 internal sealed class ReminderSet
 {

@@ -59,7 +59,15 @@ internal abstract class RequestReminders
 
         public override RequestReminders Begin(
             RequestAccess access, ReminderSet before, long version, TimeProvider clock, int maxBytes, Func<Guid?>? newId) =>
-            new Typed<T>(json) { _access = access, _current = before, _version = version, _clock = clock, _maxBytes = maxBytes, _newId = newId };
+            new Typed<T>(json)
+            {
+                _access = access,
+                _current = before,
+                _version = version,
+                _clock = clock,
+                _maxBytes = maxBytes,
+                _newId = newId,
+            };
 
         public void Set(string name, DateTimeOffset due, Func<T, ValueTask> call)
         {

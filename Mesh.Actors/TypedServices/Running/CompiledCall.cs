@@ -20,6 +20,7 @@ internal static class CompiledCall
         var returned = method.ReturnsTask
             ? (Expression)Expression.New(typeof(TReturned).GetConstructor([method.Info.ReturnType])!, call)
             : call;
-        return Expression.Lambda<Func<object, object?[], CancellationToken, TReturned>>(returned, service, arguments, cancellation).Compile();
+        return Expression.Lambda<Func<object, object?[], CancellationToken, TReturned>>(returned, service, arguments, cancellation)
+            .Compile();
     }
 }

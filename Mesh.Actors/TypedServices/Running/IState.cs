@@ -3,7 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Mesh;
 
 /// <summary>
-/// The state of a key: a parameter of the constructor of a typed service, which then has one writer for each key, or of a <see cref="KeyedActor"/>.
+/// The state of a key: a parameter of the constructor of a typed service, which then has one writer for each key, or of a
+/// <see cref="KeyedActor"/>.
 /// </summary>
 /// <remarks>
 /// <para>

@@ -36,14 +36,16 @@ internal static class Immutability
         }
 
         // An object of a type that isn't sealed may be of a derived one, which can have anything.
-        return type.IsSealed && !type.IsArray && !IsOfFramework(type) && FieldsOf(type).All(field => field.IsInitOnly && Of(field.FieldType, assumed));
+        return type.IsSealed && !type.IsArray && !IsOfFramework(type)
+            && FieldsOf(type).All(field => field.IsInitOnly && Of(field.FieldType, assumed));
     }
 
     private static IEnumerable<FieldInfo> FieldsOf(Type? type)
     {
         for (; type is not null && type != typeof(object); type = type.BaseType)
         {
-            foreach (var field in type.GetFields(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
+            foreach (var field in type.GetFields(
+                BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly))
             {
                 yield return field;
             }

@@ -1,8 +1,8 @@
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// The stored state of a key and this version of its service do not fit. The request is refused with a text that says what does not fit, unless the
-/// service catches this. Another version may be able to do the same.
+/// The stored state of a key and this version of its service do not fit. The request is refused with a text that says what does not fit,
+/// unless the service catches this. Another version may be able to do the same.
 /// </summary>
 internal sealed class IncompatibleStateException : MeshException
 {
@@ -31,11 +31,12 @@ internal sealed class IncompatibleStateException : MeshException
             part = inner;
         }
 
-        var (place, names) = (part.Path.Length > 0 ? part.Path : "the state", string.Join(", ", part.Unknown.Select(member => member.Name)));
+        var (place, names) = (
+            part.Path.Length > 0 ? part.Path : "the state", string.Join(", ", part.Unknown.Select(member => member.Name)));
         return new(
             "store-unavailable",
-            $"a newer version has stored {names} of {place}, and after this change nobody could tell what that belongs to. Nothing is changed. A node with "
-            + "that version can do it. Versions recognise objects by a member Id, or one with [Key].",
+            $"a newer version has stored {names} of {place}, and after this change nobody could tell what that belongs to. "
+            + "Nothing is changed. A node with that version can do it. Versions recognise objects by a member Id, or one with [Key].",
             Outcome.Rejected,
             Reason.StoreUnavailable);
     }

@@ -37,7 +37,8 @@ internal static class JsonComparison
         return type == JsonMembers.OwnTypeOf(other, declared) && type.Properties.Where(JsonMembers.IsRead).All(member =>
             (one.TryGetProperty(member.Name, out var first), other.TryGetProperty(member.Name, out var second)) switch
             {
-                (true, true) when member.CustomConverter is null => AreSame(first, second, JsonMembers.TypeOf(declared.Options, member.PropertyType)),
+                (true, true) when member.CustomConverter is null =>
+                    AreSame(first, second, JsonMembers.TypeOf(declared.Options, member.PropertyType)),
                 (true, true) => JsonElement.DeepEquals(first, second),
                 (false, false) => true,
                 _ => false,

@@ -21,7 +21,8 @@ internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, JsonSeriali
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => HandleAsync(request, cancellation);
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) => service.HandleAsync(request, _state, cancellation);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
+        service.HandleAsync(request, _state, cancellation);
 
     /// <inheritdoc/>
     public Task StopAsync(Deactivate order) => service.StopAsync(order);

@@ -38,7 +38,8 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
         while (JoinChanged());
 
         var added = _new.Where(IsOpen).ToArray();
-        if (_lost.FirstOrDefault(part => IsOpen(part) && part.Unknown.Count > 0 && (_displaced.Contains(part) || added.Any(other => MayBe(part, other))))
+        if (_lost.FirstOrDefault(part => IsOpen(part) && part.Unknown.Count > 0
+            && (_displaced.Contains(part) || added.Any(other => MayBe(part, other))))
             is { } unclear)
         {
             Refuse(unclear);
@@ -81,7 +82,8 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             {
                 Add(_new, part);
             }
-            else if (part.IsEntry || part.Type.Kind != JsonTypeInfoKind.Object || part.Known == former.Known || (part.Id is not null && part.Id == former.Id))
+            else if (part.IsEntry || part.Type.Kind != JsonTypeInfoKind.Object || part.Known == former.Known
+                || (part.Id is not null && part.Id == former.Id))
             {
                 Join(former, part);
             }
@@ -117,10 +119,12 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             }
         }
 
-        foreach (var equal in before.GroupBy(part => part.Known).Where(group => same[group.Key].Count is var left && left > 0 && left < group.Count()))
+        foreach (var equal in before.GroupBy(part => part.Known)
+            .Where(group => same[group.Key].Count is var left && left > 0 && left < group.Count()))
         {
             // Some of several elements that are equal for this build remain. If they differ in unknown members, it is ambiguous which ones.
-            if (equal.FirstOrDefault(part => part.HasUnknown) is { } unclear && equal.DistinctBy(part => part.Json.GetRawText()).Count() > 1)
+            if (equal.FirstOrDefault(part => part.HasUnknown) is { } unclear
+                && equal.DistinctBy(part => part.Json.GetRawText()).Count() > 1)
             {
                 Refuse(unclear);
             }
@@ -146,7 +150,9 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
     /// <summary>Unpairs an object that seemed changed in place, if it has moved elsewhere, or if its replacement has moved here.</summary>
     private void SeparateMoved()
     {
-        var (lost, added) = (TextsOf(_lost.Concat(_changed.Select(one => one.Before))), TextsOf(_new.Concat(_changed.Select(one => one.Now))));
+        var (lost, added) = (
+            TextsOf(_lost.Concat(_changed.Select(one => one.Before))),
+            TextsOf(_new.Concat(_changed.Select(one => one.Now))));
         foreach (var (before, now) in _changed.Where(one => added.Contains(one.Before.Known) || lost.Contains(one.Now.Known)).ToArray())
         {
             _changed.Remove((before, now));

@@ -63,17 +63,22 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
             .Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
         found.AddRange(chosen.GetParameters().Select(parameter => parameter.ParameterType)
             .Where(parameter => IsReminders(parameter) && parameter.GenericTypeArguments[0] != contract)
-            .Select(parameter => $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}; IReminders<{TypeNames.Of(contract)}> is wanted: a key "
+            .Select(parameter =>
+                $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}; IReminders<{TypeNames.Of(contract)}> is wanted: a key "
                 + "reminds itself."));
         found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
         return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault()), []);
     }
 
-    /// <summary>Lets one object implement a contract for all requests; returns every fault of the contract instead if there is any.</summary>
+    /// <summary>
+    /// Lets one object implement a contract for all requests; returns every fault of the contract instead if there is any.
+    /// </summary>
     public static (ServiceClass? Class, ImmutableArray<string> Faults) OfFake(Type contract, object fake, JsonSerializerOptions json)
     {
         var (read, faults) = ServiceContract.Of(contract, json);
-        return read is null ? (null, faults) : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null) { Fake = fake }, []);
+        return read is null
+            ? (null, faults)
+            : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null) { Fake = fake }, []);
     }
 
     /// <summary>The class to show to users: the service that a typed host runs, otherwise the host itself.</summary>

@@ -67,7 +67,8 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         {
             var type = service.RequestParameters[i];
             arguments[i] = type == typeof(MeshKey) ? new MeshKey(request.Key!)
-                : type == typeof(IMesh) ? outlivesRequest ? client : new RequestMesh(client, clock.Monotonic() + request.TimeLeft, CallerOf(request))
+                : type == typeof(IMesh)
+                    ? outlivesRequest ? client : new RequestMesh(client, clock.Monotonic() + request.TimeLeft, CallerOf(request))
                 : state!.Of(type);
         }
 

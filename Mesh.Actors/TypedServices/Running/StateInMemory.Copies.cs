@@ -3,7 +3,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <content>State that is also stored: each request that may change it gets a copy, which replaces the original once it is stored.</content>
+/// <content>
+/// State that is also stored: each request that may change it gets a copy, which replaces the original once it is stored.
+/// </content>
 internal sealed partial class StateInMemory<T>
 {
     /// <summary>Says what does not fit if this version can't read the state, which stays as it is; null if it can.</summary>

@@ -5,8 +5,8 @@ namespace Mesh.TypedServices;
 
 /// <summary>A key's state in the memory of its node.</summary>
 /// <remarks>
-/// One request at a time changes it, and others read it meanwhile. So none gets an object that another could change: immutable state is shared,
-/// and any other is kept as JSON, from which each request gets an object of its own.
+/// One request at a time changes it, and others read it meanwhile. So none gets an object that another could change: immutable state is
+/// shared, and any other is kept as JSON, from which each request gets an object of its own.
 /// </remarks>
 internal sealed partial class StateInMemory<T> : KeyState
     where T : class, new()

@@ -67,7 +67,9 @@ internal sealed class StatePart
     public static StatePart? Of(JsonElement json, JsonTypeInfo type, bool isStored) =>
         JsonMembers.IsKnown(json, type) ? new(json, type, null, "", 0, isStored) : null;
 
-    /// <summary>Whether a member can have members that this build does not know: not if it is a single value, computed, or has a converter.</summary>
+    /// <summary>
+    /// Whether a member can have members that this build does not know: not if it is a single value, computed, or has a converter.
+    /// </summary>
     public static bool MayHaveParts(JsonElement value, JsonPropertyInfo member) =>
         value.ValueKind is JsonValueKind.Object or JsonValueKind.Array && member.CustomConverter is null && JsonMembers.IsRead(member);
 
@@ -143,7 +145,8 @@ internal sealed class StatePart
 
     private static string[] IdMembersOf(JsonTypeInfo type)
     {
-        var marked = type.Properties.Where(member => member.AttributeProvider?.IsDefined(typeof(KeyAttribute), inherit: true) ?? false).ToArray();
+        var marked = type.Properties.Where(member => member.AttributeProvider?.IsDefined(typeof(KeyAttribute), inherit: true) ?? false)
+            .ToArray();
         return
         [
             .. (marked.Length > 0 ? marked : type.Properties

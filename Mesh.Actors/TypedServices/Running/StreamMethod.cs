@@ -17,7 +17,8 @@ internal abstract class StreamMethod
 
     private sealed class Items<T>(ContractMethod method) : StreamMethod
     {
-        private readonly Func<object, object?[], CancellationToken, IAsyncEnumerable<T>> _call = CompiledCall.Of<IAsyncEnumerable<T>>(method);
+        private readonly Func<object, object?[], CancellationToken, IAsyncEnumerable<T>> _call =
+            CompiledCall.Of<IAsyncEnumerable<T>>(method);
         private readonly ValueJson<T> _json = new(method.Json);
 
         public override OpenStream Open(

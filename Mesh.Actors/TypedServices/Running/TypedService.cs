@@ -38,14 +38,16 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
         if (Contract.Find(name) is not { } method)
         {
-            return new(Unknown($"there is no method '{Encoding.UTF8.GetString(name)}' here. Another node may have a newer version of the service."));
+            return new(Unknown(
+                $"there is no method '{Encoding.UTF8.GetString(name)}' here. Another node may have a newer version of the service."));
         }
 
         if (!method.Takes(formatName))
         {
             var taken = method.Format is null ? "JSON" : $"JSON and {method.Format.Name}";
             return new(Unknown(
-                $"its caller sends '{Encoding.UTF8.GetString(formatName)}', and here it takes {taken}. Another node may have a newer version of the service."));
+                $"its caller sends '{Encoding.UTF8.GetString(formatName)}', and here it takes {taken}. "
+                + "Another node may have a newer version of the service."));
         }
 
         if (request.Key is null && instances.NeedsKey)
@@ -142,7 +144,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
     }
 
     private async ValueTask<ReadOnlyMemory<byte>> CallAndDisposeAsync(
-        ServiceMethod method, Request request, object?[] arguments, MeshFormatAttribute? format, RequestState? state, CancellationToken cancellation)
+        ServiceMethod method, Request request, object?[] arguments, MeshFormatAttribute? format, RequestState? state,
+        CancellationToken cancellation)
     {
         var instance = await instances.CreateAsync(request, state).ConfigureAwait(false);
         try

@@ -5,8 +5,8 @@ using System.Text.Json.Serialization.Metadata;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Members of stored state that this build's types do not have, wherever they are in it. Another version has written them, and gets them back with
-/// the object that they belong to.
+/// Members of stored state that this build's types do not have, wherever they are in it. Another version has written them, and gets them
+/// back with the object that they belong to.
 /// </summary>
 internal static class UnknownMembers
 {
@@ -87,7 +87,8 @@ internal static class UnknownMembers
             }
             else if (JsonMembers.Find(own, member, ref next) is { } known)
             {
-                if (StatePart.MayHaveParts(member.Value, known) && AreIn(member.Value, JsonMembers.TypeOf(declared.Options, known.PropertyType)))
+                if (StatePart.MayHaveParts(member.Value, known)
+                    && AreIn(member.Value, JsonMembers.TypeOf(declared.Options, known.PropertyType)))
                 {
                     return true;
                 }

@@ -3,7 +3,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Stored state that does not fit its type in this build. It stays as it is until a method assigns another one, or clears it.</summary>
+/// <summary>
+/// Stored state that does not fit its type in this build. It stays as it is until a method assigns another one, or clears it.
+/// </summary>
 /// <param name="key">The key.</param>
 /// <param name="json">What is stored.</param>
 /// <param name="type">The type.</param>
@@ -17,8 +19,8 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
     /// Returns the exception for a method that reads the state: a new one each time, since throwing modifies an exception.
     /// </summary>
     public IncompatibleStateException ToException() => IncompatibleStateException.OfUnreadable(
-        $"The stored state does not fit {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Nodes with the version that wrote it can read it. "
-        + $"A method that assigns or clears the state without reading it replaces it, and so does \"{DropCommand}\".",
+        $"The stored state does not fit {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Nodes with the version that "
+        + $"wrote it can read it. A method that assigns or clears the state without reading it replaces it, and so does \"{DropCommand}\".",
         fault);
 
     private string DropCommand => key.Key.Length <= MaxKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";

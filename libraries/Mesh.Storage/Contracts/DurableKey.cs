@@ -27,7 +27,8 @@ internal readonly record struct DurableKey(string Service, string Key) : ICompar
         }
         catch (EncoderFallbackException fault)
         {
-            return $"A key of {Service} has half a surrogate pair (U+{(int)fault.CharUnknown:X4}) at index {fault.Index}; valid Unicode is wanted.";
+            return $"A key of {Service} has half a surrogate pair (U+{(int)fault.CharUnknown:X4}) at index {fault.Index}; "
+                + "valid Unicode is wanted.";
         }
     }
 

@@ -90,8 +90,8 @@ internal interface IStateDatabase : IAsyncDisposable
     Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until);
 
     /// <summary>
-    /// Deletes replies of the periods before the last one, and those to calls whose <see cref="StoredReply.Origin"/> is gone. Returns the period that it
-    /// is now.
+    /// Deletes replies of the periods before the last one, and those to calls whose <see cref="StoredReply.Origin"/> is gone. Returns the
+    /// period that it is now.
     /// </summary>
     /// <param name="passed">The period that has lasted long enough, so that the next one begins; null for none.</param>
     /// <param name="dropsOlder">Whether the replies of <see cref="Older"/> nodes go, too: the last of them left long ago.</param>

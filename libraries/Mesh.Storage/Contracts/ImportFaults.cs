@@ -4,7 +4,8 @@ namespace Mesh.Storage;
 internal static class ImportFaults
 {
     public static string NotEmpty(DurableKey there) =>
-        $"The store has keys already, such as {there}. To mix two clusters' state could lose some of it: name an empty database or directory.";
+        $"The store has keys already, such as {there}. To mix two clusters' state could lose some of it: "
+        + "name an empty database or directory.";
 
     public static string IsThere(DurableKey key) => $"{key} is stored already. Nothing was imported.";
 

@@ -23,8 +23,8 @@ internal sealed record KeyCommit
     public DateTimeOffset? Wake { get; init; }
 
     /// <summary>
-    /// The messages of the key's mailbox that it consumed. If one is not there, nothing is stored: the database may have gone back to a moment
-    /// before it was sent.
+    /// The messages of the key's mailbox that it consumed. If one is not there, nothing is stored: the database may have gone back to a
+    /// moment before it was sent.
     /// </summary>
     public IReadOnlyList<MessageName> Consumed { get; init; } = [];
 
@@ -34,7 +34,9 @@ internal sealed record KeyCommit
     /// <summary>The reply, if the request may run again.</summary>
     public StoredReply? Reply { get; init; }
 
-    /// <summary>Whether it was given to the database, and may have taken place: then others may see what it does before its owner knows.</summary>
+    /// <summary>
+    /// Whether it was given to the database, and may have taken place: then others may see what it does before its owner knows.
+    /// </summary>
     public bool MayBeSeen
     {
         get => Volatile.Read(ref _mayBeSeen.Value);

@@ -27,7 +27,8 @@ internal sealed record StoreOptions
     public Action<Action> Together { get; init; } = static callers => callers();
 
     /// <summary>
-    /// Makes the number of each claim, and half of the id of a message or a reminder. None may come twice, not even after the database was restored.
+    /// Makes the number of each claim, and half of the id of a message or a reminder. None may come twice, not even after the database was
+    /// restored.
     /// </summary>
     public Func<long> NewClaim { get; init; } = () => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
 }

@@ -1,6 +1,8 @@
 namespace Mesh.Storage;
 
-/// <summary>What keeps a key's commits right. A test can switch off each, to check that its scenario then fails; configuration can't.</summary>
+/// <summary>
+/// What keeps a key's commits right. A test can switch off each, to check that its scenario then fails; configuration can't.
+/// </summary>
 internal sealed record StoreSafeguards
 {
     /// <summary>All of them on, as outside of tests.</summary>

@@ -64,8 +64,8 @@ internal sealed record Backlog(string Service, long Waiting, long Parked, long L
     private const int Most = 10_000;
 
     /// <summary>
-    /// The query for both databases. It finds the services by their indexes, and reads a bounded number of rows of each, so that one service's
-    /// backlog hides none of another.
+    /// The query for both databases. It finds the services by their indexes, and reads a bounded number of rows of each, so that one
+    /// service's backlog hides none of another.
     /// </summary>
     /// <param name="late">The parameter with the time before which reminders are late.</param>
     public static string Count(string late) => $"""

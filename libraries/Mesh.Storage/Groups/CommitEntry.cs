@@ -17,8 +17,8 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
 
     /// <summary>Stores a group in one transaction.</summary>
     /// <remarks>
-    /// If the connection is lost, the same commit is tried again: claim and version let only one of the two take place. Which one it was does
-    /// not matter, but if the second did not, the row says whether the first one did, once that is as safe as any commit.
+    /// If the connection is lost, the same commit is tried again: claim and version let only one of the two take place. Which one it was
+    /// does not matter, but if the second did not, the row says whether the first one did, once that is as safe as any commit.
     /// </remarks>
     /// <param name="database">The database.</param>
     /// <param name="group">The group.</param>
@@ -56,7 +56,9 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
         }
     }
 
-    /// <summary>Decides by a key's row whether a commit was stored whose connection was lost. Call it when that commit can no longer be stored.</summary>
+    /// <summary>
+    /// Decides by a key's row whether a commit was stored whose connection was lost. Call it when that commit can no longer be stored.
+    /// </summary>
     /// <param name="before">The key before the commit.</param>
     /// <param name="row">The key's row.</param>
     internal static CommitOutcome Settle(KeyVersion before, StoredRow? row) =>

@@ -9,14 +9,17 @@ namespace Mesh.Storage.Groups;
 /// <param name="workers">The most groups that run concurrently.</param>
 /// <param name="maxWaiting">How many entries may wait.</param>
 /// <param name="clock">The clock of the pauses, and of groups that take long.</param>
-internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int workers, int maxWaiting, TimeProvider clock) : IAsyncDisposable
+internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int workers, int maxWaiting, TimeProvider clock)
+    : IAsyncDisposable
 {
     private const string Busy = "the store is busy";
 
     /// <summary>Entries that wait this long behind a group get another worker. It is more than a group takes on a busy machine.</summary>
     private static readonly TimeSpan ExtraWorkerDelay = TimeSpan.FromMilliseconds(20);
 
-    /// <summary>An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.</summary>
+    /// <summary>
+    /// An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.
+    /// </summary>
     private static readonly TimeSpan Grace = TimeSpan.FromMilliseconds(50);
 
     /// <summary>
@@ -138,7 +141,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
 
     private ITimer NewTimer()
     {
-        using var isolated = ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow(); // or it would belong to this request's trace
+        // Otherwise the timer would belong to this request's trace.
+        using var isolated = ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow();
         return clock.CreateTimer(_ => StartExtraWorker(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 

@@ -3,8 +3,8 @@ using System.Text.Json;
 namespace Mesh.Storage.Memory;
 
 /// <summary>
-/// Durable keys in the memory of a test: they outlive the nodes of a cluster, and end with the process. Any number of connections may share the
-/// tables of one. Thread-safe, and each call has ended when it returns.
+/// Durable keys in the memory of a test: they outlive the nodes of a cluster, and end with the process. Any number of connections may share
+/// the tables of one. Thread-safe, and each call has ended when it returns.
 /// </summary>
 /// <param name="safeguards">Which guards are on.</param>
 internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStateDatabase

@@ -11,7 +11,8 @@ internal sealed partial record MemoryTables
     private ImmutableDictionary<Guid, StoredReply> Answers { get; init; } = ImmutableDictionary<Guid, StoredReply>.Empty;
 
     /// <summary>Reminders that make calls, by id.</summary>
-    private ImmutableDictionary<Guid, (DurableKey Key, string Mark)> Reminders { get; init; } = ImmutableDictionary<Guid, (DurableKey, string)>.Empty;
+    private ImmutableDictionary<Guid, (DurableKey Key, string Mark)> Reminders { get; init; } =
+        ImmutableDictionary<Guid, (DurableKey, string)>.Empty;
 
     /// <summary>The period in which replies are stored now.</summary>
     public long Period { get; private init; }
@@ -30,9 +31,13 @@ internal sealed partial record MemoryTables
         {
             Period = period,
             Replies = Replies.RemoveRange(Replies.Where(reply => reply.Value.Period < period - 1).Select(reply => reply.Key)),
-            Reminders = Reminders.RemoveRange(Reminders.Where(one => !IsThere(one.Value) && !IsMessage(one.Value.Key, one.Key)).Select(one => one.Key)),
+            Reminders = Reminders.RemoveRange(
+                Reminders.Where(one => !IsThere(one.Value) && !IsMessage(one.Value.Key, one.Key)).Select(one => one.Key)),
         };
-        return tables with { Answers = Answers.RemoveRange(Answers.Where(answer => !tables.IsThere(answer.Value.Origin!.Value)).Select(answer => answer.Key)) };
+        return tables with
+        {
+            Answers = Answers.RemoveRange(Answers.Where(answer => !tables.IsThere(answer.Value.Origin!.Value)).Select(answer => answer.Key))
+        };
     }
 
     private MemoryTables Keep(StoredReply? reply, StoreSafeguards safeguards) => reply is null
@@ -48,7 +53,8 @@ internal sealed partial record MemoryTables
         : Reminders.ContainsKey(origin.Id!.Value);
 
     private bool IsThere((DurableKey Key, string Mark) reminder) =>
-        Read(reminder.Key)?.Stored.Reminders is { } json && System.Text.Encoding.UTF8.GetString(json).Contains(reminder.Mark, StringComparison.Ordinal);
+        Read(reminder.Key)?.Stored.Reminders is { } json
+        && System.Text.Encoding.UTF8.GetString(json).Contains(reminder.Mark, StringComparison.Ordinal);
 
     /// <summary>Whether a reminder became a message.</summary>
     private bool IsMessage(DurableKey key, Guid id) => MailOf(key).Exists(mail => mail.Message.Id == id);

@@ -2,7 +2,9 @@ using System.Collections.Immutable;
 
 namespace Mesh.Storage.Memory;
 
-/// <summary>The tables of durable keys at one moment. Immutable: each change returns others, so that a transaction is one assignment.</summary>
+/// <summary>
+/// The tables of durable keys at one moment. Immutable: each change returns others, so that a transaction is one assignment.
+/// </summary>
 internal sealed partial record MemoryTables
 {
     private const int MaxTaken = 16;
@@ -11,7 +13,8 @@ internal sealed partial record MemoryTables
     private ImmutableDictionary<DurableKey, StoredRow> Rows { get; init; } = ImmutableDictionary<DurableKey, StoredRow>.Empty;
 
     /// <summary>The messages of each key that has any, by number.</summary>
-    private ImmutableDictionary<DurableKey, ImmutableList<Mail>> Mailboxes { get; init; } = ImmutableDictionary<DurableKey, ImmutableList<Mail>>.Empty;
+    private ImmutableDictionary<DurableKey, ImmutableList<Mail>> Mailboxes { get; init; } =
+        ImmutableDictionary<DurableKey, ImmutableList<Mail>>.Empty;
 
     /// <summary>The number of the last message.</summary>
     private long LastSeq { get; init; }
@@ -35,7 +38,9 @@ internal sealed partial record MemoryTables
 
     /// <inheritdoc cref="IStateDatabase.ReleaseAsync"/>
     public MemoryTables Release(DurableKey key, long claim) =>
-        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim ? this with { Rows = Rows.Remove(key) } : this;
+        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim
+            ? this with { Rows = Rows.Remove(key) }
+            : this;
 
     /// <summary>Stores the state and the reminders of a commit, or returns null if a guard rejects it.</summary>
     public MemoryTables? CommitState(KeyCommit commit, StoreSafeguards safeguards)
@@ -148,7 +153,8 @@ internal sealed partial record MemoryTables
 
     private MemoryTables Send(OutgoingMessage message)
     {
-        var mail = new Mail(new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
+        var mail = new Mail(
+            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
         return WithMail(message.To, MailOf(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
     }
 

@@ -89,7 +89,8 @@ internal static class CommitArrays
     }
 
     /// <summary>Flattens a list of each commit of a group; each item has its commit's position, from 1.</summary>
-    private static List<(long Place, TItem Item)> Flatten<TItem>(IReadOnlyList<KeyCommit> commits, Func<KeyCommit, IReadOnlyList<TItem>> items)
+    private static List<(long Place, TItem Item)> Flatten<TItem>(
+        IReadOnlyList<KeyCommit> commits, Func<KeyCommit, IReadOnlyList<TItem>> items)
     {
         var all = new List<(long, TItem)>();
         for (var index = 0; index < commits.Count; index++)

@@ -72,7 +72,8 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     }
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageItem>> ListParkedAsync(string? service, long after, int most) => connections.RunAsync<IReadOnlyList<MessageItem>>(
+    public Task<IReadOnlyList<MessageItem>> ListParkedAsync(string? service, long after, int most) =>
+        connections.RunAsync<IReadOnlyList<MessageItem>>(
         List,
         parameters =>
         {
@@ -109,7 +110,8 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
 
     /// <inheritdoc/>
     public async Task<bool> ClearAsync(DurableKey key) => await connections.RunAsync(
-        "update mesh_state set claim = $3, version = version + 1, state = null where service = $1 and key = $2 and state is not null returning 1",
+        "update mesh_state set claim = $3, version = version + 1, state = null "
+        + "where service = $1 and key = $2 and state is not null returning 1",
         parameters =>
         {
             parameters.Add(new NpgsqlParameter<string> { TypedValue = key.Service });
@@ -139,7 +141,8 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
     private static (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
-        ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} from mesh_state s where {filter} order by service, key", ReadKey),
+        ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} "
+            + $"from mesh_state s where {filter} order by service, key", ReadKey),
         ($"""
           select distinct service, key, 0::bigint, 0, null::text, null::text, null::timestamptz, null::text from mesh_message m
            where {filter} and not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
@@ -157,7 +160,10 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     }
 
     private static KeyItem ReadKey(NpgsqlDataReader row) =>
-        new(new DurableKey(row.GetString(0), row.GetString(1)), PostgresDatabase.ReadState(row, 2)) { Answers = PostgresDatabase.Bytes(row, 7) };
+        new(new DurableKey(row.GetString(0), row.GetString(1)), PostgresDatabase.ReadState(row, 2))
+        {
+            Answers = PostgresDatabase.Bytes(row, 7)
+        };
 
     private static MessageItem ReadMessage(NpgsqlDataReader row)
     {
@@ -169,7 +175,8 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
             IsParked: row.GetBoolean(8) && due is null);
     }
 
-    private static NpgsqlParameter Nullable(object? value, NpgsqlDbType type) => new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };
+    private static NpgsqlParameter Nullable(object? value, NpgsqlDbType type) =>
+        new() { Value = value ?? DBNull.Value, NpgsqlDbType = type };
 
     private static async Task<int> CountAsync(NpgsqlDataReader rows)
     {

@@ -9,9 +9,12 @@ internal static class PostgresConnectionString
     /// The store uses at most 9 connections at a time, and export and import two more. Firewalls and balancers drop idle connections, some
     /// silently. The server ends statements after 5 s by itself.
     /// </summary>
-    private const string Defaults = "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;Keepalive=15;";
+    private const string Defaults =
+        "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;Keepalive=15;";
 
-    /// <summary>For commits that wait for a standby, since <c>Keepalive</c> asks idle connections only. A Unix socket does not know them.</summary>
+    /// <summary>
+    /// For commits that wait for a standby, since <c>Keepalive</c> asks idle connections only. A Unix socket does not know them.
+    /// </summary>
     private const string TcpDefaults = "Tcp Keepalive Time=15;Tcp Keepalive Interval=5;";
 
     /// <summary>
@@ -35,7 +38,8 @@ internal static class PostgresConnectionString
         settings.ConnectionIdleLifetime = Math.Max(settings.ConnectionIdleLifetime, settings.ConnectionPruningInterval);
         settings.TcpKeepAliveInterval = settings.TcpKeepAliveTime == 0 ? 0 : settings.TcpKeepAliveInterval;
 
-        var target = settings.TargetSessionAttributes?.Replace("-", "", StringComparison.Ordinal) ?? nameof(TargetSessionAttributes.Primary);
+        var target = settings.TargetSessionAttributes?.Replace("-", "", StringComparison.Ordinal)
+            ?? nameof(TargetSessionAttributes.Primary);
         settings.TargetSessionAttributes = null;
         return (settings, Enum.Parse<TargetSessionAttributes>(target, ignoreCase: true));
     }

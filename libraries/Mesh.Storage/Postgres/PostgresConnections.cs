@@ -35,7 +35,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
             throw new StoreRefusedException(
-                $"mesh.state.postgres is not a connection string of Npgsql, such as Host=db;Database=mesh;Username=mesh;Passfile=FILE: {fault.Message}");
+                $"mesh.state.postgres is not a connection string of Npgsql, such as Host=db;Database=mesh;Username=mesh;Passfile=FILE: "
+                + $"{fault.Message}");
         }
     }
 
@@ -60,7 +61,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
         await using var session = await _sessions.TakeAsync(default).ConfigureAwait(false);
         try
         {
-            var result = await (_source.IsPooled ? session.RunPooledAsync(sql, parameters, read, seconds) : session.RunAsync(sql, parameters, read, seconds))
+            var result = await (_source.IsPooled
+                ? session.RunPooledAsync(sql, parameters, read, seconds)
+                : session.RunAsync(sql, parameters, read, seconds))
                 .ConfigureAwait(false);
             Interlocked.Increment(ref _answers);
             if (Volatile.Read(ref _isCut) && Interlocked.Exchange(ref _isCut, false))
@@ -72,7 +75,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
         catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException)
         {
-            var fault = session.IsOpen && failure is not PostgresException ? PostgresFaults.Cancelled(failure) : PostgresFaults.Explain(failure);
+            var fault = session.IsOpen && failure is not PostgresException
+                ? PostgresFaults.Cancelled(failure)
+                : PostgresFaults.Explain(failure);
             if (fault.Fault == DatabaseFault.InDoubt)
             {
                 Volatile.Write(ref _isCut, true);
@@ -164,7 +169,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
     }
 
-    private static void AddId(NpgsqlParameterCollection parameters) => parameters.Add(new NpgsqlParameter<Guid> { TypedValue = Guid.NewGuid() });
+    private static void AddId(NpgsqlParameterCollection parameters) =>
+        parameters.Add(new NpgsqlParameter<Guid> { TypedValue = Guid.NewGuid() });
 
     /// <summary>Asks something on the reserved connection.</summary>
     private async Task<T> AskAsync<T>(Func<NpgsqlConnection, Task<T>> ask, CancellationToken giveUp)
@@ -177,7 +183,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             throw PostgresFaults.Explain(error);
         }
-        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or SocketException or IOException or OperationCanceledException)
+        catch (Exception failure)
+            when (failure is NpgsqlException or TimeoutException or SocketException or IOException or OperationCanceledException)
         {
             throw PostgresFaults.ExplainConnecting(failure);
         }
@@ -190,7 +197,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
             return await AskAsync(
                 async connection =>
                 {
-                    using var timeout = new CancellationTokenSource(_reserve.Limit); // from now on: the check before may have waited for the standby, too
+                    // The timeout starts only now: the check before may have waited for the standby, too.
+                    using var timeout = new CancellationTokenSource(_reserve.Limit);
                     await using var command = new NpgsqlCommand(PostgresStatements.WaitsForStandby(time), connection);
                     return await command.ExecuteScalarAsync(timeout.Token).ConfigureAwait(false) is true;
                 },

@@ -112,7 +112,8 @@ internal sealed class PostgresDatabase : IStateDatabase
     public Task<MailFound> FindMailAsync(string service, string from) => _mailboxes.FindMailAsync(service, from);
 
     /// <inheritdoc/>
-    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => _mailboxes.FindDueAsync(service, from, until);
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) =>
+        _mailboxes.FindDueAsync(service, from, until);
 
     /// <inheritdoc/>
     public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => _replies.RemoveOldAsync(passed, dropsOlder);
@@ -160,7 +161,10 @@ internal sealed class PostgresDatabase : IStateDatabase
             Reply = commit.Reply,
         });
         var stored = await RunAsync(StatementOf(CommitGroup.States), [.. states], CommitGroup.States).ConfigureAwait(false);
-        await RunAsync(PostgresStatements.CommitRest(_safeguards), [.. commits.Where((_, index) => stored[index])], CommitGroup.WithMessages).ConfigureAwait(false);
+        await RunAsync(
+            PostgresStatements.CommitRest(_safeguards),
+            [.. commits.Where((_, index) => stored[index])],
+            CommitGroup.WithMessages).ConfigureAwait(false);
         return stored;
     }
 

@@ -15,7 +15,8 @@ internal static class PostgresFaults
 
     /// <summary>The server was asked, and failed or did not answer.</summary>
     public static DatabaseException Explain(Exception failure) => failure is PostgresException { InvariantSeverity: "ERROR" } error
-        ? new DatabaseException(Judge(error.SqlState), $"PostgreSQL says: {error.MessageText} ({error.SqlState}){Advice(error.SqlState)}", error)
+        ? new DatabaseException(
+            Judge(error.SqlState), $"PostgreSQL says: {error.MessageText} ({error.SqlState}){Advice(error.SqlState)}", error)
         : new DatabaseException(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
 
     /// <summary>The server took too long, and has rolled back the statement after its cancellation.</summary>
@@ -27,13 +28,16 @@ internal static class PostgresFaults
         new(DatabaseFault.NotReached, $"PostgreSQL can't be reached: {Words(failure)}", failure);
 
     /// <summary>Whether a connection was refused because the server allows no more.</summary>
-    public static bool IsFull(DatabaseException fault) => fault.InnerException is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections };
+    public static bool IsFull(DatabaseException fault) =>
+        fault.InnerException is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections };
 
     /// <summary>Says why none of the servers is of use.</summary>
     public static Exception OfServers(IReadOnlyList<Exception> failures)
     {
         var reasons = failures.Select(Reason).ToList();
-        return reasons.Find(reason => reason is PostgresException or { InnerException: DatabaseException }) // the server is suitable, apart from this error
+
+        // The server is suitable, apart from this error.
+        return reasons.Find(reason => reason is PostgresException or { InnerException: DatabaseException })
             ?? (reasons.Count == 1 ? reasons[0] : new NpgsqlException(string.Join("; ", reasons.Select(Words).Distinct())));
     }
 
@@ -45,7 +49,8 @@ internal static class PostgresFaults
     private static Exception Reason(Exception failure) => failure switch
     {
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var denied] } } when IsOfFile(denied) =>
-            new NpgsqlException("a file that mesh.state.postgres names can't be read", denied), // the password file may belong to another user
+            // The password file may belong to another user.
+            new NpgsqlException("a file that mesh.state.postgres names can't be read", denied),
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var reason] } } => reason,
         NpgsqlException { InnerException: null } and not PostgresException => new NpgsqlException("the server is a standby"),
         _ => failure,
@@ -60,10 +65,14 @@ internal static class PostgresFaults
         DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {RecoveryAdvice}");
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
-    private static string Advice(string state) => state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {RecoveryAdvice}" : "";
+    private static string Advice(string state) =>
+        state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {RecoveryAdvice}" : "";
 
-    /// <summary>Whether a notice says that the transaction took place, and that its wait for a standby was ended: a failover may lose it.</summary>
-    public static bool EndsWaitForStandby(PostgresNotice notice) => notice.Routine == "SyncRepWaitForLSN"; // the text has the server's language
+    /// <summary>
+    /// Whether a notice says that the transaction took place, and that its wait for a standby was ended: a failover may lose it.
+    /// </summary>
+    // By routine, since the text is in the server's language.
+    public static bool EndsWaitForStandby(PostgresNotice notice) => notice.Routine == "SyncRepWaitForLSN";
 
     /// <summary>The server stopped waiting for a standby.</summary>
     public static DatabaseException Unconfirmed() =>

@@ -51,10 +51,12 @@ internal static class PostgresImport
         """;
 
     /// <summary>Returns the keys that had a row.</summary>
-    public static async Task<IReadOnlyList<DurableKey>> RunAsync(NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode)
+    public static async Task<IReadOnlyList<DurableKey>> RunAsync(
+        NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode)
     {
         await using var transaction = await connection.BeginTransactionAsync().ConfigureAwait(false);
-        await ExecuteAsync(connection, "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0").ConfigureAwait(false);
+        await ExecuteAsync(connection, "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0")
+            .ConfigureAwait(false);
         if (mode == ImportMode.IntoEmpty && await FindAnyAsync(connection).ConfigureAwait(false) is { } there)
         {
             throw new StoreRefusedException(ImportFaults.NotEmpty(there));
@@ -103,7 +105,8 @@ internal static class PostgresImport
         await using (var command = new NpgsqlCommand(Keys, connection) { CommandTimeout = 0 })
         {
             AddNames(command.Parameters, keys);
-            CommitArrays.Add(command.Parameters, NpgsqlDbType.Bigint, keys, _ => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
+            CommitArrays.Add(
+                command.Parameters, NpgsqlDbType.Bigint, keys, _ => BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))));
             CommitArrays.Add(command.Parameters, NpgsqlDbType.Bigint, keys, key => key.Stored.Version);
             CommitArrays.Add(command.Parameters, NpgsqlDbType.Integer, keys, key => key.Stored.Shape);
             CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, keys, key => key.Stored.State);
@@ -136,7 +139,8 @@ internal static class PostgresImport
         AddNames(command.Parameters, messages);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Text, messages, message => message.Message.Method);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Json, messages, message => message.Message.Body);
-        CommitArrays.Add(command.Parameters, NpgsqlDbType.Smallint, messages, message => (short)Math.Min(message.Message.Tries, short.MaxValue));
+        CommitArrays.Add(
+            command.Parameters, NpgsqlDbType.Smallint, messages, message => (short)Math.Min(message.Message.Tries, short.MaxValue));
         CommitArrays.Add(command.Parameters, NpgsqlDbType.TimestampTz, messages, message => message.Due?.UtcDateTime);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Boolean, messages, message => message.IsParked || message.Due is not null);
         CommitArrays.Add(command.Parameters, NpgsqlDbType.Uuid, messages, message => message.Message.Id);
@@ -149,7 +153,9 @@ internal static class PostgresImport
         foreach (var which in new[] { "not m.parked", "m.parked" }) // there is an index for each
         {
             await using var command = new NpgsqlCommand(
-                $"delete from mesh_message m using unnest($1, $2) as k(service, key) where m.service = k.service and m.key = k.key and {which}", connection)
+                $"delete from mesh_message m using unnest($1, $2) as k(service, key) "
+                + $"where m.service = k.service and m.key = k.key and {which}",
+                connection)
             { CommandTimeout = 0 };
             AddNames(command.Parameters, keys);
             await command.ExecuteNonQueryAsync().ConfigureAwait(false);

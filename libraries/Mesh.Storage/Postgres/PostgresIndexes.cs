@@ -5,14 +5,16 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Builds indexes of tables that may have many rows, without blocking writers and without a timeout.</summary>
 internal static class PostgresIndexes
 {
-    private const long Lock = 0x4D455349; // held while indexes are built; never awaited in the database, since PostgreSQL would wait for that statement, too
+    // Held while indexes are built; never awaited in the database, since PostgreSQL would wait for that statement, too.
+    private const long Lock = 0x4D455349;
 
     /// <summary>Makes those that are missing, or were left unfinished.</summary>
     /// <param name="connect">Connects.</param>
     /// <param name="indexes">The indexes.</param>
     /// <param name="giveUp">Ends the wait. What has begun goes on, and the next call waits for it.</param>
     /// <exception cref="DatabaseException">They are not there yet.</exception>
-    public static async Task MakeAsync(Func<CancellationToken, Task<NpgsqlConnection>> connect, IReadOnlyList<SchemaIndex> indexes, CancellationToken giveUp)
+    public static async Task MakeAsync(
+        Func<CancellationToken, Task<NpgsqlConnection>> connect, IReadOnlyList<SchemaIndex> indexes, CancellationToken giveUp)
     {
         var making = MakeAsync(connect, indexes);
         try
@@ -44,7 +46,9 @@ internal static class PostgresIndexes
         finally
         {
             await PostgresMigration.ExecuteAsync(
-                connection, $"{PostgresStatements.SettingsOfConnection(connection.ProcessID)}; select pg_advisory_unlock({Lock})").ConfigureAwait(false);
+                connection,
+                $"{PostgresStatements.SettingsOfConnection(connection.ProcessID)}; select pg_advisory_unlock({Lock})")
+                .ConfigureAwait(false);
         }
     }
 
@@ -53,7 +57,8 @@ internal static class PostgresIndexes
         if (await IsWholeAsync(connection, index).ConfigureAwait(false) is false)
         {
             // Every session that builds an index holds this lock, an operator's included. If it is free, this index was left unfinished.
-            await PostgresMigration.ExecuteAsync(connection, $"do $$ begin lock table {index.Table} in share update exclusive mode; end $$").ConfigureAwait(false);
+            await PostgresMigration.ExecuteAsync(connection, $"do $$ begin lock table {index.Table} in share update exclusive mode; end $$")
+                .ConfigureAwait(false);
             if (await IsWholeAsync(connection, index).ConfigureAwait(false) is false)
             {
                 await RunAsync($"drop index concurrently {index.Name}").ConfigureAwait(false);

@@ -106,7 +106,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
         {
             parameters.Add(new NpgsqlParameter<long> { TypedValue = message.Seq });
             parameters.Add(new NpgsqlParameter<short> { TypedValue = (short)Math.Min(tries, short.MaxValue) });
-            parameters.Add(new NpgsqlParameter { Value = (object?)due?.UtcDateTime ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.TimestampTz });
+            parameters.Add(
+                new NpgsqlParameter { Value = (object?)due?.UtcDateTime ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.TimestampTz });
             parameters.Add(new NpgsqlParameter { Value = (object?)message.Id ?? DBNull.Value, NpgsqlDbType = NpgsqlDbType.Uuid });
             Add(parameters, key.Service);
             Add(parameters, key.Key);
@@ -164,7 +165,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
             return DueFound.Of(service, places);
         });
 
-    private static void Add(NpgsqlParameterCollection parameters, string text) => parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
+    private static void Add(NpgsqlParameterCollection parameters, string text) =>
+        parameters.Add(new NpgsqlParameter<string> { TypedValue = text });
 
     private static void Add(NpgsqlParameterCollection parameters, DateTimeOffset time) =>
         parameters.Add(new NpgsqlParameter<DateTime> { TypedValue = time.UtcDateTime, NpgsqlDbType = NpgsqlDbType.TimestampTz });

@@ -9,7 +9,8 @@ internal static class PostgresMigration
     private const long Lock = 0x4D455348; // MESH
 
     /// <summary>Several clusters may share a database, each with a schema of its own.</summary>
-    private const string Place = "select current_database() || case current_schema() when 'public' then '' else ', schema ' || current_schema() end";
+    private const string Place =
+        "select current_database() || case current_schema() when 'public' then '' else ', schema ' || current_schema() end";
 
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
     /// <exception cref="StoreRefusedException">The tables can't be used or made.</exception>
@@ -30,11 +31,13 @@ internal static class PostgresMigration
                 if (connections.IsPooled)
                 {
                     throw new StoreRefusedException(
-                        "The tables are those of an earlier version, and can't be updated through a pooler. Let the owner of the database run what "
+                        "The tables are those of an earlier version, and can't be updated through a pooler. "
+                        + "Let the owner of the database run what "
                         + "`Mesh.Node --state-schema` prints, or start one node with mesh.state.postgres naming the server itself.");
                 }
 
-                await PostgresIndexes.MakeAsync(connections.ConnectAsync, [.. PostgresSchema.IndexesSince(version)], cancellation).ConfigureAwait(false);
+                await PostgresIndexes.MakeAsync(connections.ConnectAsync, [.. PostgresSchema.IndexesSince(version)], cancellation)
+                    .ConfigureAwait(false);
             }
 
             if (version < PostgresSchema.Version)
@@ -79,8 +82,8 @@ internal static class PostgresMigration
     }
 
     /// <summary>
-    /// Changes the tables in one transaction, which takes no longer for large ones. It waits briefly for its locks, since all others wait behind it: a
-    /// long transaction, such as a backup, lets it fail, and it is tried again.
+    /// Changes the tables in one transaction, which takes no longer for large ones. It waits briefly for its locks, since all others wait
+    /// behind it: a long transaction, such as a backup, lets it fail, and it is tried again.
     /// </summary>
     private static async Task UpdateAsync(NpgsqlConnection connection)
     {
@@ -89,7 +92,9 @@ internal static class PostgresMigration
         var version = await ReadVersionAsync(connection).ConfigureAwait(false); // another node may have been faster
         if (version < PostgresSchema.Version)
         {
-            await ExecuteAsync(connection, $"set local lock_timeout = '200ms'; {PostgresSchema.Statements(version, PostgresSchema.Version)}").ConfigureAwait(false);
+            await ExecuteAsync(
+                connection,
+                $"set local lock_timeout = '200ms'; {PostgresSchema.Statements(version, PostgresSchema.Version)}").ConfigureAwait(false);
         }
 
         await transaction.CommitAsync().ConfigureAwait(false);
@@ -108,7 +113,8 @@ internal static class PostgresMigration
             && oldest > PostgresSchema.Version)
         {
             throw new StoreRefusedException(
-                $"The database {connection.Database} has version {version} of Mesh's tables, for builds that know version {oldest} or later; "
+                $"The database {connection.Database} has version {version} of Mesh's tables, "
+                + $"for builds that know version {oldest} or later; "
                 + $"this build knows version {PostgresSchema.Version}. Run a later version of Mesh.");
         }
 
@@ -119,7 +125,8 @@ internal static class PostgresMigration
     private static string? Explain(PostgresException error) => error.SqlState switch
     {
         PostgresErrorCodes.InsufficientPrivilege =>
-            $"PostgreSQL says: {error.MessageText}. Let the owner of the database run what `Mesh.Node --state-schema` prints, which names the rights too.",
+            $"PostgreSQL says: {error.MessageText}. Let the owner of the database run what `Mesh.Node --state-schema` prints, "
+            + "which names the rights too.",
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification or PostgresErrorCodes.InvalidCatalogName
             or PostgresErrorCodes.InvalidSchemaName =>
             $"PostgreSQL says: {error.MessageText}. See mesh.state.postgres.",

@@ -76,7 +76,9 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         if (passed is { } period)
         {
             await connections.RunAsync(
-                Advance, parameters => parameters.Add(new NpgsqlParameter<long> { TypedValue = period }), _ => Task.FromResult(true)).ConfigureAwait(false);
+                Advance,
+                parameters => parameters.Add(new NpgsqlParameter<long> { TypedValue = period }),
+                _ => Task.FromResult(true)).ConfigureAwait(false);
         }
 
         await RunAsync(RemoveOld).ConfigureAwait(false);

@@ -159,5 +159,6 @@ internal sealed record SchemaStep(string Changes)
 internal sealed record SchemaIndex(string Name, string Table, string Columns)
 {
     /// <param name="concurrently">Whether others can write meanwhile. Then it must be outside of a transaction.</param>
-    public string Create(bool concurrently) => $"create index {(concurrently ? "concurrently " : "")}if not exists {Name} on {Table} {Columns}";
+    public string Create(bool concurrently) =>
+        $"create index {(concurrently ? "concurrently " : "")}if not exists {Name} on {Table} {Columns}";
 }

@@ -33,7 +33,8 @@ internal sealed class PostgresSession : IAsyncDisposable
     /// <param name="parameters">Adds its parameters.</param>
     /// <param name="read">Reads its rows.</param>
     /// <param name="seconds">When it is cancelled; 0 leaves that to <see cref="OverdueStatements"/>.</param>
-    public async Task<T> RunAsync<T>(string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
+    public async Task<T> RunAsync<T>(
+        string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
     {
         await using var command = new NpgsqlCommand(sql, Connection) { CommandTimeout = seconds };
         parameters(command.Parameters);
@@ -51,11 +52,12 @@ internal sealed class PostgresSession : IAsyncDisposable
     }
 
     /// <summary>
-    /// Does the same behind a pooler, which may use another connection to PostgreSQL for each transaction: nothing is prepared, and the settings are
-    /// those of the transaction.
+    /// Does the same behind a pooler, which may use another connection to PostgreSQL for each transaction: nothing is prepared, and the
+    /// settings are those of the transaction.
     /// </summary>
     /// <inheritdoc cref="RunAsync"/>
-    public async Task<T> RunPooledAsync<T>(string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
+    public async Task<T> RunPooledAsync<T>(
+        string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
     {
         await using var batch = new NpgsqlBatch(Connection) { Timeout = seconds };
         var command = new NpgsqlBatchCommand(sql);

@@ -4,8 +4,8 @@ using Npgsql;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>
-/// The sessions of requests. They stay here while they are idle: once the server has refused a connection, Npgsql's pool closes all that come
-/// back to it, and others take their places.
+/// The sessions of requests. They stay here while they are idle: once the server has refused a connection, Npgsql's pool closes all that
+/// come back to it, and others take their places.
 /// </summary>
 /// <param name="connect">Opens a connection, or throws a <see cref="DatabaseException"/>.</param>
 /// <param name="overdue">Monitors all sessions.</param>
@@ -18,7 +18,9 @@ internal sealed class PostgresSessions(
     private static readonly TimeSpan SessionWaitTimeout = TimeSpan.FromSeconds(2);
 
     private readonly FifoSemaphore _places = new(most, TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly FifoSemaphore _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously); // one for each session that is idle
+
+    // One for each session that is idle.
+    private readonly FifoSemaphore _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Lock _lock = new();
     private readonly List<PostgresSession> _idle = []; // a stack: the server process of the last one used has warm caches
     private int _clearings;

@@ -2,12 +2,15 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>Connections to the primary among some servers: a pool for each. Each connection has the settings that Mesh's statements need.</summary>
+/// <summary>
+/// Connections to the primary among some servers: a pool for each. Each connection has the settings that Mesh's statements need.
+/// </summary>
 internal sealed class PostgresSource : IAsyncDisposable
 {
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1); // so that Npgsql times out first, with a more precise error
 
-    private readonly NpgsqlMultiHostDataSource[] _servers; // one each: several would be left to Npgsql, which begins with the first one every time
+    // One source per server: given several, Npgsql begins with the first one every time.
+    private readonly NpgsqlMultiHostDataSource[] _servers;
     private readonly TargetSessionAttributes _target;
     private int _next; // the server to try first: the last that worked, or the one after the last that failed
     private volatile bool _isPooled;
@@ -115,7 +118,8 @@ internal sealed class PostgresSource : IAsyncDisposable
         }
         catch (NpgsqlException failure) when (failure is { InnerException: null } and not PostgresException)
         {
-            server.ClearDatabaseStates(); // Npgsql remembers for ten seconds that it is a standby, or away, and does not ask; it may be the primary by now
+            // Npgsql remembers for ten seconds that it is a standby, or away, and does not ask; it may be the primary by now.
+            server.ClearDatabaseStates();
             return await server.OpenConnectionAsync(_target, limit.Token).ConfigureAwait(false);
         }
     }

@@ -6,8 +6,8 @@ namespace Mesh.Storage.Postgres;
 internal static class PostgresStatements
 {
     /// <summary>
-    /// Statistics that were taken on empty tables would make PostgreSQL read whole tables, or all of a mailbox for its first message; and only a nested
-    /// loop locks rows in the order of the arrays.
+    /// Statistics that were taken on empty tables would make PostgreSQL read whole tables, or all of a mailbox for its first message; and
+    /// only a nested loop locks rows in the order of the arrays.
     /// </summary>
     private static readonly (string Name, string Value)[] Settings =
     [
@@ -26,7 +26,8 @@ internal static class PostgresStatements
     /// <summary>Whether a commit of this role has waited for a standby for so long.</summary>
     public static string WaitsForStandby(TimeSpan time) => string.Create(
         CultureInfo.InvariantCulture,
-        $"select exists (select from pg_stat_activity where wait_event = 'SyncRep' and state_change < clock_timestamp() - interval '{time.TotalSeconds} s')");
+        $"select exists (select from pg_stat_activity "
+        + $"where wait_event = 'SyncRep' and state_change < clock_timestamp() - interval '{time.TotalSeconds} s')");
 
     /// <summary>
     /// The settings for a connection. Returns whether it leads to another process than the one that was named when it was opened: then a
@@ -40,8 +41,8 @@ internal static class PostgresStatements
         string.Join(", ", Settings.Select(setting => $"set_config('{setting.Name}', '{setting.Value}', {isLocal})"));
 
     /// <summary>
-    /// Claims keys, and makes rows that are missing. It syncs nothing: a claim that a crash undoes is found by the check after a lost connection. But
-    /// where commits wait for a standby, it waits as well: what it returns may be there, and not yet at the standby.
+    /// Claims keys, and makes rows that are missing. It syncs nothing: a claim that a crash undoes is found by the check after a lost
+    /// connection. But where commits wait for a standby, it waits as well: what it returns may be there, and not yet at the standby.
     /// </summary>
     public const string Claim = $"""
         with unsynced as (
@@ -56,7 +57,9 @@ internal static class PostgresStatements
     /// <summary>Reads a row.</summary>
     public const string Read = "select claim, version, shape, state, reminders, wake from mesh_state where service = $1 and key = $2";
 
-    /// <summary>Reads a row. Where commits wait for a standby it writes a line into the log, so that it waits until the standby has what it returns.</summary>
+    /// <summary>
+    /// Reads a row. Where commits wait for a standby it writes a line into the log, so that it waits until the standby has what it returns.
+    /// </summary>
     public const string ReadConfirmed = $"""
         select claim, version, shape, state, reminders, wake, case when {AwaitsStandby} then pg_logical_emit_message(true, 'mesh', '') end
           from mesh_state where service = $1 and key = $2
@@ -70,8 +73,8 @@ internal static class PostgresStatements
         "delete from mesh_state where service = $1 and key = $2 and claim = $3 and state is null and reminders is null and wake is null";
 
     /// <summary>
-    /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead rows; the
-    /// update finds no row, and fails where those of requests do.
+    /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead
+    /// rows; the update finds no row, and fails where those of requests do.
     /// </summary>
     public const string Check = """
         with stored as (
@@ -112,12 +115,13 @@ internal static class PostgresStatements
         """;
 
     /// <summary>
-    /// Stores those commits whose claim and version hold, whose requests have no stored reply, and whose messages are there, each with all that
-    /// belongs to it. Returns their places in the group.
+    /// Stores those commits whose claim and version hold, whose requests have no stored reply, and whose messages are there, each with all
+    /// that belongs to it. Returns their places in the group.
     /// </summary>
     /// <remarks>
-    /// <c>= any (array[…])</c> is for the planner. With a plain <c>=</c> it may walk through the whole index beside the arrays, and does so while a table
-    /// has few rows. A connection keeps that plan until the table is analyzed again: up to a minute in which each commit reads all that was stored since.
+    /// <c>= any (array[…])</c> is for the planner. With a plain <c>=</c> it may walk through the whole index beside the arrays, and does so
+    /// while a table has few rows. A connection keeps that plan until the table is analyzed again: up to a minute in which each commit
+    /// reads all that was stored since.
     /// </remarks>
     /// <param name="safeguards">What keeps them right.</param>
     /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
@@ -155,7 +159,9 @@ internal static class PostgresStatements
             """;
     }
 
-    /// <summary>Deletes the messages that it has consumed, and stores those that it has sent, and replies that are kept for longer.</summary>
+    /// <summary>
+    /// Deletes the messages that it has consumed, and stores those that it has sent, and replies that are kept for longer.
+    /// </summary>
     private static string Messages(StoreSafeguards safeguards) => $"""
         , done as (
           delete from mesh_message m using unnest($12, $13, $14) as d(n, seq, id)

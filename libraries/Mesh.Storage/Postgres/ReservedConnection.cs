@@ -3,8 +3,8 @@ using Npgsql;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>
-/// A connection for questions about the server itself. It stays open, so that it is there when requests use all others, or when the server allows no
-/// more.
+/// A connection for questions about the server itself. It stays open, so that it is there when requests use all others, or when the server
+/// allows no more.
 /// </summary>
 /// <param name="connect">Opens a connection that belongs to nobody else.</param>
 internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConnection>> connect) : IAsyncDisposable
@@ -12,7 +12,9 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
     private readonly SemaphoreSlim _turn = new(1, 1);
     private NpgsqlConnection? _connection;
 
-    /// <summary>Asks something: one after the other. If the connection is found to be lost, the question is asked again on a new one.</summary>
+    /// <summary>
+    /// Asks something: one after the other. If the connection is found to be lost, the question is asked again on a new one.
+    /// </summary>
     public async Task<T> AskAsync<T>(Func<NpgsqlConnection, Task<T>> ask, CancellationToken giveUp)
     {
         await _turn.WaitAsync(giveUp).ConfigureAwait(false);

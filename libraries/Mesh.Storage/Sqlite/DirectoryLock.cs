@@ -4,8 +4,8 @@ using System.Globalization;
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>
-/// Lets the processes of one machine share a directory's database, and keeps all others out. Held for as long as this process lives, however it
-/// ends.
+/// Lets the processes of one machine share a directory's database, and keeps all others out. Held for as long as this process lives,
+/// however it ends.
 /// </summary>
 /// <remarks>
 /// SQLite coordinates processes by memory that they share, which two machines can't, even if both see the same files. So the lock file
@@ -71,7 +71,8 @@ internal sealed class DirectoryLock : IDisposable
         if (!SpinWait.SpinUntil(() => TryTake(file, out taken, out obstacle), LockTimeout))
         {
             throw new StoreRefusedException(obstacle
-                ?? $"{file} is locked by process {TextIn(holder)}, which shares it with no other: it is Mesh 0.6.0, or moves the state. End it first.");
+                ?? $"{file} is locked by process {TextIn(holder)}, which shares it with no other: it is Mesh 0.6.0, or moves the state. "
+                    + "End it first.");
         }
 
         try

@@ -3,7 +3,9 @@ using System.Runtime.InteropServices;
 
 namespace Mesh.Storage.Sqlite;
 
-/// <summary>Finds out why a file can't be written, without opening it: to close a database would end the locks that SQLite has in this process.</summary>
+/// <summary>
+/// Finds out why a file can't be written, without opening it: to close a database would end the locks that SQLite has in this process.
+/// </summary>
 internal static partial class FileRights
 {
     private const int ToWrite = 2; // W_OK
@@ -13,7 +15,9 @@ internal static partial class FileRights
     private const int StatusBytes = 256;
     private const int UserIdAt = 20;
 
-    /// <summary>Says which of some files and directories this process can't write, and what to do; null if it can write all that are there.</summary>
+    /// <summary>
+    /// Says which of some files and directories this process can't write, and what to do; null if it can write all that are there.
+    /// </summary>
     public static string? FaultOf(params IEnumerable<string> paths)
     {
         foreach (var path in OperatingSystem.IsWindows() ? [] : paths.Where(Path.Exists))
@@ -22,7 +26,8 @@ internal static partial class FileRights
             {
                 return Marshal.GetLastPInvokeError() == ReadOnlyFileSystem
                     ? $"{path} is on a file system that is read-only."
-                    : Explain([.. paths.Where(other => Path.Exists(other) && Access(other, ToWrite) != 0)], OwnerOf(path), OwnerOf("/proc/self"));
+                    : Explain(
+                        [.. paths.Where(other => Path.Exists(other) && Access(other, ToWrite) != 0)], OwnerOf(path), OwnerOf("/proc/self"));
             }
         }
 
@@ -55,7 +60,9 @@ internal static partial class FileRights
         }
 
         var id = BitConverter.ToUInt32(status, UserIdAt).ToString(CultureInfo.InvariantCulture);
-        return File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(user => user.Length > 2 && user[2] == id)?[0] ?? id;
+        return File.ReadLines("/etc/passwd")
+            .Select(line => line.Split(':'))
+            .FirstOrDefault(user => user.Length > 2 && user[2] == id)?[0] ?? id;
     }
 
     [LibraryImport("libc", EntryPoint = "access", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]

@@ -5,7 +5,9 @@ internal static class Machine
 {
     private const string BootId = "/proc/sys/kernel/random/boot_id";
 
-    /// <summary>The same for all processes of one running kernel, in whatever container; elsewhere than on Linux the machine's name.</summary>
+    /// <summary>
+    /// The same for all processes of one running kernel, in whatever container; elsewhere than on Linux the machine's name.
+    /// </summary>
     public static string Id { get; } = Read();
 
     private static string Read()

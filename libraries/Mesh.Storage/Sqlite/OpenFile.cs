@@ -9,8 +9,8 @@ internal static partial class OpenFile
     private const int HasMoved = 20; // SQLITE_FCNTL_HAS_MOVED
 
     /// <summary>
-    /// Whether the file is no longer where it was opened: it was deleted, moved or replaced. SQLite goes on writing it, and with the last process that
-    /// has it open all of that is lost.
+    /// Whether the file is no longer where it was opened: it was deleted, moved or replaced. SQLite goes on writing it, and with the last
+    /// process that has it open all of that is lost.
     /// </summary>
     public static bool IsGone(sqlite3 database) => Control(database, 0, HasMoved, out var isGone) == raw.SQLITE_OK && isGone != 0;
 

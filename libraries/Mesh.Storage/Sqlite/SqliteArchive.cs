@@ -57,12 +57,14 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     }
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode) => writer.WriteAsync<IReadOnlyList<DurableKey>>(
+    public Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode) =>
+        writer.WriteAsync<IReadOnlyList<DurableKey>>(
         isDurable: true,
         session =>
         {
             if (mode == ImportMode.IntoEmpty && session.First(
-                "select service, key from mesh_state union all select service, key from mesh_message limit 1", ReadName) is { Service: not null } there)
+                "select service, key from mesh_state union all select service, key from mesh_message limit 1",
+                ReadName) is { Service: not null } there)
             {
                 throw new StoreRefusedException(ImportFaults.NotEmpty(there));
             }
@@ -77,9 +79,11 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
                 else if (item is MessageItem message)
                 {
                     session.Execute(
-                        "insert into mesh_message (service, key, method, body, tries, due, parked, id) values ($0, $1, $2, cast($3 as text), $4, $5, $6, $7)",
+                        "insert into mesh_message (service, key, method, body, tries, due, parked, id) "
+                        + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $7)",
                         message.Key.Service, message.Key.Key, message.Message.Method, message.Message.Body, message.Message.Tries,
-                        message.Due?.ToUnixTimeMilliseconds(), message.IsParked || message.Due is not null, SqliteReplies.Bytes(message.Message.Id));
+                        message.Due?.ToUnixTimeMilliseconds(),
+                        message.IsParked || message.Due is not null, SqliteReplies.Bytes(message.Message.Id));
                     if (message is { Answers: { } answers, Message.Id: { } id })
                     {
                         session.Execute(
@@ -114,7 +118,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public async Task<bool> DropAsync(long seq) => await writer.WriteAsync(
-        isDurable: true, session => session.Execute($"delete from mesh_message where seq = $0 and {IsParked}", seq)).ConfigureAwait(false) > 0;
+        isDurable: true,
+        session => session.Execute($"delete from mesh_message where seq = $0 and {IsParked}", seq)).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
     public async Task<bool> ClearAsync(DurableKey key) => await writer.WriteAsync(isDurable: true, session => session.Execute(
@@ -143,7 +148,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
     private static (string Sql, Func<SqliteDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
-        ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} from mesh_state s where {filter} order by service, key", ReadKey),
+        ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} "
+            + $"from mesh_state s where {filter} order by service, key", ReadKey),
         ($"""
           select distinct service, key, 0, 0, null, null, null, null from mesh_message m
            where {filter} and not exists (select 1 from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
@@ -158,7 +164,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     {
         var key = item.Key;
         var there = session.First(
-            "select 1 + (state is not null or reminders is not null) from mesh_state where service = $0 and key = $1", row => row.GetInt64(0), key.Service, key.Key);
+            "select 1 + (state is not null or reminders is not null) from mesh_state where service = $0 and key = $1",
+            row => row.GetInt64(0), key.Service, key.Key);
         if (mode != ImportMode.Replace && there == 2)
         {
             throw new StoreRefusedException(ImportFaults.IsThere(key));
@@ -166,7 +173,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
         if (mode == ImportMode.Replace)
         {
-            session.Execute("delete from mesh_message where service = $0 and key = $1 and not parked", key.Service, key.Key); // each by its index
+            // Two statements, so that each uses its index.
+            session.Execute("delete from mesh_message where service = $0 and key = $1 and not parked", key.Service, key.Key);
             session.Execute("delete from mesh_message where service = $0 and key = $1 and parked", key.Service, key.Key);
         }
 
@@ -177,7 +185,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
             on conflict do update set claim = excluded.claim, version = version + 1, shape = excluded.shape, state = excluded.state,
               reminders = excluded.reminders, wake = excluded.wake
             """,
-            key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), item.Stored.Version, item.Stored.Shape,
+            key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))), item.Stored.Version,
+            item.Stored.Shape,
             item.Stored.State, item.Stored.Reminders, item.Stored.Wake?.ToUnixTimeMilliseconds());
         if (item.Answers is { } answers)
         {

@@ -21,9 +21,12 @@ internal static class SqliteFaults
     /// <summary>The file is not where it was.</summary>
     public static DatabaseException Gone(string file) => new(
         DatabaseFault.NotReached,
-        $"{file} was deleted, moved or replaced while nodes use it. Stop all of them, put the file or a backup in its place, and start them");
+        $"{file} was deleted, moved or replaced while nodes use it. Stop all of them, put the file or a backup in its place, "
+        + "and start them");
 
     /// <summary>A commit failed. If the disk failed it halfway, the next start may find it in the file.</summary>
     public static DatabaseException ExplainCommit(SqliteException fault) =>
-        fault.SqliteErrorCode is Busy or Locked or Full ? Explain(fault) : new DatabaseException(DatabaseFault.InDoubt, fault.Message, fault);
+        fault.SqliteErrorCode is Busy or Locked or Full
+            ? Explain(fault)
+            : new DatabaseException(DatabaseFault.InDoubt, fault.Message, fault);
 }

@@ -65,13 +65,15 @@ internal static class SqliteFile
     private static void Check(string file, SqliteConnection connection)
     {
         // In this order: another process may be making the tables, and sets the id with them.
-        if (Read(connection, "select count(*) from sqlite_schema") > 0 && Read(connection, "pragma application_id") != SqliteSchema.ApplicationId)
+        if (Read(connection, "select count(*) from sqlite_schema") > 0
+            && Read(connection, "pragma application_id") != SqliteSchema.ApplicationId)
         {
             throw new StoreRefusedException($"{file} is the database of another program. Give Mesh a directory of its own.");
         }
 
         var version = Read(connection, "pragma user_version");
-        if (version > SqliteSchema.Version && Read(connection, "select oldest from mesh_schema") is var oldest && oldest > SqliteSchema.Version)
+        if (version > SqliteSchema.Version && Read(connection, "select oldest from mesh_schema") is var oldest
+            && oldest > SqliteSchema.Version)
         {
             throw new StoreRefusedException(
                 $"{file} has version {version} of Mesh's tables, for builds that know version {oldest} or later; "

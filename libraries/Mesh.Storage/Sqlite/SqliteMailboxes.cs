@@ -36,7 +36,8 @@ internal static class SqliteMailboxes
     /// <param name="message">The message.</param>
     /// <param name="tries">How often it was tried.</param>
     /// <param name="due">When it comes again.</param>
-    public static int Postpone(SqliteSession session, string name, DurableKey key, MessageName message, int tries, DateTimeOffset? due) => session.Execute(
+    public static int Postpone(SqliteSession session, string name, DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
+        session.Execute(
         $"update mesh_message set tries = $4, due = $5, parked = 1 where {name}",
         message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, tries, due?.ToUnixTimeMilliseconds());
 

@@ -1,8 +1,8 @@
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>
-/// Stored replies in SQLite, and how long they are kept. Processes that know version 2 of the tables have three of their own, chosen by the clock: while
-/// there are any, replies are in both.
+/// Stored replies in SQLite, and how long they are kept. Processes that know version 2 of the tables have three of their own, chosen by the
+/// clock: while there are any, replies are in both.
 /// </summary>
 internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older)
 {
@@ -71,14 +71,17 @@ internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older
 
     /// <summary>Records the key of a reminder.</summary>
     public static int NoteReminder(SqliteSession session, Guid id, DurableKey key, string mark) => session.Execute(
-        "insert into mesh_origin (id, service, key, mark) values ($0, $1, $2, $3) on conflict do nothing", Bytes(id), key.Service, key.Key, mark);
+        "insert into mesh_origin (id, service, key, mark) values ($0, $1, $2, $3) on conflict do nothing",
+        Bytes(id), key.Service, key.Key, mark);
 
     /// <inheritdoc cref="IStateDatabase.RemoveOldRepliesAsync"/>
     public long RemoveOld(SqliteSession session, long? passed, bool dropsOlder)
     {
         session.Execute("update mesh_schema set period = period + 1 where period = $0", passed);
         var period = PeriodOf(session);
-        session.Execute($"delete from mesh_reply_{3 + ((period + 1) % 3)}"); // the next one fills it: what it has is older than all of the last one
+
+        // The next period fills this table: its replies are older than all of the last period.
+        session.Execute($"delete from mesh_reply_{3 + ((period + 1) % 3)}");
         if (older.AreThere)
         {
             session.Execute($"delete from mesh_reply_{(First(session, OldSlot) + 1) % 3}");

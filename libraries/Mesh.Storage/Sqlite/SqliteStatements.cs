@@ -76,7 +76,9 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
         return true;
     }
 
-    /// <summary>Stores the state of a commit if its claim and version hold, and its request has no stored reply. Returns whether that was so.</summary>
+    /// <summary>
+    /// Stores the state of a commit if its claim and version hold, and its request has no stored reply. Returns whether that was so.
+    /// </summary>
     public bool CommitState(SqliteSession session, KeyCommit commit)
     {
         if (safeguards.Replies && commit.Reply is { } known && replies.Find(session, known.Id) is not null)
@@ -88,14 +90,16 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
         foreach (var message in commit.Consumed)
         {
             if (session.First(
-                $"select seq from mesh_message where {_name}", row => row.GetInt64(0), message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key) == 0)
+                $"select seq from mesh_message where {_name}",
+                row => row.GetInt64(0), message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key) == 0)
             {
                 return false; // see KeyCommit.Consumed
             }
         }
 
         return session.Execute(
-            _update, key.Service, key.Key, claim, version, commit.Shape, commit.State, commit.Reminders, commit.Wake?.ToUnixTimeMilliseconds()) > 0;
+            _update, key.Service, key.Key, claim, version, commit.Shape, commit.State, commit.Reminders,
+            commit.Wake?.ToUnixTimeMilliseconds()) > 0;
     }
 
     /// <summary>Reads a column as bytes, or null.</summary>

@@ -4,7 +4,8 @@ namespace Mesh.Storage.Sqlite;
 internal static class StateDirectory
 {
     /// <summary>
-    /// Returns <c>$XDG_STATE_HOME/mesh</c>, <c>~/.local/state/mesh</c>, or on Windows <c>%LOCALAPPDATA%\mesh</c>; null if none of these variables is set.
+    /// Returns <c>$XDG_STATE_HOME/mesh</c>, <c>~/.local/state/mesh</c>, or on Windows <c>%LOCALAPPDATA%\mesh</c>; null if none of these
+    /// variables is set.
     /// </summary>
     /// <param name="variable">Reads an environment variable.</param>
     public static string? Find(Func<string, string?> variable)

@@ -18,7 +18,7 @@ internal static class HiddenFields
         var written = json.Properties.Where(property => property.Get is not null).ToArray();
         var restored = written.Where(property => property.Set is not null || property.AssociatedParameter is not null)
             .Select(property => property.AttributeProvider).OfType<PropertyInfo>().ToArray();
-        for (var owner = json.Type; owner is not null && !JsonTypeCheck.IsOfFramework(owner); owner = owner.BaseType)
+        for (var owner = json.Type; owner is not null && !JsonMembers.IsOfFramework(owner); owner = owner.BaseType)
         {
             foreach (var field in owner.GetFields(Declared).Where(field => !field.IsPublic && !IsMarked(field)))
             {

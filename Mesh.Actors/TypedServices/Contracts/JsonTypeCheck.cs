@@ -78,7 +78,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
 
         if (faults.Count > before)
         {
-            var isForeign = home is not null && type.Assembly != home && !IsOfFramework(type);
+            var isForeign = home is not null && type.Assembly != home && !JsonMembers.IsOfFramework(type);
             if (isForeign && !faults[before].EndsWith(Remedy, StringComparison.Ordinal))
             {
                 faults[before] += $" If {type.Assembly.GetName().Name} has a converter for it,{Remedy}";
@@ -134,7 +134,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
                     faults.Add($"{what} is a {name}, which comes back in another order; a list keeps it.");
                 }
 
-                if (!IsOfFramework(type) && type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+                if (!JsonMembers.IsOfFramework(type) && type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
                     .FirstOrDefault(property => property.SetMethod is not null && property.GetIndexParameters().Length == 0) is { } own)
                 {
                     faults.Add($"{name}.{own.Name} would be lost: JSON keeps only the elements of a collection.");
@@ -148,7 +148,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
     private void CheckObject(JsonTypeInfo json, string what, List<string> faults, bool isDerived)
     {
         var (type, name) = (json.Type, TypeNames.Of(json.Type));
-        if (IsOfFramework(type) && !type.IsAssignableTo(typeof(ITuple)) && !IsPair(type))
+        if (JsonMembers.IsOfFramework(type) && !type.IsAssignableTo(typeof(ITuple)) && !IsPair(type))
         {
             faults.Add($"{what} is a {name}, which is no data for JSON; declare a record with what it has to say.");
             return;
@@ -226,10 +226,6 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
     /// <summary>Whether the property has a field of its own, and isn't computed from others.</summary>
     private static bool IsStored(PropertyInfo property) => property.DeclaringType!.GetField(
         $"<{property.Name}>k__BackingField", BindingFlags.NonPublic | BindingFlags.Instance) is not null;
-
-    /// <summary>Whether a type comes with .NET.</summary>
-    public static bool IsOfFramework(Type type) =>
-        type.Assembly == typeof(object).Assembly || type.Assembly.GetName().Name!.StartsWith("System.", StringComparison.Ordinal);
 
     private static bool IsPair(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(KeyValuePair<,>);
 }

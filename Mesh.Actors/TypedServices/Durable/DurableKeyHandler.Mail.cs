@@ -66,7 +66,7 @@ internal sealed partial class DurableKeyHandler<TState>
                 }
             }
 
-            if (isEmpty) // whoever has sent it here may know more of the key than this node
+            if (isEmpty) // the node that woke the key may know more of the key than this node
             {
                 using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, stopping);
                 await _key.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);

@@ -105,7 +105,7 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
     private JsonCodec? CreateForObject(JsonTypeInfo json)
     {
         var (type, constructor) = (json.Type, json.ConstructorAttributeProvider as ConstructorInfo);
-        if (type.IsAbstract || (constructor is null && !type.IsValueType) || JsonTypeCheck.IsOfFramework(type)
+        if (type.IsAbstract || (constructor is null && !type.IsValueType) || JsonMembers.IsOfFramework(type)
             || Callbacks.Any(type.IsAssignableTo) || JsonAttributesOf(type).Any())
         {
             return null;

@@ -7,6 +7,10 @@ namespace Mesh.TypedServices;
 /// <summary>Maps JSON that another build may have written to this build's types.</summary>
 internal static class JsonMembers
 {
+    /// <summary>Whether a type comes with .NET.</summary>
+    public static bool IsOfFramework(Type type) =>
+        type.Assembly == typeof(object).Assembly || type.Assembly.GetName().Name!.StartsWith("System.", StringComparison.Ordinal);
+
     /// <summary>Returns the serializer's metadata of a declared type; for a nullable type, that of the underlying one.</summary>
     /// <param name="json">The serializer's options.</param>
     /// <param name="declared">The declared type.</param>

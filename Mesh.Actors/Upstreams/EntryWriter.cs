@@ -33,9 +33,10 @@ internal sealed class EntryWriter(
     /// <param name="change">The changes.</param>
     /// <param name="sender">The actor that requested them.</param>
     /// <param name="nodes">The names of all nodes.</param>
-    public void Begin(UpstreamsActor.Change change, IActorRef sender, ImmutableHashSet<string> nodes)
+    /// <param name="view">The present view.</param>
+    public void Begin(UpstreamsActor.Change change, IActorRef sender, ImmutableHashSet<string> nodes, UpstreamView view)
     {
-        if (_changes.IsTaken(change.Changes))
+        if (_changes.IsTaken(change.Changes, view))
         {
             sender.Tell(ChangeResult.Taken);
             return;

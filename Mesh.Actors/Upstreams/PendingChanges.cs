@@ -9,10 +9,14 @@ internal sealed class PendingChanges
     private readonly Dictionary<string, InstanceEntry> _instances = [];
     private readonly List<PendingChange> _confirmed = [];
 
-    /// <summary>Whether a pending change gives the id of one of these instances to another server.</summary>
-    public bool IsTaken(ImmutableArray<UpstreamChange> changes) => changes.Any(change =>
+    /// <summary>Whether another server has the id of one of these instances, or gets it by a pending change.</summary>
+    /// <param name="changes">The changes, which were checked against an earlier view.</param>
+    /// <param name="view">The present view.</param>
+    public bool IsTaken(ImmutableArray<UpstreamChange> changes, UpstreamView view) => changes.Any(change =>
         change is { Replaces: false, Entry: InstanceEntry { Instance: var instance } }
-        && _instances.TryGetValue(change.Key, out var other) && other.Instance.Address != instance.Address);
+        && (_instances.GetValueOrDefault(change.Key)?.Instance
+            ?? view.Find(instance.Service)?.Instances.FirstOrDefault(placed => placed.Instance.Id == instance.Id)?.Instance) is { } other
+        && other.Address != instance.Address);
 
     /// <summary>Adds changes that are made together.</summary>
     /// <param name="sender">The actor that requested them.</param>

@@ -74,7 +74,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
 
         Receive<Changed>(OnChanged);
         Receive<MeshView>(OnView);
-        Receive<Change>(change => _writer.Begin(change, Sender, _nodes));
+        Receive<Change>(change => _writer.Begin(change, Sender, _nodes, _registry.View));
         Receive<DeclareAll>(_ => OnDeclare());
         Receive<Publish>(_ => OnPublish());
         Receive<Tick>(_ => OnTick());

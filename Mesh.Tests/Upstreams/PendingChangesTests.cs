@@ -1,3 +1,4 @@
+using System.Collections.Frozen;
 using Akka.Actor;
 using Mesh.Upstreams;
 
@@ -14,11 +15,17 @@ public sealed class PendingChangesTests
         var changes = new PendingChanges();
         var first = changes.Begin(ActorRefs.Nobody, [Registration("http://a:80", replaces: false)]);
 
-        Assert.Equal(isTaken, changes.IsTaken([Registration(address, replaces)]));
+        Assert.Equal(isTaken, changes.IsTaken([Registration(address, replaces)], UpstreamView.Empty));
 
         changes.Confirm(first);
         changes.AnswerConfirmed();
-        Assert.False(changes.IsTaken([Registration(address, replaces)])); // from now on the view says so
+        Assert.False(changes.IsTaken([Registration(address, replaces)], UpstreamView.Empty)); // from now on the view says so
+
+        // The gateway may have checked the second one against the view before.
+        var placed = new PlacedInstance(((InstanceEntry)first.Changes[0].Entry!).Instance, UpstreamSource.Api);
+        var files = new UpstreamState(Definition: null!, Settings: null!, UpstreamSource.Api, [placed]);
+        var view = new UpstreamView(1, new Dictionary<string, UpstreamState> { ["files"] = files }.ToFrozenDictionary(), []);
+        Assert.Equal(isTaken, changes.IsTaken([Registration(address, replaces)], view));
     }
 
     [Fact]

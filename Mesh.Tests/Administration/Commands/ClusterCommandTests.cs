@@ -80,5 +80,11 @@ public sealed class ClusterCommandTests : IAsyncLifetime
         Cluster.RegisterOnMemberUp(up.SetResult);
         await Cluster.JoinAsync(Cluster.SelfAddress);
         await up.Task;
+
+        // Cluster.State has a subscriber of its own, which may get the same events later.
+        await Eventually.Async(
+            () => Cluster.State is { Leader: not null, Members: [{ Status: MemberStatus.Up }] },
+            () => $"{Cluster.State.Members.Count} members",
+            TimeSpan.FromSeconds(30));
     }
 }

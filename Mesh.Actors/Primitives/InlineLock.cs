@@ -3,8 +3,8 @@ using System.Diagnostics.CodeAnalysis;
 namespace Mesh.Primitives;
 
 /// <summary>
-/// A lock within the object that it guards, for objects of which there are millions: a <see cref="Lock"/> of its own would be one more miss of the
-/// processor's cache for each use. Not reentrant, and only for code that waits for nothing. Its field must not be read-only.
+/// A lock within the object that it guards, for objects of which there are millions: a <see cref="Lock"/> of its own would be one more miss
+/// of the processor's cache for each use. Not reentrant, and only for code that waits for nothing. Its field must not be read-only.
 /// </summary>
 internal struct InlineLock
 {

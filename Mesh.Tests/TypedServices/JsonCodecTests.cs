@@ -44,10 +44,14 @@ public sealed class JsonCodecTests
             Stock = counts.Distinct().ToImmutableDictionary(count => $"{count}", count => (long)count),
         });
 
+    private static readonly Gen<string> Damage =
+        AnyOf("", " ", "0", "-", "9", ".5", "e1", "\"", ",", "]", "}", "null", "\\", "\\ud800", "\u00ff", "99999999999999999999", "\n");
+
     private static JsonCodec<Everything> Codec => Assert.IsAssignableFrom<JsonCodec<Everything>>(JsonCodecs.Of(Json.Type));
 
     [Fact]
-    public void ItWritesTheBytesOfTheSerializerAndReadsThemItself() => Values.Sample(
+    public void ItWritesTheBytesOfTheSerializerAndReadsThemItself() => Assert.All(
+        Draw(Values, 1_000),
         value =>
         {
             var expected = JsonSerializer.SerializeToUtf8Bytes(value, Json.Type);
@@ -60,21 +64,20 @@ public sealed class JsonCodecTests
             var read = Codec.Read(ref input);
             Assert.True(input.IsComplete);
             Assert.Equal(Outcome(() => JsonSerializer.Deserialize(expected, Json.Type)), Outcome(() => read));
-        },
-        iter: 1_000);
+        });
 
     [Fact]
-    public void DamagedJsonIsReadOrRefusedAsByTheSerializer() => Gen.Select(Values, Gen.Int[0, 100_000], Gen.Int[0, 3], AnyOf(
-        "", " ", "0", "-", "9", ".5", "e1", "\"", ",", "]", "}", "null", "\\", "\\ud800", "\u00ff", "99999999999999999999", "\n")).Sample(
-        (value, at, removed, added) =>
+    public void DamagedJsonIsReadOrRefusedAsByTheSerializer() => Assert.All(
+        Draw(Gen.Select(Values, Gen.Int[0, 100_000], Gen.Int[0, 3], Damage), 10_000),
+        sample =>
         {
+            var (value, at, removed, added) = sample;
             var whole = JsonSerializer.SerializeToUtf8Bytes(value, Json.Type);
             at %= whole.Length;
             byte[] json = [.. whole[..at], .. Encoding.Latin1.GetBytes(added), .. whole[Math.Min(at + removed, whole.Length)..]];
 
             Assert.Equal(Outcome(() => JsonSerializer.Deserialize(json, Json.Type)), Outcome(() => Json.Read(json)));
-        },
-        iter: 10_000);
+        });
 
     [Theory]
     [InlineData("-0")]
@@ -157,6 +160,13 @@ public sealed class JsonCodecTests
 
         Assert.Equal("unwritable-value", Assert.Throws<MeshException>(() => json.Write([1, double.NaN])).Code);
         Assert.Equal("[2.5]"u8, json.Write([2.5]));
+    }
+
+    /// <summary>The same values in each run.</summary>
+    private static T[] Draw<T>(Gen<T> values, int count)
+    {
+        var random = new PCG(stream: 1, seed: 1);
+        return [.. Enumerable.Range(0, count).Select(_ => values.Generate(random, null, out var _))];
     }
 
     private static Gen<T> AnyOf<T>(params T[] values) => Gen.Int[0, values.Length - 1].Select(at => values[at]);

@@ -26,7 +26,9 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
         return scratch.Return();
     }
 
-    /// <summary>Reads what <see cref="Write"/> has written with the same types; false for any other JSON, and for a null that is not allowed.</summary>
+    /// <summary>
+    /// Reads what <see cref="Write"/> has written with the same types; false for any other JSON, and for a null that is not allowed.
+    /// </summary>
     /// <param name="json">The JSON.</param>
     /// <param name="arguments">Gets the arguments by position.</param>
     public bool TryRead(ReadOnlySpan<byte> json, object?[] arguments)
@@ -68,7 +70,8 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
                 return null;
             }
 
-            compiled.Add(new(parameter, [.. compiled.Count == 0 ? "\""u8 : ",\""u8, .. parameter.EncodedName.EncodedUtf8Bytes, .. "\":"u8], codec));
+            byte[] name = [.. compiled.Count == 0 ? "\""u8 : ",\""u8, .. parameter.EncodedName.EncodedUtf8Bytes, .. "\":"u8];
+            compiled.Add(new(parameter, name, codec));
         }
 
         return [.. compiled];
@@ -113,7 +116,8 @@ internal sealed class ArgumentsJson(ImmutableArray<ContractParameter> parameters
             catch (Exception fault) when (UnwritableValue.Caused(fault))
             {
                 throw new ArgumentException(
-                    UnwritableValue.Describe($"the argument {parameter.Name}", arguments[parameter.Position], parameter.Json, fault), fault);
+                    UnwritableValue.Describe($"the argument {parameter.Name}", arguments[parameter.Position], parameter.Json, fault),
+                    fault);
             }
         }
 

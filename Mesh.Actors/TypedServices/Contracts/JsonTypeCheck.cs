@@ -134,7 +134,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
                     faults.Add($"{what} is a {name}, which comes back in another order; a list keeps it.");
                 }
 
-                if (!JsonMembers.IsOfFramework(type) && type.GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
+                if (!JsonMembers.IsOfFramework(type) && type
+                    .GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
                     .FirstOrDefault(property => property.SetMethod is not null && property.GetIndexParameters().Length == 0) is { } own)
                 {
                     faults.Add($"{name}.{own.Name} would be lost: JSON keeps only the elements of a collection.");

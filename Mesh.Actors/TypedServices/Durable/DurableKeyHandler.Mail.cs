@@ -4,8 +4,8 @@ using Mesh.Telemetry;
 namespace Mesh.TypedServices;
 
 /// <content>
-/// Mail: reminders that are due, and messages. What a method changes and what it was called for are stored in one commit, which several messages
-/// share. One that fails leaves no trace in it, and comes again later.
+/// Mail: reminders that are due, and messages. What a method changes and what it was called for are stored in one commit, which several
+/// messages share. One that fails leaves no trace in it, and comes again later.
 /// </content>
 internal sealed partial class DurableKeyHandler<TState>
 {
@@ -121,7 +121,8 @@ internal sealed partial class DurableKeyHandler<TState>
             }
             else if (step == MailStep.Run)
             {
-                await PostponeAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false); // its try does not count
+                // Its try does not count.
+                await PostponeAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false);
                 _taken.Remove(message.Name);
             }
 
@@ -132,7 +133,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
 
         var result = changes.IsChangeOf(loaded)
-            ? await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Unavailable).ConfigureAwait(false) // they keep their order, and wait
+            ? await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Unavailable).ConfigureAwait(false) // they wait, in their order
             : new(CommitOutcome.Committed);
         if (result.Outcome == CommitOutcome.Committed)
         {
@@ -162,14 +163,17 @@ internal sealed partial class DurableKeyHandler<TState>
         var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, store.NodeName) : null;
         var payload = TypedCall.ToPayload(message.Method, message.Body);
         _runsMethod = true;
-        var fault = await run.CallAsync(service, changes, MailNames.Of(store, message), payload, store.MaxPayloadBytes).ConfigureAwait(false);
+        var fault = await run.CallAsync(service, changes, MailNames.Of(store, message), payload, store.MaxPayloadBytes)
+            .ConfigureAwait(false);
         _runsMethod = false;
         if (span is not null)
         {
             RequestTrace.Finish(span, fault is null ? Outcome.Replied : Outcome.HandlerFailed, Reason.None);
         }
 
-        return fault is { } why && changes.State.Misfit is not null ? why with { NeedsOtherVersion = why.NeedsOtherVersion || IsOfNewerVersion } : fault;
+        return fault is { } why && changes.State.Misfit is not null
+            ? why with { NeedsOtherVersion = why.NeedsOtherVersion || IsOfNewerVersion }
+            : fault;
     }
 
     /// <summary>Counts a failure for each message that waits, without running it, and lets the reminders pause.</summary>
@@ -182,7 +186,8 @@ internal sealed partial class DurableKeyHandler<TState>
             await _key.PauseUnreadableAsync(store.Clock.GetUtcNow(), deadline.OrStopped).ConfigureAwait(false);
             foreach (var message in await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false))
             {
-                await SetAsideAsync(message, message.Tried with { UnknownEnds = 0 }, new(fault.Message, IsOfNewerVersion)).ConfigureAwait(false);
+                await SetAsideAsync(message, message.Tried with { UnknownEnds = 0 }, new(fault.Message, IsOfNewerVersion))
+                    .ConfigureAwait(false);
             }
 
             return fault.ToReply();
@@ -196,7 +201,9 @@ internal sealed partial class DurableKeyHandler<TState>
     private Task SetAsideAsync(StoredMessage message, in MessageTries before, in MailFault fault)
     {
         var now = store.Clock.GetUtcNow();
-        var (tries, due) = fault == MailFault.EndedProcesses ? (before.All, null) : MailRules.AfterFailure(before.Failures, fault.NeedsOtherVersion, now);
+        var (tries, due) = fault == MailFault.EndedProcesses
+            ? (before.All, null)
+            : MailRules.AfterFailure(before.Failures, fault.NeedsOtherVersion, now);
         var log = store.Log.Of($"{key.Service} {message.Method}");
         if (due is { } next)
         {
@@ -224,7 +231,8 @@ internal sealed partial class DurableKeyHandler<TState>
         {
             foreach (var (message, tries) in _taken.All)
             {
-                await store.Store.PostponeAsync(key, message, tries.Stored, MailRules.AtOnce(store.Clock.GetUtcNow()), giveUp).ConfigureAwait(false);
+                await store.Store.PostponeAsync(key, message, tries.Stored, MailRules.AtOnce(store.Clock.GetUtcNow()), giveUp)
+                    .ConfigureAwait(false);
             }
         }
         catch (StoreUnavailableException)
@@ -236,12 +244,15 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <summary>Stores what mail has changed.</summary>
     /// <param name="before">What it began with.</param>
     /// <param name="changes">What it has changed.</param>
-    /// <param name="ifFull">How it ends if too many messages wait for another key to which it sends. This one may be at work on its own.</param>
+    /// <param name="ifFull">
+    /// How it ends if too many messages wait for another key to which it sends. This one may be at work on its own.
+    /// </param>
     private async Task<CommitResult> CommitMailAsync(LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome ifFull)
     {
         using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
         var toOthers = changes.Sent.Where(message => message.To != key);
-        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MailboxLimitForMail, deadline.Token).ConfigureAwait(false) is not { } full)
+        if (await store.Mailboxes.FaultAsync(store.Store, toOthers, MailRules.MailboxLimitForMail, deadline.Token).ConfigureAwait(false)
+            is not { } full)
         {
             return await CommitAsync(before, changes, answer: null, deadline.Token).ConfigureAwait(false);
         }

@@ -6,8 +6,8 @@ namespace Mesh.TypedServices;
 
 /// <summary>The messages and reminders on one node that may have ended a process. They run one at a time. Thread-safe.</summary>
 /// <remarks>
-/// After a crash hundreds of keys may have one. They wait in a queue: if all asked the store again and again, the one that runs would wait behind them,
-/// and the next crash would still find a suspect at work, and park it.
+/// After a crash hundreds of keys may have one. They wait in a queue: if all asked the store again and again, the one that runs would wait
+/// behind them, and the next crash would still find a suspect at work, and park it.
 /// </remarks>
 internal sealed class Suspects(StateStore store, TimeProvider clock)
 {
@@ -53,7 +53,8 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
     }
 
     /// <summary>
-    /// Whether a message that is due to be parked may still run on the node that had its key before. That node stores its end, even without the claim.
+    /// Whether a message that is due to be parked may still run on the node that had its key before. That node stores its end, even without
+    /// the claim.
     /// </summary>
     public bool MayStillRun(in DurableKey key, MessageName message)
     {

@@ -60,7 +60,9 @@ internal sealed class ListCodec<TList, TItem>(JsonCodec<TItem> items) : JsonCode
         : list;
 }
 
-/// <summary>For a JSON object whose names are the keys of a dictionary. It makes the same type of collection as the serializer does.</summary>
+/// <summary>
+/// For a JSON object whose names are the keys of a dictionary. It makes the same type of collection as the serializer does.
+/// </summary>
 internal sealed class DictionaryCodec<TDictionary, TValue>(StringCodec keys, JsonCodec<TValue> values) : JsonCodec<TDictionary?>
     where TDictionary : class, IEnumerable<KeyValuePair<string, TValue>>
 {

@@ -1,8 +1,8 @@
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// A fast path beside <see cref="System.Text.Json.JsonSerializer"/> for one type: it writes the same bytes, and reads those alone, with members in
-/// their order and no white space. The serializer reads all else, and says what is wrong. Thread-safe.
+/// A fast path beside <see cref="System.Text.Json.JsonSerializer"/> for one type: it writes the same bytes, and reads those alone, with
+/// members in their order and no white space. The serializer reads all else, and says what is wrong. Thread-safe.
 /// </summary>
 internal abstract class JsonCodec
 {
@@ -22,7 +22,9 @@ internal abstract class JsonCodec<T> : JsonCodec
     /// <summary>Appends a value. If the serializer has to do that, it throws, or calls <see cref="JsonScratch.Fail"/>.</summary>
     public abstract void Write(JsonScratch output, T value);
 
-    /// <summary>Takes a value. If the serializer has to do that, it throws, or calls <see cref="JsonCursor.Fail"/> and returns anything.</summary>
+    /// <summary>
+    /// Takes a value. If the serializer has to do that, it throws, or calls <see cref="JsonCursor.Fail"/> and returns anything.
+    /// </summary>
     public abstract T Read(ref JsonCursor input);
 
     public sealed override void WriteBoxed(JsonScratch output, object? value) => Write(output, (T)value!);
@@ -30,7 +32,9 @@ internal abstract class JsonCodec<T> : JsonCodec
     public sealed override object? ReadBoxed(ref JsonCursor input) => Read(ref input);
 }
 
-/// <summary>The JSON that a <see cref="JsonCodec"/> has not read yet. After a failure it is empty, so that all further reads fail, too.</summary>
+/// <summary>
+/// The JSON that a <see cref="JsonCodec"/> has not read yet. After a failure it is empty, so that all further reads fail, too.
+/// </summary>
 internal ref struct JsonCursor(ReadOnlySpan<byte> json)
 {
     public ReadOnlySpan<byte> Rest { get; private set; } = json;

@@ -7,7 +7,9 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Decides which types have a <see cref="JsonCodec"/>: those of which it is certain what the serializer does with them. Thread-safe.</summary>
+/// <summary>
+/// Decides which types have a <see cref="JsonCodec"/>: those of which it is certain what the serializer does with them. Thread-safe.
+/// </summary>
 internal sealed class JsonCodecs(JsonSerializerOptions options)
 {
     /// <summary>Far less than the serializer allows, so that no codec has to count.</summary>
@@ -27,7 +29,8 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
     // Not IEnumerable<T>: it may give its items only once, and the serializer needs them after a codec has failed.
     private static readonly Type[] Lists =
     [
-        typeof(List<>), typeof(IList<>), typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(ImmutableList<>), typeof(ImmutableArray<>),
+        typeof(List<>), typeof(IList<>), typeof(IReadOnlyList<>), typeof(IReadOnlyCollection<>), typeof(ImmutableList<>),
+        typeof(ImmutableArray<>),
     ];
 
     private static readonly Type[] Dictionaries =
@@ -40,7 +43,9 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
     private readonly Dictionary<Type, JsonCodec?> _codecs = [];
     private int _nesting;
 
-    /// <summary>Lets types have codecs under these options. They may differ from <see cref="ContractJson.Options"/> in converters and names.</summary>
+    /// <summary>
+    /// Lets types have codecs under these options. They may differ from <see cref="ContractJson.Options"/> in converters and names.
+    /// </summary>
     public static void Allow(JsonSerializerOptions options) => Known.Add(options, new(options));
 
     /// <summary>Returns the codec of a type; null if the serializer has to do all.</summary>
@@ -96,7 +101,8 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
             JsonTypeInfoKind.Enumerable when (type.IsSZArray || Lists.Contains(generic)) && Find(json.ElementType!) is { } items =>
                 Make(typeof(ListCodec<,>), [type, json.ElementType!], items.Depth + 1, items),
             JsonTypeInfoKind.Dictionary when Dictionaries.Contains(generic) && Find(json.KeyType!) is StringCodec keys
-                && Find(json.ElementType!) is { } values => Make(typeof(DictionaryCodec<,>), [type, json.ElementType!], values.Depth + 1, keys, values),
+                && Find(json.ElementType!) is { } values =>
+                Make(typeof(DictionaryCodec<,>), [type, json.ElementType!], values.Depth + 1, keys, values),
             JsonTypeInfoKind.Object when json.ElementType is null => CreateForObject(json),
             _ => null,
         };
@@ -115,7 +121,8 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
         foreach (var member in json.Properties.Where(member => member is not { Get: null, Set: null })) // not those with [JsonIgnore]
         {
             if (member is not { Get: not null, ShouldSerialize: null, CustomConverter: null, AttributeProvider: PropertyInfo property }
-                || !StringCodec.IsPlain(member.Name) || !JsonAttributesOf(property).All(IsUnderstood) || Find(member.PropertyType) is not { } codec)
+                || !StringCodec.IsPlain(member.Name) || !JsonAttributesOf(property).All(IsUnderstood)
+                || Find(member.PropertyType) is not { } codec)
             {
                 return null;
             }
@@ -128,14 +135,16 @@ internal sealed class JsonCodecs(JsonSerializerOptions options)
             members.Add(new(member, property, codec));
         }
 
-        return members.Count > 0 && members.Count(member => member.Json.AssociatedParameter is not null) == (constructor?.GetParameters().Length ?? 0)
+        var arguments = members.Count(member => member.Json.AssociatedParameter is not null);
+        return members.Count > 0 && arguments == (constructor?.GetParameters().Length ?? 0)
             ? Make(typeof(ObjectCodec<>), [type], members.Max(member => member.Codec.Depth) + 1, constructor, members.ToArray())
             : null;
     }
 
     private static bool IsOfProgram(JsonConverter converter) => converter.GetType().Assembly != typeof(JsonSerializer).Assembly;
 
-    private static IEnumerable<JsonAttribute> JsonAttributesOf(MemberInfo member) => member.GetCustomAttributes<JsonAttribute>(inherit: true);
+    private static IEnumerable<JsonAttribute> JsonAttributesOf(MemberInfo member) =>
+        member.GetCustomAttributes<JsonAttribute>(inherit: true);
 
     private static bool IsUnderstood(JsonAttribute attribute) =>
         attribute is JsonPropertyNameAttribute or JsonPropertyOrderAttribute or JsonRequiredAttribute or JsonIncludeAttribute;

@@ -19,7 +19,9 @@ internal sealed class ObjectCodec<T> : JsonCodec<T?>
     /// <param name="members">At least one, in the order of the JSON.</param>
     public ObjectCodec(ConstructorInfo? constructor, CodecMember[] members)
     {
-        var names = members.Select((member, at) => Constant(Encoding.ASCII.GetBytes($"{(at == 0 ? '{' : ',')}\"{member.Json.Name}\":"))).ToArray();
+        var names = members
+            .Select((member, at) => Constant(Encoding.ASCII.GetBytes($"{(at == 0 ? '{' : ',')}\"{member.Json.Name}\":")))
+            .ToArray();
         _write = CompileWriter(members, names);
         _read = CompileReader(constructor, members, names);
     }

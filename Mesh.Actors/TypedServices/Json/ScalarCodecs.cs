@@ -21,7 +21,8 @@ internal sealed class ConverterCodec<T>(JsonTypeInfo json) : JsonCodec<T>
     public override T Read(ref JsonCursor input)
     {
         var reader = new Utf8JsonReader(input.Rest);
-        if (input.HasFailed || !reader.Read() || !(reader.TokenType == JsonTokenType.Number || (reader.TokenType == JsonTokenType.String && !_isNumber)))
+        if (input.HasFailed || !reader.Read()
+            || !(reader.TokenType == JsonTokenType.Number || (reader.TokenType == JsonTokenType.String && !_isNumber)))
         {
             input.Fail();
             return default!;

@@ -3,10 +3,13 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Writes and reads a whole result or state: by its <see cref="JsonCodec"/> where that can, otherwise by the serializer. Thread-safe.</summary>
+/// <summary>
+/// Writes and reads a whole result or state: by its <see cref="JsonCodec"/> where that can, otherwise by the serializer. Thread-safe.
+/// </summary>
 internal sealed class ValueJson<T>(JsonSerializerOptions options)
 {
-    private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.TypeOf<T>())); // no start waits for its compiler
+    // Compiled at its first use, so that the start of a node does not wait for it.
+    private readonly Lazy<JsonCodec<T>?> _codec = new(() => (JsonCodec<T>?)JsonCodecs.Of(options.TypeOf<T>()));
 
     public JsonTypeInfo<T> Type { get; } = options.TypeOf<T>();
 

@@ -90,9 +90,10 @@ internal sealed partial class DurableKeyHandler<TState>
         var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
         var changes = loaded.Begin(service.Class, store);
         var (ran, failed) = (0, new List<(StoredMessage Message, MailFault Fault)>(0));
-        foreach (var message in messages)
+
+        // All are noted at once: the store has counted an end for each, also for those that this turn does not come to.
+        foreach (var (message, tries) in messages.Select(message => (message, _taken.TriesOf(message))).ToArray())
         {
-            var tries = _taken.TriesOf(message);
             var step = MailRules.Judge(tries.Failures, tries.UnknownEnds);
             if (ran > 0 && (run.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MaxSentBytes))
             {

@@ -228,6 +228,23 @@ public sealed class MessageTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task WhatATurnHasTakenAndHadNoTimeForIsNoSuspect()
+    {
+        await PayAsync(1, 2, 3, 4);
+        Assert.True(_rig.Store.Suspects.TryBegin()); // so that no suspect could run
+        _rig.OnDeposit = (cents, _) =>
+        {
+            _rig.Clock.Advance(cents == 1 ? MailRules.TurnTime : default);
+            return Task.CompletedTask;
+        };
+
+        await _b.Look();
+        await _b.Look();
+
+        Assert.Equal("\"10: 1 2 3 4\"", await _b.Ask("show"));
+    }
+
+    [Fact]
     public async Task WhatANodeLeavesToTheNextOwnerIsNoSuspect()
     {
         await PayAsync(1, 2);

@@ -20,7 +20,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
             ) m
            where m.place = 1 or (m.place <= 16 and m.bytes <= 262144)
         ), counted as (
-          update mesh_message m set tries = m.tries - 100 from found where found.tries >= 0 and m.seq = any (array[found.seq])
+          update mesh_message m set tries = m.tries - 100 from found
+           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])
         )
         select n, seq, method, body, tries::integer, id from found order by n, seq
         """;

@@ -234,7 +234,7 @@ public sealed class MessageTests : IAsyncLifetime
         Assert.True(_rig.Store.Suspects.TryBegin()); // so that no suspect could run
         _rig.OnDeposit = (cents, _) =>
         {
-            _rig.Clock.Advance(cents == 1 ? MailRules.TurnTime : default);
+            _rig.Clock.Advance(cents == 1 ? 2 * MailRules.TurnTime : default);
             return Task.CompletedTask;
         };
 

@@ -26,7 +26,10 @@ public sealed class ReloadTests
             """);
         node.Hangup();
         await SeenAsync(node, http, "orders 2, prices 1");
-        Assert.Contains("they wait for the next start: mesh.requests.default-deadline", node.Output, StringComparison.Ordinal);
+        await Eventually.Async( // the line is logged after the upstreams are taken
+            () => node.Output.Contains("they wait for the next start: mesh.requests.default-deadline", StringComparison.Ordinal),
+            () => node.Output,
+            Patience);
 
         await File.WriteAllTextAsync(file.Path, Alone + """
             mesh.upstreams.orders.instances.c.address = "ftp://127.0.0.1:9"

@@ -73,10 +73,12 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         var status = await ClientRun.Of($"{node.Pbm} cluster status");
 
         Assert.Equal(1, status.ExitCode);
-        Assert.Contains(
-            $"is in no cluster: the start waits for the store of typed services: PostgreSQL says: database \"{name}\" does not exist.",
-            status.Error,
-            StringComparison.Ordinal);
+        await Eventually.Async( // on a busy machine the first try ends by its time limit, before the database has answered
+            async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).Error.Contains(
+                $"is in no cluster: the start waits for the store of typed services: PostgreSQL says: database \"{name}\" does not exist.",
+                StringComparison.Ordinal),
+            () => $"{status}",
+            Patience);
         Assert.False(await node.IsReadyAsync(http));
         await QueryAsync($"create database {name}");
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);

@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.ExceptionServices;
 using Mesh.Formats;
 using MessagePack;
@@ -14,7 +13,6 @@ namespace Mesh;
 /// and numbers for keys they take fewer bytes.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
-[Experimental("MESH001")]
 public sealed class MeshMessagePackAttribute : MeshFormatAttribute
 {
     /// <summary>How values are written and read, on all nodes alike: a change of it needs another <see cref="Name"/>.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
@@ -8,7 +7,6 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>Shows what of a contract travels between nodes and to stored reminders: its names, and the JSON of its types.</summary>
-[Experimental("MESH001")]
 public static class MeshContract
 {
     private static readonly JsonSerializerOptions Readable = new(ContractJson.Options) { WriteIndented = true, NewLine = "\n" };

@@ -1,9 +1,6 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <summary>Puts objects of a test in place of services.</summary>
-[Experimental("MESH001")]
 public static class MeshFakes
 {
     /// <summary>

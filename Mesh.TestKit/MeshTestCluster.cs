@@ -29,7 +29,6 @@ namespace Mesh;
 /// <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as in clusters without a store.
 /// </para>
 /// </remarks>
-[Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public sealed class MeshTestCluster : IAsyncDisposable
 {

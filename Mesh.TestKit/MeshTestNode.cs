@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Mesh.Hosting;
 using Mesh.TestKit.Actors;
 using Microsoft.Extensions.DependencyInjection;
@@ -7,7 +6,6 @@ using Microsoft.Extensions.Hosting;
 namespace Mesh;
 
 /// <summary>One node of a <see cref="MeshTestCluster"/>, from its start to its end.</summary>
-[Experimental("MESH001")]
 public sealed class MeshTestNode
 {
     private readonly IHost _host;

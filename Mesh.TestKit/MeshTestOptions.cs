@@ -1,10 +1,8 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
 
 /// <summary>Optional settings of a <see cref="MeshTestCluster"/>.</summary>
-[Experimental("MESH001")]
 public sealed class MeshTestOptions
 {
     /// <summary>Adds what the services' constructors need, to each node.</summary>

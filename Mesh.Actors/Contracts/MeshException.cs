@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Mesh.Contracts;
 
 namespace Mesh;
@@ -11,7 +10,6 @@ namespace Mesh;
 /// A service throws <see cref="Refused"/>, and its caller gets the same code and text. An exception of a call that a service doesn't catch
 /// ends its own request as <see cref="Outcome.HandlerFailed"/>: that service has run, whatever became of the call.
 /// </remarks>
-[Experimental("MESH001")]
 public class MeshException : Exception
 {
     /// <summary>Creates an exception as a caller gets it, for tests that replace a service.</summary>

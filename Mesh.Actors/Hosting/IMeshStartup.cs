@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
@@ -8,7 +7,6 @@ namespace Mesh;
 /// beside the program, is created by its constructor without parameters. The DLL has to name this interface itself: a base class of another
 /// one is not enough.
 /// </summary>
-[Experimental("MESH001")]
 public interface IMeshStartup
 {
     /// <summary>Called once for each node of the process, before its host is built.</summary>

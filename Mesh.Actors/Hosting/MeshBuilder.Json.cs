@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Mesh.TypedServices;
 
@@ -28,7 +27,6 @@ public sealed partial class MeshBuilder
     /// <param name="configure">
     /// Changes the options, which begin as those of ASP.NET Core. Called once. It may be given before or after the services are added.
     /// </param>
-    [Experimental("MESH001")]
     public MeshBuilder ConfigureJson(Action<JsonSerializerOptions> configure)
     {
         ArgumentNullException.ThrowIfNull(configure);

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
@@ -61,7 +60,6 @@ public sealed partial class MeshBuilder
     /// <param name="name">1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
     /// <param name="configure">Changes the settings.</param>
     /// <exception cref="ArgumentException">The name is invalid or taken, or the class is not a service.</exception>
-    [Experimental("MESH001")]
     public MeshBuilder AddService<TService>(string name, Action<ServiceSettings> configure)
         where TService : class => AddService<TService>(name).ConfigureService(name, configure);
 
@@ -70,7 +68,6 @@ public sealed partial class MeshBuilder
     /// <typeparam name="TService">A class with one public constructor.</typeparam>
     /// <param name="configure">Changes the settings.</param>
     /// <exception cref="ArgumentException">Another service has that name.</exception>
-    [Experimental("MESH001")]
     public MeshBuilder AddService<TContract, TService>(Action<ServiceSettings> configure)
         where TContract : class
         where TService : class, TContract
@@ -82,7 +79,6 @@ public sealed partial class MeshBuilder
     /// <summary>Changes settings of a service, also of one that other nodes offer.</summary>
     /// <param name="name">The service's name.</param>
     /// <param name="configure">Changes the settings.</param>
-    [Experimental("MESH001")]
     public MeshBuilder ConfigureService(string name, Action<ServiceSettings> configure)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <content>Where the state of typed services is stored.</content>
@@ -11,6 +9,5 @@ public sealed partial class MeshBuilder
     /// <param name="connectionString">That of Npgsql, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. The deployment's
     /// configuration, <c>mesh.state.postgres</c>, wins over it.</param>
     /// <exception cref="InvalidOperationException">The node has got its whole configuration already.</exception>
-    [Experimental("MESH001")]
     public MeshBuilder UsePostgres(string connectionString) => Set("mesh.state.postgres", connectionString);
 }

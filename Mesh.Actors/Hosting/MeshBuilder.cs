@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
 using System.Text.Json;
 using Mesh.Hosting;
@@ -43,7 +42,6 @@ public sealed partial class MeshBuilder
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <typeparam name="TService">A class with one public constructor.</typeparam>
     /// <exception cref="ArgumentException">Another service has that name.</exception>
-    [Experimental("MESH001")]
     public MeshBuilder AddService<TContract, TService>()
         where TContract : class
         where TService : class, TContract =>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using Mesh.Configuration;
 using Mesh.Primitives;
@@ -9,7 +8,6 @@ namespace Mesh;
 /// Settings of a service that its program gives: what <c>mesh.services.NAME</c> would say. Whatever is null comes from
 /// <c>mesh.service-defaults</c>; the deployment's configuration wins over all of it.
 /// </summary>
-[Experimental("MESH001")]
 public sealed class ServiceSettings
 {
     /// <summary>The routing policy for requests with a key: <c>consistent-hash</c> or <c>bounded-load</c>.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using Mesh.Services;
 
 namespace Mesh.Configuration;
@@ -73,7 +72,6 @@ public sealed record ServiceDefinition
     public required TimeSpan PassivateAfter { get; init; }
 
     /// <summary>How long a key of a typed service keeps its state without a request; zero is for ever.</summary>
-    [Experimental("MESH001")]
     public TimeSpan ForgetAfter { get; init; }
 
     /// <summary>Whether the state of a typed service stays in memory although the node has a store.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Mesh.TypedServices;
@@ -6,7 +5,6 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>Keeps the messages of a service that a test creates with <c>new</c>. It refuses what a node refuses.</summary>
-[Experimental("MESH001")]
 public sealed class FakeMessages : IMessages
 {
     /// <summary>As much as a node takes by default: <c>mesh.requests.max-payload</c>.</summary>
@@ -48,7 +46,6 @@ public sealed class FakeMessages : IMessages
 /// <param name="Key">The key that gets it.</param>
 /// <param name="Method">The method that it calls, by its name in the contract.</param>
 /// <param name="Arguments">The arguments as a JSON object.</param>
-[Experimental("MESH001")]
 public sealed record SentMessage(string Service, string Key, string Method, string Arguments)
 {
     /// <summary>Returns for example <c>account/ben deposit {"cents":100}</c>.</summary>

@@ -1,4 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.TypedServices;
@@ -7,7 +6,6 @@ namespace Mesh;
 
 /// <summary>Keeps the reminders of a service that a test creates with <c>new</c>. It refuses what a node refuses.</summary>
 /// <typeparam name="T">The service's contract.</typeparam>
-[Experimental("MESH001")]
 public sealed class FakeReminders<T> : IReminders<T>
     where T : class
 {

@@ -12,7 +12,6 @@ namespace Mesh;
 /// <see cref="MeshTestCluster"/> show that.
 /// </remarks>
 /// <typeparam name="T">See <see cref="IState{T}"/>.</typeparam>
-[Experimental("MESH001")]
 public sealed class FakeState<T> : IState<T>
     where T : class, new()
 {

@@ -6,7 +6,6 @@ namespace Mesh;
 /// <remarks>
 /// The one that a service takes in its constructor knows the request that it works for: calls end by that request's deadline.
 /// </remarks>
-[Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public interface IMesh
 {

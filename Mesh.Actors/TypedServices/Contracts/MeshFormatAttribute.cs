@@ -1,5 +1,4 @@
 using System.Buffers;
-using System.Diagnostics.CodeAnalysis;
 
 namespace Mesh;
 
@@ -11,7 +10,6 @@ namespace Mesh;
 /// affected. One object serves all threads.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
-[Experimental("MESH001")]
 public abstract class MeshFormatAttribute : Attribute
 {
     /// <summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <summary>Names a method of a contract, where its name in C# is taken, or was another before.</summary>
@@ -10,7 +8,6 @@ namespace Mesh;
 /// <param name="name">The name that calls carry: letters, digits, hyphens and underscores.</param>
 /// <param name="otherNames">Names that the service answers to as well, for callers that know an older contract.</param>
 [AttributeUsage(AttributeTargets.Method)]
-[Experimental("MESH001")]
 public sealed class MeshMethodAttribute(string name, params string[] otherNames) : Attribute
 {
     /// <summary>The name that calls carry.</summary>

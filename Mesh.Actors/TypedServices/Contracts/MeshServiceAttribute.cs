@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <summary>Makes an interface the contract of a service, which callers get from <see cref="IMesh.Get{T}(string)"/>.</summary>
@@ -9,7 +7,6 @@ namespace Mesh;
 /// </remarks>
 /// <param name="name">The service's name: 1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
-[Experimental("MESH001")]
 public sealed class MeshServiceAttribute(string name) : Attribute
 {
     /// <summary>The service's name.</summary>

@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <summary>Marks a method of a contract that changes nothing.</summary>
@@ -13,5 +11,4 @@ namespace Mesh;
 /// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]
-[Experimental("MESH001")]
 public sealed class ReadOnlyAttribute : Attribute;

@@ -8,7 +8,6 @@ namespace Mesh;
 /// Messages are stored together with the request's changes: if its method throws, none leaves. Each takes effect once, whatever fails, and
 /// those from one key to another one in their order. Nothing waits for them, and what their methods return is dropped.
 /// </remarks>
-[Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]
 public interface IMessages
 {
@@ -22,7 +21,6 @@ public interface IMessages
 
 /// <summary>The mailbox of one key.</summary>
 /// <typeparam name="T">The contract of the key's service.</typeparam>
-[Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "Call is a keyword of Visual Basic only at the start of a statement.")]
 public interface IMailbox<out T>
     where T : class

@@ -9,7 +9,6 @@ namespace Mesh;
 /// the key then. If nodes or the store are away at that time, it comes as soon as they are back.
 /// </remarks>
 /// <typeparam name="T">The contract of the service that takes it.</typeparam>
-[Experimental("MESH001")]
 [SuppressMessage("Naming", "CA1716", Justification = "Set is a keyword of Visual Basic only inside of properties.")]
 public interface IReminders<out T>
     where T : class

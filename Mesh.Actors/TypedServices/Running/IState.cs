@@ -1,5 +1,3 @@
-using System.Diagnostics.CodeAnalysis;
-
 namespace Mesh;
 
 /// <summary>
@@ -26,7 +24,6 @@ namespace Mesh;
 /// </para>
 /// </remarks>
 /// <typeparam name="T">A class that JSON brings back as it was; this is checked when the node starts.</typeparam>
-[Experimental("MESH001")]
 public interface IState<T>
     where T : class, new()
 {

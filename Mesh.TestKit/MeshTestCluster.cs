@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using Mesh.Membership;
 using Mesh.Storage.Memory;
@@ -125,6 +126,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public T Get<T>(string key)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key);
 
+    /// <inheritdoc cref="Get{T}(string)"/>
+    /// <param name="key">The key.</param>
+    /// <param name="options">Settings of the calls, such as a deadline or a request id.</param>
+    public T Get<T>(string key, RequestOptions options)
+        where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key, options);
+
     /// <summary>Returns the node that owns a key.</summary>
     /// <typeparam name="T">The service's contract.</typeparam>
     /// <param name="key">The key.</param>
@@ -228,7 +235,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="name">The name of a node.</param>
     /// <param name="other">The name of the other one; null for all others, and for <see cref="Client"/>.</param>
     /// <exception cref="ArgumentException">No node of that name runs.</exception>
-    public Task Join(string name, string? other = null)
+    public Task Reconnect(string name, string? other = null)
     {
         foreach (var (one, two) in PairsOf(name, other))
         {
@@ -238,6 +245,11 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return Pass(NoticedAfter);
     }
 
+    /// <inheritdoc cref="Reconnect"/>
+    [Obsolete("Use Reconnect: no node joins the cluster by this.", DiagnosticId = FormerNames.DiagnosticId)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public Task Join(string name, string? other = null) => Reconnect(name, other);
+
     /// <summary>
     /// Completes when all work that the test has started is waiting: for a timer, or for something that only the test can cause. Await it
     /// between a call that will wait for the clock, and moving the clock: the call takes a moment to reach its service.
@@ -245,9 +257,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <exception cref="TimeoutException">A service still runs: it may block its thread.</exception>
     public async Task Settle()
     {
-        if (!await Task.Run(() => _work.WaitUntilQuiet(_options.Patience)).ConfigureAwait(false))
+        if (!await Task.Run(() => _work.WaitUntilQuiet(_options.Timeout)).ConfigureAwait(false))
         {
-            throw new TimeoutException($"After {_options.Patience} a service still runs. It may block its thread.{LastLines}");
+            throw new TimeoutException($"After {_options.Timeout} a service still runs. It may block its thread.{LastLines}");
         }
     }
 
@@ -293,7 +305,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         await SettleAsync("its start").ConfigureAwait(false);
     }
 
-    private Task StartAsync(MeshTestNode node) => Task.Run(node.StartAsync).WaitAsync(_options.Patience);
+    private Task StartAsync(MeshTestNode node) => Task.Run(node.StartAsync).WaitAsync(_options.Timeout);
 
     private async Task StopAllAsync(params MeshTestNode[] nodes)
     {
@@ -308,7 +320,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     private async Task PassAsync(Func<string?> missing, string change, TimeSpan most)
     {
-        if (await _run.RunUntilAsync(missing, most, _options.Patience).ConfigureAwait(false) is { } left)
+        if (await _run.RunUntilAsync(missing, most, _options.Timeout).ConfigureAwait(false) is { } left)
         {
             throw new TimeoutException(
                 $"The cluster has not settled after {change}. {left}{LastLines}");

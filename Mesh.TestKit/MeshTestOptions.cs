@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using Mesh.TestKit;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
@@ -18,5 +20,10 @@ public sealed class MeshTestOptions
     public string Hocon { get; init; } = "";
 
     /// <summary>How long the cluster may take in real time for what a test asks of it.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
+
+    /// <inheritdoc cref="Timeout"/>
+    [Obsolete("Use Timeout.", DiagnosticId = FormerNames.DiagnosticId)]
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public TimeSpan Patience { get => Timeout; init => Timeout = value; }
 }

@@ -43,7 +43,7 @@ public class MeshException : Exception
     public Reason Reason { get; }
 
     /// <summary>How long to wait before trying again, if the service had too much to do.</summary>
-    public TimeSpan? RetryAfter { get; private init; }
+    public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>The call that failed, as SERVICE/KEY/METHOD; null if this exception comes from no call.</summary>
     internal string? Call { get; private init; }

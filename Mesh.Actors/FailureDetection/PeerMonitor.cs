@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Mesh.Configuration;
 
 namespace Mesh.FailureDetection;
@@ -17,6 +18,7 @@ namespace Mesh.FailureDetection;
 /// about every <see cref="DetectionOptions.Tick"/> and on every event of the link.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PeerMonitor
 {
     private readonly DetectionOptions _options;

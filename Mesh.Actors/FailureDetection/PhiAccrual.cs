@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Mesh.FailureDetection;
 
 /// <summary>
@@ -17,6 +19,7 @@ namespace Mesh.FailureDetection;
 /// messages that come early don't change it.
 /// </para>
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PhiAccrual
 {
     private readonly PhiAccrualOptions _options;

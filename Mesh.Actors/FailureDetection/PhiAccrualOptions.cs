@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace Mesh.FailureDetection;
 
 /// <summary>Options of a <see cref="PhiAccrual"/>.</summary>
@@ -13,6 +15,7 @@ namespace Mesh.FailureDetection;
 /// Interval at which heartbeats arrive even if the peer sends nothing else; zero records every interval as it is. See the remarks
 /// of <see cref="PhiAccrual"/>.
 /// </param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PhiAccrualOptions(
     double Threshold,
     int MaxSamples,

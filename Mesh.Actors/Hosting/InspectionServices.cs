@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Hosting;
@@ -10,6 +11,7 @@ using Microsoft.Extensions.Options;
 namespace Mesh.Inspection;
 
 /// <summary>Registers the services by which a node serves <c>pbm</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class InspectionServices
 {
     /// <summary>

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Mesh.Membership;
 
 namespace Mesh.Configuration;
@@ -6,6 +7,7 @@ namespace Mesh.Configuration;
 /// <summary>
 /// The Akka roles by which a node announces its services and settings, so that membership and rings come from the same gossip.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRoles
 {
     /// <summary>The role of the configured seeds, whose majority decides.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 
 namespace Mesh;
@@ -5,6 +6,7 @@ namespace Mesh;
 /// <summary>The shutdown reason of a node that ended itself, with its exit code and an explanation for the operator.</summary>
 /// <param name="exitCode">One of <see cref="Mesh.ExitCode"/>.</param>
 /// <param name="why">One line: what was found, and what was expected.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MeshEnd(int exitCode, string why) : CoordinatedShutdown.Reason
 {
     /// <inheritdoc/>

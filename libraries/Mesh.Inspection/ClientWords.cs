@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 
 namespace Mesh.Inspection;
 
 /// <summary>Words that are reserved for the client itself, so that no palette can use them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ClientWords
 {
     /// <summary>Shows help; used in place of a palette.</summary>

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using System.Text.RegularExpressions;
 
 namespace Mesh.Inspection;
 
 /// <summary>Validates palettes, so that every command line has exactly one meaning.</summary>
 /// <remarks>A node validates its palettes at startup; a client validates those that it downloads, because it trusts no node.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class PaletteRules
 {
     /// <summary>All faults at once, each with the palette, the value found and the value wanted.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json.Serialization;
 
 namespace Mesh.Inspection;
@@ -17,6 +18,7 @@ public enum PbmRole
 }
 
 /// <summary>The names of roles in text.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PbmRoleWords
 {
     /// <summary>The name of a role in text.</summary>

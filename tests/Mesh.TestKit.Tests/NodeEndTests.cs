@@ -73,7 +73,7 @@ public sealed class NodeEndTests(ITestOutputHelper output)
         await cluster.Cut("node1", "node2");
         Assert.Contains(cluster.Nodes[0].State.Peers, peer => peer is { Node: "node2", Connected: false });
 
-        await cluster.Join("node1", "node2");
+        await cluster.Reconnect("node1", "node2");
         Assert.All(cluster.Nodes[0].State.Peers, peer => Assert.True(peer.Connected));
         Assert.Equal("2", await TestServices.SendAsync(cluster, "counter"));
     }

@@ -20,6 +20,25 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task ACallThatIsRepeatedWithItsIdRunsOnce()
+    {
+        using var prices = new FakePrices();
+        await using var cluster = await StartAsync(prices);
+        var once = new RequestOptions { RequestId = "order-1" };
+
+        await cluster.Get<ICart>("anna", once).Add("tea", 2);
+        await cluster.Get<ICart>("anna", once).Add("tea", 2);
+
+        Assert.Single((await cluster.Get<ICart>("anna").Show()).Lines);
+    }
+
+#pragma warning disable MESH001 // as every program does that was written when it was the only name
+    [Fact]
+    public void TheFormerNameOfTheTimeoutSetsIt() =>
+        Assert.Equal(TimeSpan.FromMinutes(2), new MeshTestOptions { Patience = TimeSpan.FromMinutes(2) }.Timeout);
+#pragma warning restore MESH001
+
+    [Fact]
     public async Task AFailingCallShowsTheExceptionOfTheServiceThatThrewIt()
     {
         await using var cluster = await StartAsync(new BrokenPrices());
@@ -54,7 +73,7 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
         var owner = cluster.OwnerOf<ICart>("anna").Name;
 
         await cluster.Cut(owner); // for longer than its lease, and not long enough to remove it
-        await cluster.Join(owner);
+        await cluster.Reconnect(owner);
 
         Assert.Contains(log, line => line.Contains("'cart' stops what it runs", StringComparison.Ordinal));
         Assert.Equal(owner, cluster.OwnerOf<ICart>("anna").Name);

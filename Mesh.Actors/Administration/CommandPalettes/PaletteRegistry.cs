@@ -1,10 +1,12 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
+using System.ComponentModel;
 using Mesh.Inspection.Protocol;
 
 namespace Mesh.Inspection;
 
 /// <summary>All palettes of this node, validated once. Immutable.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PaletteRegistry
 {
     private readonly FrozenDictionary<string, Palette> _palettes;

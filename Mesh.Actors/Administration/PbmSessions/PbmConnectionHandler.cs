@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Mesh.Administration;
@@ -19,6 +20,7 @@ namespace Mesh.Inspection;
 /// One instance serves all endpoints of a node, so that they share the limit on sessions. Where other machines can connect, it
 /// accepts only TLS, which it applies to the connection itself. Thread-safe.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
 {
     private readonly PbmLimits _limits = PbmLimits.Default;

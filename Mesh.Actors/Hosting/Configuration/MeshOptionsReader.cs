@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
@@ -11,6 +12,7 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Configuration;
 
 /// <summary>Reads and validates <see cref="MeshOptions"/>, and reports all faults at once.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MeshOptionsReader
 {
     private const int KiB = 1 << 10;

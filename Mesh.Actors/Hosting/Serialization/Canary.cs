@@ -1,8 +1,10 @@
+using System.ComponentModel;
 using System.Runtime.Serialization;
 
 namespace Mesh.Serialization;
 
 /// <summary>A type like those that do harm when they are constructed: it records that it was.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Canary
 {
     [ThreadStatic]

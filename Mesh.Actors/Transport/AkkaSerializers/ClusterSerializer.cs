@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.IO.Compression;
 using System.Runtime.Serialization;
 using Akka.Actor;
@@ -12,6 +13,7 @@ namespace Mesh.Serialization;
 /// <remarks>
 /// Smaller messages stay as they are, so that nodes of version 0.1.0 can read them; the others would not reach those nodes either way.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterSerializer : GuardedSerializer
 {
     /// <summary>The largest message that is read, decompressed: the gossip of more members than a cluster can have.</summary>

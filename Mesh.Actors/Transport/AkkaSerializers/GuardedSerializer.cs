@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -12,6 +13,7 @@ namespace Mesh.Serialization;
 /// Messages that contain a message of any serializer can be nested as deeply as a frame has room, some 10,000 times. Each level
 /// takes stack, and copies all levels within it: without a limit, one frame from an unknown peer keeps a thread busy for seconds.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public class GuardedSerializer : SerializerWithStringManifest
 {
     /// <summary>Maximum number of nested messages; those that Akka and Mesh send have five at most.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using Akka.Actor;
 using Akka.Configuration;
 using Mesh.Transport;
@@ -8,6 +9,7 @@ namespace Mesh.Serialization;
 /// Akka's serializer of miscellaneous messages, except for how it reads a <see cref="Status.Failure"/>: Akka would construct the
 /// exception that the message names, with the data that the message has for it.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MiscSerializer : GuardedSerializer
 {
     private const string FailureManifest = "STF";

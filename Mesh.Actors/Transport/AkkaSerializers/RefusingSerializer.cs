@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -13,6 +14,7 @@ namespace Mesh.Serialization;
 /// messages. This one takes its manifest as text: for other serializers, Akka itself looks up the type that the manifest names
 /// before it calls them.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RefusingSerializer : SerializerWithStringManifest
 {
     private readonly string _refused;

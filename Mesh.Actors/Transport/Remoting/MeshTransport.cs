@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
@@ -22,6 +23,7 @@ namespace Mesh.Remoting;
 /// (<c>TcpHandlers.UserEventTriggered</c> runs the coordinated shutdown), and no setting prevents that. The settings are those of
 /// <c>akka.remote.dot-netty.tcp</c>.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDisposable
 {
     private const int DefaultLimit = 1_024;

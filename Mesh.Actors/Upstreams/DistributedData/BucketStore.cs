@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Runtime.Serialization;
 using Akka.Actor;
 using Akka.Configuration;
@@ -13,6 +14,7 @@ namespace Mesh.Upstreams;
 /// Keeps durable buckets of the distributed data in <see cref="BucketFiles"/>, in the directory <c>mesh.http.store</c>. The
 /// replicator uses it by the protocol of <c>Akka.DistributedData.Durable</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BucketStore : ReceiveActor
 {
     private readonly BucketFiles _files;

@@ -7,29 +7,57 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>Nodes of an earlier release that are replaced by this version one after the other, and go back to the earlier one.</summary>
 internal static class UpgradeScenarios
 {
-    private const string FirstRelease = "d54f6493f2fcbc573d6641cbcf1cfd8af27b3d8e"; // 0.1.0
-    private const string WithTables2 = "974192abfcfb855c92c737eaff7434f99d2d990b"; // 0.9.0, the last one that knows version 2 of the stored tables
-    private const string PreviousRelease = "6be350febbc2885fa8856489003e2c6e73a9b407"; // 0.10.0
+    private const string WithTables2 = "0.9.0"; // the last one that knows version 2 of the stored tables
     private const double JoinsWithin = 60;
+
+    /// <summary>The last commit of each release.</summary>
+    private static readonly Dictionary<string, string> Commits = new()
+    {
+        ["0.1.0"] = "d54f6493f2fcbc573d6641cbcf1cfd8af27b3d8e",
+        ["0.3.0"] = "297393cb86560c9e601c2804d55d066949a8c0f1",
+        ["0.4.0"] = "19b50894c0721f2d5c8d2bcc62967f0357a4ae08",
+        ["0.5.0"] = "fd2d4951c8c63918499ec534d76353ba340c3cfd",
+        ["0.6.0"] = "4307ade87c8ff703afee28c90007681a7cdb4ab1",
+        ["0.7.0"] = "7134490ccbc5a06c522ad26b84f3850eef803ce7",
+        ["0.8.0"] = "5f152cca408fec6121eb784c44e0236fc62821d3",
+        ["0.9.0"] = "974192abfcfb855c92c737eaff7434f99d2d990b",
+        ["0.10.0"] = "6be350febbc2885fa8856489003e2c6e73a9b407",
+        ["0.11.0"] = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797",
+    };
 
     internal static Scenario[] All { get; } =
     [
         new("23e", "an upgrade from release 0.1.0 node by node, and back", Tier.Night, Needs.Processes, FromFirstAsync),
-        new("23f", "an upgrade from release 0.9.0 node by node, and back, of a bank", Tier.Night, Needs.Postgres, context => WithBankAsync(context, WithTables2)),
-        new("23i", "an upgrade from release 0.10.0 node by node, and back, of a bank", Tier.Night, Needs.Postgres, context => WithBankAsync(context, PreviousRelease)),
-        new("23g", "an upgrade of 7 million stored keys from release 0.9.0", Tier.Night, Needs.Postgres, context => WithManyKeysAsync(context, lacksIndex: false)),
-        new("23h", "an upgrade of 7 million stored keys from release 0.9.0, and an index over them is missing", Tier.Night, Needs.Postgres, context => WithManyKeysAsync(context, lacksIndex: true)),
+        OfBank("23f", WithTables2),
+        OfBank("23i", "0.10.0"),
+        OfBank("23j", "0.11.0"),
+        OfUpstreams("23k", "0.3.0"),
+        OfUpstreams("23l", "0.4.0"),
+        OfUpstreams("23m", "0.5.0"),
+        new("23n", "an upgrade from release 0.6.0 node by node, with stored state", Tier.Night, Needs.Postgres, WithVaultsAsync),
+        OfBank("23o", "0.7.0"),
+        OfBank("23p", "0.8.0"),
+        new("23g", "an upgrade of 7 million stored keys from release 0.9.0", Tier.Night, Needs.Postgres,
+            context => WithManyKeysAsync(context, lacksIndex: false)),
+        new("23h", "an upgrade of 7 million stored keys from release 0.9.0, and an index over them is missing", Tier.Night, Needs.Postgres,
+            context => WithManyKeysAsync(context, lacksIndex: true)),
     ];
+
+    private static Scenario OfBank(string row, string release) => new(
+        row, $"an upgrade from release {release} node by node, and back, of a bank", Tier.Night, Needs.Postgres,
+        context => WithBankAsync(context, release));
+
+    private static Scenario OfUpstreams(string row, string release) => new(
+        row, $"an upgrade from release {release} node by node, with stored upstreams", Tier.Night, Needs.Processes,
+        context => WithUpstreamsAsync(context, release));
+
+    private static Task<string> BuildAsync(string release) => OtherBuild.OfCommitAsync(Commits[release]);
 
     private static async Task FromFirstAsync(ScenarioContext context)
     {
-        var older = await OtherBuild.OfCommitAsync(FirstRelease);
+        var older = await BuildAsync("0.1.0");
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup with { Assembly = older });
-        var load = context.Load(cluster.Nodes, context.FullOrShort(500, 200), "echo,effect,counter", load => load with
-        {
-            IdempotentPercent = 50,
-            Deadline = TimeSpan.FromSeconds(5),
-        });
+        var load = StartLoad(context, cluster);
         await context.RecordBaselineAsync(cluster);
 
         var began = Monotonic.Now;
@@ -42,13 +70,52 @@ internal static class UpgradeScenarios
         await context.CheckAsync(cluster, history);
     }
 
+    /// <summary>Before 0.6.0 nodes store nothing but the upstreams that were given to the API.</summary>
+    private static async Task WithUpstreamsAsync(ScenarioContext context, string release)
+    {
+        var older = await BuildAsync(release);
+        var cluster = await context.StartAsync(3, setUp: (setup, number) => setup with
+        {
+            Assembly = older,
+            Variables = setup.Variables.SetItem("MESH_HTTP_STORE", Path.Combine(context.Folder, $"upstreams{number}")),
+        });
+        var upstreams = new StoredUpstreams(context, cluster);
+        await upstreams.RegisterAsync();
+        var load = StartLoad(context, cluster);
+        await context.DelayAsync(3);
+
+        var began = Monotonic.Now;
+        await UpgradeAsync(context, cluster);
+        var history = await load.EndAsync();
+        context.PromiseNoneFailed(history);
+        context.ReportFigure("slowest", history.Slowest(began));
+        await context.CheckAsync(cluster, history);
+
+        await RestartAllAsync(context, cluster);
+        await upstreams.CheckAsync();
+    }
+
+    /// <summary>0.6.0 has state in version 1 of the tables, and neither messages nor reminders: so it has no bank.</summary>
+    private static async Task WithVaultsAsync(ScenarioContext context)
+    {
+        var older = await BuildAsync("0.6.0");
+        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        await database.StartAsync();
+        var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
+        using var vaults = new VaultLoad(context, cluster);
+        await vaults.RunAsync(() => UpgradeAsync(context, cluster));
+
+        await RestartAllAsync(context, cluster);
+        await vaults.CheckAsync();
+    }
+
     /// <summary>
     /// Accounts keep their state and messages in the database, where both versions read what the other has written. They have no reminders, which
     /// send money in this version's bank only.
     /// </summary>
     private static async Task WithBankAsync(ScenarioContext context, string release)
     {
-        var older = await OtherBuild.OfCommitAsync(release);
+        var older = await BuildAsync(release);
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
@@ -59,7 +126,7 @@ internal static class UpgradeScenarios
     private static async Task WithManyKeysAsync(ScenarioContext context, bool lacksIndex)
     {
         const string Version1 = "drop index mesh_state_due; update mesh_schema set version = 1; select 1";
-        var older = await OtherBuild.OfCommitAsync(WithTables2);
+        var older = await BuildAsync(WithTables2);
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
@@ -74,6 +141,28 @@ internal static class UpgradeScenarios
 
         await database.FillAsync(lacksIndex ? Version1 : "select 1");
         await new BankLoad(context, cluster, database.AskAsync).RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
+    }
+
+    private static LoadProcess StartLoad(ScenarioContext context, Cluster cluster) =>
+        context.Load(cluster.Nodes, context.FullOrShort(500, 200), "echo,effect,counter", load => load with
+        {
+            IdempotentPercent = 50,
+            Deadline = TimeSpan.FromSeconds(5),
+        });
+
+    private static async Task UpgradeAsync(ScenarioContext context, Cluster cluster)
+    {
+        var upgraded = await ReplaceAsync(cluster, SelfProcess.Assembly);
+        await context.DelayAsync(context.FullOrShort(10, 3));
+        context.Promise("each node joins with this version", JoinsWithin, upgraded?.Max());
+    }
+
+    /// <summary>Kills all nodes at once and starts them again, so that what they know afterwards was on a disk.</summary>
+    private static async Task RestartAllAsync(ScenarioContext context, Cluster cluster)
+    {
+        await Task.WhenAll(cluster.Running.Select(context.KillAsync));
+        await Cluster.StartAsync(cluster.Nodes);
+        context.Promise("all start again after a kill", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, cluster.Nodes));
     }
 
     private static async Task ReplaceAndReturnAsync(ScenarioContext context, Cluster cluster, string older)

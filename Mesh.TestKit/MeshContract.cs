@@ -66,6 +66,11 @@ public static class MeshContract
             described["result"] = SchemaOf(result, schemas);
         }
 
+        if (method.On is { } on)
+        {
+            described[on.ByRequest ? "onRequest" : "on"] = on.Topic.Name;
+        }
+
         if (method.Names.Length > 1)
         {
             described["otherNames"] = new JsonArray([.. method.Names.Skip(1).Select(name => JsonValue.Create(name))]);

@@ -63,7 +63,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         _options = options;
         _log = new ClusterLog(options.Log);
-        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow());
+        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow()) || _nodes.Any(node => node.HasEventsInMemory);
         _network = new MemoryNetwork(_work);
         _clusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(_clusterTime, _work);
@@ -124,6 +124,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <exception cref="ArgumentException">The interface is no contract; lists every fault.</exception>
     public T Get<T>(string key)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key);
+
+    /// <summary>Returns the events of a topic's key, from its first one on, as far as the key's node has them in memory.</summary>
+    /// <remarks>So a test can publish first, and read afterwards. The enumeration waits for further events until it is cancelled.</remarks>
+    /// <inheritdoc cref="IMesh.Listen{T}"/>
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => ClientNode.Services.GetRequiredService<IMesh>().ListenAfter<T>(key, after: 0, cancellation);
 
     /// <summary>Returns the node that owns a key.</summary>
     /// <typeparam name="T">The service's contract.</typeparam>

@@ -1,5 +1,6 @@
 using Mesh.Hosting;
 using Mesh.TestKit.Actors;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -10,6 +11,7 @@ public sealed class MeshTestNode
 {
     private readonly IHost _host;
     private readonly NodeParts _parts;
+    private volatile NodeStore? _store; // kept, since the host may be disposed of while somebody asks
     private int _hasEnded;
 
     internal MeshTestNode(string name, int port, IHost host, NodeParts parts) => (Name, Port, _host, _parts) = (name, port, host, parts);
@@ -33,10 +35,17 @@ public sealed class MeshTestNode
 
     internal MeshRuntime Runtime => Services.GetRequiredService<MeshRuntime>();
 
+    /// <summary>Whether events wait in its memory, since there is no store.</summary>
+    internal bool HasEventsInMemory => _hasEnded == 0 && _store?.Topics.Mail is { IsEmpty: false };
+
     /// <inheritdoc/>
     public override string ToString() => Name;
 
-    internal Task StartAsync() => _host.StartAsync();
+    internal async Task StartAsync()
+    {
+        await _host.StartAsync().ConfigureAwait(false);
+        _store = Runtime.Store;
+    }
 
     /// <summary>Ends the node as SIGKILL does: none of its code runs any more, and other nodes get no notice.</summary>
     internal void Kill()

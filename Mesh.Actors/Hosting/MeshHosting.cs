@@ -85,12 +85,14 @@ public static class MeshHosting
             throw new MeshConfigurationException([.. faults, .. builder.Faults]);
         }
 
-        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json }).WithServices(builder.Services).WithStore();
+        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json })
+            .WithServices(builder.Services).WithTopics(builder.Typed).WithStore();
 
         ImmutableArray<string> unfit =
         [
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.MissingStores(builder.Typed),
+            .. options.TopicFaults(builder.Typed),
         ];
         if (!unfit.IsEmpty)
         {
@@ -183,6 +185,7 @@ public static class MeshHosting
         services.AddServices(options);
         services.AddTypedServices(builder.Typed, options.Requests, options.Json);
         services.AddNodeStore();
+        services.AddListeners();
         services.AddHostedService<LeaveOnStop>();
         return services;
     }

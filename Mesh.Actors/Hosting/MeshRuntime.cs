@@ -210,8 +210,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Props.CreateBy(ActorStates.ProducerOf(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
 
     /// <summary>Creates what makes the keys of a service.</summary>
-    public IKeyFactory KeysOf(ServiceDefinition service) => service.Type!.IsAssignableTo(typeof(IKeyedService))
-        ? StatefulKeys.Of(service, _provider)
+    public IKeyFactory KeysOf(ServiceDefinition service) =>
+        service.Type == typeof(TopicService) ? new TopicService(Store!, service.IsDurable)
+        : service.Type!.IsAssignableTo(typeof(IKeyedService)) ? StatefulKeys.Of(service, _provider)
         : ActorStates.KeysOf(service, PropsOf(service), _provider);
 
     public void Dispose()

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Mesh.Services;
 using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -74,6 +75,7 @@ internal sealed class ServiceStartup(
                 if (runtime.Lifecycle.Ending is null)
                 {
                     await OpenStoreAsync(onAwaited, stop.Token).ConfigureAwait(false);
+                    await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
                     runtime.HasServices = true;

@@ -16,7 +16,10 @@ internal static class TypedServiceHosting
         this IServiceCollection services, IReadOnlyList<ServiceClass> classes, RequestLimits limits, JsonSerializerOptions json)
     {
         services.AddSingleton(provider => new TypedClient(
-            provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json));
+            provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
+        {
+            Listeners = provider.GetRequiredService<Listeners>(),
+        });
         services.AddSingleton<IMesh>(provider => provider.GetRequiredService<TypedClient>());
         services.AddScoped<RequestScope>();
         services.AddScoped(provider => provider.GetRequiredService<RequestScope>().Key);

@@ -58,9 +58,12 @@ public static class NodeRoles
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
     internal const string StatePrefix = "state-version:";
 
+    /// <summary>The prefix of the role with a topic's name, a colon, and the name of a service that takes its events.</summary>
+    internal const string EventsPrefix = "mesh-events:";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
-        StatePrefix,
+        StatePrefix, EventsPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
         WeightPrefix, DataPortPrefix,
     ];

@@ -92,6 +92,7 @@ public static class AkkaConfig
             .. durable.Select(service => (Name: service, State: DurableServices.StateOf(options.DefinitionOf(service))))
                 .Where(service => service.State is not null)
                 .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Of(service.State!, options.Json)}"),
+            .. options.Subscriptions.Select(subscription => subscription.ToRole()),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
             .. durable.Length == 0 ? Array.Empty<string>() : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", RoleOf(options.Lease.ReadDuration)],
         ];

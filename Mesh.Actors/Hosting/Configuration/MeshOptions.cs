@@ -68,6 +68,9 @@ public sealed record MeshOptions(
     /// <summary>See <see cref="NodeStore.Id"/>.</summary>
     internal string? StoreId { get; init; }
 
+    /// <summary>The topics whose events this node's services take.</summary>
+    internal ImmutableArray<Subscription> Subscriptions { get; init; } = [];
+
     /// <summary>Whether stored reminders wait until a start without this.</summary>
     internal bool HoldsReminders { get; init; }
 

@@ -14,7 +14,7 @@ internal static class ServiceDefinitionReader
     private const string Services = "mesh.services";
     private const string Defaults = "mesh.service-defaults";
     private const string WantedName = "1 to 63 lower-case letters, digits and hyphens, a letter first";
-    private const string OwnerPolicy = "consistent-hash";
+    internal const string OwnerPolicy = "consistent-hash";
     private const int MaxQueue = 1_048_576;
     private const int MaxKeys = 100_000_000;
 

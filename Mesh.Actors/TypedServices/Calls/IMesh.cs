@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace Mesh;
 
-/// <summary>Calls typed services, wherever their keys are. Thread-safe.</summary>
+/// <summary>Calls typed services, wherever their keys are, and listens to their events. Thread-safe.</summary>
 /// <remarks>
 /// The one that a service takes in its constructor knows the request that it works for: calls end by that request's deadline.
 /// </remarks>
@@ -27,4 +27,25 @@ public interface IMesh
     /// </param>
     T Get<T>(string key, RequestOptions options)
         where T : class => throw new NotSupportedException($"{GetType()} takes no options.");
+
+    /// <summary>Returns the events of a topic's key from the moment in which the enumeration begins, until it is cancelled.</summary>
+    /// <remarks>
+    /// Each comes at most once, in their order. The enumeration outlasts failures of other nodes; what was lost meanwhile shows as a gap in
+    /// <see cref="MeshEvent{T}.Number"/>. No publisher waits for a listener: one that is too far behind gets a
+    /// <see cref="MeshException"/> with the code <c>listener-too-slow</c>.
+    /// </remarks>
+    /// <typeparam name="T">The events' type.</typeparam>
+    /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="cancellation">Ends the enumeration.</param>
+    /// <exception cref="ArgumentException">The type can't be that of events, or the key is invalid.</exception>
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
+
+    /// <summary>Returns the events of a topic's key after one: first those that its node still has in memory, then all later ones.</summary>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)"/>
+    /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="after">The number of the last event that the listener has; 0 for none.</param>
+    /// <param name="cancellation">Ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
 }

@@ -19,4 +19,10 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan until, CallingReq
 
     public T Get<T>(string key, RequestOptions options)
         where T : class => client.Get<T>(key, options, this);
+
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => client.Listen<T>(key, cancellation);
+
+    public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull => client.ListenAfter<T>(key, after, cancellation);
 }

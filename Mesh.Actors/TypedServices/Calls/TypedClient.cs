@@ -16,6 +16,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
     private readonly JsonSerializerOptions _json = json ?? ContractJson.Options;
 
+    /// <summary>The listeners of the node; null only in tests that have none.</summary>
+    public Listeners? Listeners { get; init; }
+
     public T Get<T>(string key)
         where T : class => Get<T>(key, default, caller: null);
 
@@ -28,6 +31,16 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     {
         ArgumentNullException.ThrowIfNull(key);
         return (T)(object)Known<T>.Prototypes.GetValue(_json, PrototypeOf<T>).For(this, key, options, caller);
+    }
+
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => Listen<T>(key, after: null, cancellation);
+
+    public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(after);
+        return Listen<T>(key, after, cancellation);
     }
 
     /// <summary>Sends a call, which ends by the deadline of the request that it is made for.</summary>
@@ -50,6 +63,26 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         }
 
         return client.SendAsync(service, key, payload, options, cancellation);
+    }
+
+    /// <summary>Checks its arguments at once, and not when the enumeration begins.</summary>
+    private IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, long? after, CancellationToken cancellation)
+    {
+        var topic = Topic.Taken<T>(_json);
+        return ReadAsync(topic, TopicKey.Checked(topic.Name, key), after, cancellation);
+    }
+
+    private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(
+        Topic<T> topic, TopicKey key, long? after, [EnumeratorCancellation] CancellationToken cancellation)
+    {
+        using var listener = Listeners!.Add(key, after);
+        while (true)
+        {
+            foreach (var live in await listener.ReadAsync(cancellation).ConfigureAwait(false))
+            {
+                yield return topic.Read(key.Key, live);
+            }
+        }
     }
 
     private static ContractProxy PrototypeOf<T>(JsonSerializerOptions json)

@@ -40,6 +40,9 @@ internal sealed record ContractMethod(
     /// <summary>The format of its calls; null for JSON.</summary>
     public MeshFormatAttribute? Format { get; init; }
 
+    /// <summary>Which events it takes; null for none.</summary>
+    public EventMethod? On { get; init; }
+
     /// <summary>Whether it returns a stream, which callers read part by part.</summary>
     public bool IsStream { get; } = IsStreamType(Info.ReturnType);
 

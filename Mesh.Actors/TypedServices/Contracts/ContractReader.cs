@@ -128,12 +128,14 @@ internal sealed class ContractReader
         }
 
         var names = NamesOf(method, path);
+        var on = _faults.Count > before ? null : EventMethod.Read(method, _json, why => Fault(path, why));
         return _faults.Count > before
             ? null
             : new(names[0], names, method, method.IsDefined(typeof(ReadOnlyAttribute)), parameters.ToImmutable(), cancellation, result)
             {
                 Json = _json,
                 Format = Format,
+                On = on,
             };
     }
 
@@ -255,6 +257,11 @@ internal sealed class ContractReader
         {
             var all = string.Join(" and ", same.Select(method => $"{PathOf(method.Info)}({Parameters(method.Info)})"));
             Fault(all, $"have one name, \"{same.Key}\"; give one another with [MeshMethod(\"name\")].");
+        }
+
+        foreach (var same in methods.GroupBy(method => method.On?.Topic.Name).Where(same => same.Key is not null && same.Count() > 1))
+        {
+            Fault(string.Join(" and ", same.Select(method => PathOf(method.Info))), $"take the events of '{same.Key}'; one method is wanted.");
         }
     }
 

@@ -36,6 +36,9 @@ internal sealed class ServiceContract
     /// <summary>JSON options for its types.</summary>
     public JsonSerializerOptions Json { get; }
 
+    /// <summary>Whether one of its methods takes events.</summary>
+    public bool TakesEvents => Methods.Any(method => method.On is not null);
+
     /// <summary>Reads an interface, once for each process.</summary>
     /// <param name="type">The interface.</param>
     /// <param name="json">JSON options for its types; null for the default.</param>
@@ -47,6 +50,9 @@ internal sealed class ServiceContract
 
     /// <summary>Finds a method by one of its names; null for none.</summary>
     public ContractMethod? Find(ReadOnlySpan<char> name) => _byName.TryGetValue(name, out var method) ? method : null;
+
+    /// <summary>Finds the method for the events of a topic; null for none.</summary>
+    public ContractMethod? FindOn(string topic) => Methods.FirstOrDefault(method => method.On?.Topic.Name == topic);
 
     /// <summary>Finds a method by the name in a call; null for none. Most callers send the first of its names.</summary>
     public ContractMethod? Find(ReadOnlySpan<byte> name)

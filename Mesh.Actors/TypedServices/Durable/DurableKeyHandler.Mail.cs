@@ -94,7 +94,7 @@ internal sealed partial class DurableKeyHandler<TState>
         // All are noted at once: the store has counted an end for each, also for those that this turn does not come to.
         foreach (var (message, tries) in messages.Select(message => (message, _taken.TriesOf(message))).ToArray())
         {
-            var step = MailRules.Judge(tries.Failures, tries.UnknownEnds);
+            var step = MailRules.Judge(tries.Failures, service.IsTrusted ? 0 : tries.UnknownEnds);
             if (ran > 0 && (run.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MaxSentBytes))
             {
                 break;
@@ -161,6 +161,14 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <summary>Runs a message; returns why it failed, or null.</summary>
     private async Task<MailFault?> DeliverAsync(StoredMessage message, KeyChanges<TState> changes, MailRun run)
     {
+        if (EventMethod.TopicOf(message.Method) is { } topic
+            && service.Class?.Contract.FindOn(topic) is null
+            && !store.Topics.Subscribers.IsTaken(topic, key.Service))
+        {
+            store.Log.Of($"{key.Service} {message.Method}").EventsNotTaken(key.Service, topic);
+            return null;
+        }
+
         var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, store.NodeName) : null;
         var payload = TypedCall.ToPayload(message.Method, message.Body);
         _runsMethod = true;

@@ -133,7 +133,7 @@ internal sealed partial class DurableKeyHandler<TState>(
 
     /// <summary>Returns the state for a method that only reads.</summary>
     private KeyState ReaderOf(LoadedState<TState> loaded) =>
-        service.Class is { NeedsStore: true } ? loaded.Begin(service.Class, store) : loaded.State;
+        service.Class is { Sends: true } ? loaded.Begin(service.Class, store) : loaded.State;
 
     /// <summary>
     /// Returns the state for a request, or the reply if it must not run: it has run before, or the state can't be loaded.
@@ -193,6 +193,7 @@ internal sealed partial class DurableKeyHandler<TState>(
         if (result.Outcome == CommitOutcome.Committed)
         {
             store.Notices?.Add(changes.Sent);
+            changes.OnCommitted();
         }
 
         return result;

@@ -10,6 +10,7 @@ internal static class DurableServices
 
     /// <summary>Returns the type of a service's state; null if it has none.</summary>
     public static Type? StateOf(ServiceDefinition service) => service.Type is not { } host ? null
+        : host == typeof(TopicService) ? typeof(TopicState)
         : host.IsAssignableTo(typeof(ITypedHost)) ? host.GenericTypeArguments.ElementAtOrDefault(2)
         : ActorStates.TypeOf(host);
 

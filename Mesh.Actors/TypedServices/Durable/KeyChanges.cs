@@ -8,15 +8,16 @@ namespace Mesh.TypedServices;
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
 /// <param name="store">Its node's store.</param>
-/// <param name="version">The key's committed version.</param>
+/// <param name="version">The key with its committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
 /// <param name="reminders">The committed reminders.</param>
-internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long version, StateInMemory<T> state, ReminderSet reminders)
-    : KeyState
+internal sealed class KeyChanges<T>(
+    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders) : KeyState, IKeyOutbox
     where T : class, new()
 {
     private List<OutgoingMessage>? _sent; // most requests have neither of the two
     private List<MessageName>? _consumed;
+    private Action? _afterCommit;
 
     /// <summary>The state.</summary>
     public StateInMemory<T> State => state;
@@ -48,38 +49,38 @@ internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);
 
     /// <inheritdoc/>
-    public override RequestState Begin(bool isReadOnly) =>
-        service is { NeedsStore: true } ? new Access(this, isReadOnly) : state.Begin(isReadOnly);
-
-    private sealed class Access(KeyChanges<T> key, bool isReadOnly) : RequestState
+    public void Send(IEnumerable<OutgoingMessage> messages)
     {
-        private readonly RequestAccess _access = new(isReadOnly);
-        private readonly RequestState _state = key.State.Begin(isReadOnly);
-        private RequestMessages? _messages;
+        foreach (var message in messages)
+        {
+            Send(message);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void AfterCommit(Action action) => _afterCommit += action;
+
+    /// <summary>Called when the changes are stored.</summary>
+    public void OnCommitted() => _afterCommit?.Invoke();
+
+    /// <inheritdoc/>
+    public override RequestState Begin(bool isReadOnly) =>
+        service is { Sends: true } ? new RemindingRequest(this, isReadOnly) : state.Begin(isReadOnly);
+
+    private sealed class RemindingRequest(KeyChanges<T> key, bool isReadOnly)
+        : SendingRequest(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
+    {
         private RequestReminders? _reminders;
 
-        public override object Of(Type parameter) =>
-            parameter == typeof(IMessages) ? _messages ??= new(_access, key.Store.MaxPayloadBytes, key.Store.MailboxFault, key.Store.Json)
-            : parameter.GetGenericTypeDefinition() == typeof(IState<>) ? _state
-            : _reminders ??= key.Service.Reminders!.Begin(
-                _access, key.Reminders, key.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId);
+        public override object Of(Type parameter) => ServiceClass.IsReminders(parameter)
+            ? _reminders ??= key.Service.Reminders!.Begin(
+                Access, key.Reminders, key.Version.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId)
+            : base.Of(parameter);
 
         public override void Commit()
         {
-            _access.End(); // before the changes are collected: later ones must throw, not vanish
-            _state.Commit();
-            if (_messages?.TakeAll() is { Length: > 0 } sent)
-            {
-                (key._sent ??= []).AddRange(MessageTrace.AddCurrent(sent));
-            }
-
+            base.Commit();
             key.Reminders = _reminders?.Current ?? key.Reminders;
-        }
-
-        public override void End()
-        {
-            _access.End();
-            _state.End();
         }
     }
 
@@ -87,5 +88,5 @@ internal sealed class KeyChanges<T>(ServiceClass? service, NodeStore store, long
 
     private NodeStore Store => store;
 
-    private long Version => version;
+    private KeyVersion Version => version;
 }

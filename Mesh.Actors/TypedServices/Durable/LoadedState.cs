@@ -37,7 +37,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     public bool IsEmpty => State.IsEmpty && Reminders.All.Count == 0;
 
     /// <summary>Returns an object that takes the changes of requests.</summary>
-    public KeyChanges<T> Begin(ServiceClass? service, NodeStore store) => new(service, store, Version.Version, State.Copy(), Reminders);
+    public KeyChanges<T> Begin(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
 
     /// <summary>Returns the commit that stores changes.</summary>
     public KeyCommit Commit(KeyChanges<T> changes, StoredReply? reply) => new()

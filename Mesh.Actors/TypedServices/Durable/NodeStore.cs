@@ -21,6 +21,7 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
     private const int MaxUnclaimedReads = 2;
 
     private SharedStore? _shared;
+    private NodeTopics? _topics;
     private int _unclaimedReads;
     private volatile Tuple<string, TimeSpan>? _trouble; // why, and since when
 
@@ -47,6 +48,9 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
 
     /// <summary>Keeps mailboxes bounded.</summary>
     public MailboxLimits Mailboxes { get; } = new(node.RequestClock);
+
+    /// <summary>What the keys of topics need.</summary>
+    public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(ref _topics, () => new(this, node, view));
 
     /// <summary>The node's name.</summary>
     public string NodeName => node.Name;
@@ -134,6 +138,7 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
 
     public async ValueTask DisposeAsync()
     {
+        _topics?.Dispose();
         if (Interlocked.Exchange(ref _shared, null) is { } shared)
         {
             shared.Store.Older.Forget(SeesOlderNodes);

@@ -26,8 +26,10 @@ internal static class StatefulKeys
     /// <param name="served">Says whether the key is still served here.</param>
     public static IKeyHandler Create<TState>(
         IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
-        where TState : class, new() => isDurable
-            ? new DurableKeyHandler<TState>(requests, store, new DurableKey(served.Service, activation.Key), served, activation.Work)
+        where TState : class, new() =>
+            isDurable ? new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work)
+            : requests is TopicRequests or { Class.TakesEvents: true }
+                ? new MemoryOutboxHandler<TState>(requests, store, new DurableKey(served.Service, activation.Key))
             : new MemoryKeyHandler<TState>(requests, store.Json);
 
     private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyFactory

@@ -43,17 +43,15 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
         }
     }
 
-    private void Add(DurableKey to, RecordedCall call)
+    /// <summary>Adds a message.</summary>
+    /// <param name="message">The message.</param>
+    /// <param name="what">What a method that only reads is told, for example "Messages can't be sent".</param>
+    public void Add(OutgoingMessage message, string what)
     {
-        if (mailboxFault(to.Service) is { } fault)
-        {
-            throw new InvalidOperationException(fault);
-        }
-
         lock (_sent)
         {
-            access.ThrowIfReadOnly("Messages can't be sent");
-            _bytes += call.Arguments.Length;
+            access.ThrowIfReadOnly(what);
+            _bytes += message.Body.Length;
             if (_sent.Count == MaxMessages || _bytes > MaxTotalBytes)
             {
                 throw new InvalidOperationException(
@@ -61,8 +59,18 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
                     + $"{MaxMessages} with {MaxTotalBytes} bytes is the most. Let a message to the key itself send the others.");
             }
 
-            _sent.Add(new(to, call.Method, call.Arguments));
+            _sent.Add(message);
         }
+    }
+
+    private void Add(DurableKey to, RecordedCall call)
+    {
+        if (mailboxFault(to.Service) is { } fault)
+        {
+            throw new InvalidOperationException(fault);
+        }
+
+        Add(new OutgoingMessage(to, call.Method, call.Arguments), "Messages can't be sent");
     }
 
     private sealed class Mailbox<T>(RequestMessages messages, DurableKey to) : IMailbox<T>

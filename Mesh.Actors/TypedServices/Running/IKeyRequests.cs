@@ -5,8 +5,14 @@ namespace Mesh.TypedServices;
 /// <summary>Runs the requests of keys with the state that it is given.</summary>
 internal interface IKeyRequests
 {
-    /// <summary>The class that handles them; null for a <see cref="KeyedActor"/>, which takes nothing but its state.</summary>
+    /// <summary>The class that handles them; null for a <see cref="KeyedActor"/> and a topic, which take nothing but state.</summary>
     ServiceClass? Class { get; }
+
+    /// <summary>Whether only Mesh's own code runs, which ends no process: then no message is a suspect.</summary>
+    bool IsTrusted => false;
+
+    /// <summary>Whether state in memory may go when the key is idle.</summary>
+    bool MayForget => false;
 
     /// <summary>Whether a payload calls a method that changes nothing.</summary>
     bool IsReadOnly(ReadOnlySpan<byte> payload);

@@ -13,15 +13,24 @@ namespace Mesh.TypedServices;
 internal sealed record ServiceClass(ServiceContract Contract, Type Type, ConstructorInfo Constructor, Type? StateType)
 {
     /// <summary>The class that hosts it: if it keeps something for each key, one that lets one request at a time write.</summary>
-    public Type HostType { get; } = StateType is null && !TakesStored(Constructor)
+    public Type HostType { get; } = StateType is null && !TakesStored(Constructor) && !Takes<IEvents>(Constructor) && !Contract.TakesEvents
         ? typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type)
         : typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState));
 
     /// <summary>Whether it takes <see cref="IMessages"/> or <see cref="IReminders{T}"/>, which need a store.</summary>
     public bool NeedsStore { get; } = TakesStored(Constructor);
 
+    /// <summary>Whether it takes <see cref="IEvents"/>.</summary>
+    public bool TakesEvents { get; } = Takes<IEvents>(Constructor);
+
+    /// <summary>Whether it may publish events, or has a method that takes some.</summary>
+    public bool UsesEvents => TakesEvents || Contract.TakesEvents;
+
+    /// <summary>Whether something besides its state leaves with its changes.</summary>
+    public bool Sends => NeedsStore || TakesEvents;
+
     /// <summary>Whether it takes an <see cref="IMesh"/>, by which it calls other services.</summary>
-    public bool MakesCalls { get; } = Constructor.GetParameters().Any(parameter => parameter.ParameterType == typeof(IMesh));
+    public bool MakesCalls { get; } = Takes<IMesh>(Constructor);
 
     /// <summary>Makes the reminders of its requests; null if it takes none.</summary>
     public RequestReminders? Reminders { get; } = Constructor.GetParameters().Any(parameter => IsReminders(parameter.ParameterType))
@@ -66,6 +75,9 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
             .Select(parameter =>
                 $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}; IReminders<{TypeNames.Of(contract)}> is wanted: a key "
                 + "reminds itself."));
+        found.AddRange(type.GetMethods()
+            .Where(method => method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().Any())
+            .Select(method => $"{TypeNames.Of(type)}.{method.Name} has [On]; it is wanted on the method of {TypeNames.Of(contract)}."));
         found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
         return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault()), []);
     }
@@ -92,12 +104,16 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
 
     /// <summary>Whether a constructor gets values of this type from its request, not from the service provider.</summary>
     public static bool IsOfRequest(Type type) =>
-        type == typeof(MeshKey) || type == typeof(IMesh) || type == typeof(IMessages) || StateParameters.IsState(type) || IsReminders(type);
+        type == typeof(MeshKey) || type == typeof(IMesh) || type == typeof(IMessages) || type == typeof(IEvents)
+        || StateParameters.IsState(type) || IsReminders(type);
+
+    /// <summary>Whether a type is an <see cref="IReminders{T}"/>.</summary>
+    public static bool IsReminders(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReminders<>);
 
     private static bool IsHost(Type type) => type.IsAssignableTo(typeof(ITypedHost));
 
     private static bool TakesStored(ConstructorInfo constructor) =>
         constructor.GetParameters().Any(parameter => parameter.ParameterType == typeof(IMessages) || IsReminders(parameter.ParameterType));
 
-    private static bool IsReminders(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReminders<>);
+    private static bool Takes<T>(ConstructorInfo constructor) => constructor.GetParameters().Any(one => one.ParameterType == typeof(T));
 }

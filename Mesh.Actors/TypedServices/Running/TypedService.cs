@@ -38,6 +38,13 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
         if (Contract.Find(name) is not { } method)
         {
+            if (EventMethod.TopicOf(name) is { } topic && Contract.FindOn(topic) is { } taker)
+            {
+                return taker.On!.ArgumentsOf(taker.Parameters[0], request.Payload[^sent.Length..]) is { } taken
+                    ? HandleAsync(request with { Payload = TypedCall.ToPayload(taker.Name, taken) }, state, cancellation)
+                    : new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key, number and value.")));
+            }
+
             return new(Unknown(
                 $"there is no method '{Encoding.UTF8.GetString(name)}' here. Another node may have a newer version of the service."));
         }

@@ -1,0 +1,96 @@
+using Mesh.Configuration;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Lets a node run topics if one of its services has to do with events, and lets any node listen.</summary>
+internal static class TopicHosting
+{
+    /// <summary>Adds the service that runs topics, if it is needed.</summary>
+    internal static MeshOptions WithTopics(this MeshOptions options, IReadOnlyList<ServiceClass> services)
+    {
+        if (!services.Any(service => service.UsesEvents) || options.DefinitionOf(TopicKey.Service).Type is not null)
+        {
+            return options;
+        }
+
+        // Whatever the defaults of services are: a key has one owner, and nodes that wait for events leave room for publishers.
+        var topics = options.DefinitionOf(TopicKey.Service);
+        return options with
+        {
+            Subscriptions = [.. services.SelectMany(service => Subscription.Of(service.Contract))],
+            Services =
+            [
+                .. options.Services.Where(service => service.Name != TopicKey.Service),
+                topics with
+                {
+                    Type = typeof(TopicService),
+                    Affinity = Affinity.Strict,
+                    Policy = ServiceDefinitionReader.OwnerPolicy,
+                    QueueLimit = topics.QueueLimit + RecentEvents.MaxWaiting,
+                    MailboxLimit = Math.Max(topics.MailboxLimit, 1_024),
+                },
+            ],
+        };
+    }
+
+    /// <summary>Returns a sentence for each thing that keeps events from working.</summary>
+    internal static IEnumerable<string> TopicFaults(this MeshOptions options, IReadOnlyList<ServiceClass> services)
+    {
+        var topics = options.DefinitionOf(TopicKey.Service);
+        foreach (var service in services.Where(service => service.UsesEvents))
+        {
+            var definition = options.DefinitionOf(service.Contract.Name);
+            if (topics.Type != typeof(TopicService))
+            {
+                yield return $"{TypeNames.Of(service.Type)} has to do with events, and a service is named '{TopicKey.Service}', which is "
+                    + "the name of the one that runs topics; another name is wanted.";
+            }
+            else if (definition.IsDurable != topics.IsDurable)
+            {
+                yield return $"{TypeNames.Of(service.Type)} has to do with events, which are stored together with its changes; "
+                    + $"mesh.services.{(topics.IsDurable ? definition : topics).Name}.state is memory, and auto is wanted.";
+            }
+        }
+
+        var named = services.SelectMany(service => service.Contract.Methods).Select(method => method.On?.Topic).OfType<Topic>()
+            .DistinctBy(topic => topic.Type)
+            .Where(topic => !topic.Type.IsDefined(typeof(MeshTopicAttribute), inherit: false)) // otherwise they are meant to be the same
+            .GroupBy(topic => topic.Name, topic => topic.Type.FullName);
+        foreach (var same in named.Where(same => same.Count() > 1))
+        {
+            yield return $"{string.Join(" and ", same)} have one topic, '{same.Key}'; give one another with [MeshTopic(\"name\")].";
+        }
+    }
+
+    internal static void AddListeners(this IServiceCollection services) => services.AddSingleton(provider =>
+    {
+        var runtime = provider.GetRequiredService<MeshRuntime>();
+        return new Listeners(
+            provider.GetRequiredService<MeshClient>().SendAsync,
+            runtime.Options.Requests.MaxDeadline,
+            runtime.Node,
+            provider.GetRequiredService<NodeStore>().Topics.Counts);
+    });
+
+    /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
+    /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
+    internal static async Task StartTopicsAsync(this MeshRuntime runtime, NodeStore store, MeshClient client, CancellationToken cancellation)
+    {
+        var topics = runtime.Options.DefinitionOf(TopicKey.Service);
+        if (topics.Type != typeof(TopicService))
+        {
+            return;
+        }
+
+        if (topics.IsDurable)
+        {
+            await store.Topics.StartStoredAsync(runtime.Options.Subscriptions, cancellation).ConfigureAwait(false);
+        }
+        else
+        {
+            store.Topics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline);
+        }
+    }
+}

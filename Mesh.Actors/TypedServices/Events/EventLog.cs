@@ -1,0 +1,26 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Log events about topics: 2330 to 2339 of <c>docs/logs.md</c>.</summary>
+internal static partial class EventLog
+{
+    [LoggerMessage(
+        2330,
+        LogLevel.Warning,
+        "There is no store: events on their way are lost when a node ends, and subscriptions by request also when their topic's key "
+        + "moves. Set mesh.state.postgres if events must take effect")]
+    public static partial void EventsInMemory(this ILogger log);
+
+    [LoggerMessage(2331, LogLevel.Error, "A message for {Method} of '{Service}' to '{Key}' is dropped after {Tries} tries: {Why}")]
+    public static partial void MessageDropped(this ILogger log, string service, string method, string key, int tries, string why);
+
+    [LoggerMessage(2332, LogLevel.Warning, "Listeners of '{Topic}' wait for their topic: {Why}")]
+    public static partial void ListenersWait(this ILogger log, string topic, string why);
+
+    [LoggerMessage(2333, LogLevel.Warning, "A listener of '{Topic}' is cut off: it reads more slowly than events come")]
+    public static partial void ListenerCutOff(this ILogger log, string topic);
+
+    [LoggerMessage(2334, LogLevel.Information, "'{Service}' has no method for the events of '{Topic}' on any node: they are dropped")]
+    public static partial void EventsNotTaken(this ILogger log, string service, string topic);
+}

@@ -1,0 +1,76 @@
+using System.Reflection;
+using System.Text;
+using System.Text.Json;
+
+namespace Mesh.TypedServices;
+
+/// <summary>An <see cref="OnAttribute{T}"/> of any type.</summary>
+internal interface IOnAttribute
+{
+    Type EventType { get; }
+
+    bool ByRequest { get; }
+}
+
+/// <summary>How a method of a contract takes events.</summary>
+/// <param name="Topic">Whose events.</param>
+/// <param name="ByRequest">See <see cref="OnAttribute{T}.ByRequest"/>.</param>
+/// <param name="TakesEnvelope">Whether its parameter is a <see cref="MeshEvent{T}"/>.</param>
+internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelope)
+{
+    /// <summary>A delivery names the topic and not the method, so that stored events outlive the method's name.</summary>
+    private const string Prefix = "on:";
+
+    /// <summary>Returns the name by which the events of a topic call their method. No method of a contract can have it.</summary>
+    public static string NameOf(string topic) => Prefix + topic;
+
+    /// <summary>Returns the topic of such a name; null for any other.</summary>
+    public static string? TopicOf(string method) => method.StartsWith(Prefix, StringComparison.Ordinal) ? method[Prefix.Length..] : null;
+
+    /// <inheritdoc cref="TopicOf(string)"/>
+    public static string? TopicOf(ReadOnlySpan<byte> method) => method.StartsWith("on:"u8) ? TopicOf(Encoding.UTF8.GetString(method)) : null;
+
+    /// <summary>Reads the attribute of a method; null if it has none, or a fault.</summary>
+    /// <param name="method">The method.</param>
+    /// <param name="json">JSON options for the events.</param>
+    /// <param name="fault">Gets each fault, worded as the end of a sentence about the method.</param>
+    public static EventMethod? Read(MethodInfo method, JsonSerializerOptions json, Action<string> fault)
+    {
+        var attributes = method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().ToArray();
+        if (attributes is not [var on, ..])
+        {
+            return null;
+        }
+
+        var name = TypeNames.Of(on.EventType);
+        var taken = method.GetParameters().Select(one => one.ParameterType).Where(type => type != typeof(CancellationToken)).ToArray();
+        var envelope = typeof(MeshEvent<>).MakeGenericType(on.EventType);
+        var (topic, why) = Topic.Read(on.EventType, json);
+        why = attributes.Length > 1 ? $"has [On] {attributes.Length} times; a method for each type of events is wanted."
+            : method.IsDefined(typeof(ReadOnlyAttribute)) ? $"has [On<{name}>] and [ReadOnly]; a method that may change something is wanted."
+            : taken is not [var type] || (type != on.EventType && type != envelope)
+                ? $"has [On<{name}>], and takes ({string.Join(", ", taken.Select(TypeNames.Of))}); "
+                    + $"one {name} or one MeshEvent<{name}> is wanted."
+            : why ?? topic!.FaultOfTaking(on.EventType);
+        if (why is not null)
+        {
+            fault(why);
+            return null;
+        }
+
+        return new(topic!, on.ByRequest, taken[0] == envelope);
+    }
+
+    /// <summary>Returns the arguments of a method for an event; null if the bytes are no event.</summary>
+    /// <param name="parameter">The method's parameter.</param>
+    /// <param name="delivery">A <see cref="TopicMessage"/>.</param>
+    public byte[]? ArgumentsOf(ContractParameter parameter, ReadOnlyMemory<byte> delivery) =>
+        TopicMessage.Read(delivery) is { Key: not null, Value.IsEmpty: false } message
+            ?
+            [
+                .. "{\""u8, .. parameter.EncodedName.EncodedUtf8Bytes, .. "\":"u8,
+                .. TakesEnvelope ? (message with { Since = 0 }).ToJson() : message.Value.Span,
+                .. "}"u8,
+            ]
+            : null;
+}

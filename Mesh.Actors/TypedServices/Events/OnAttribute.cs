@@ -1,0 +1,22 @@
+using Mesh.TypedServices;
+
+namespace Mesh;
+
+/// <summary>
+/// Lets a method of a contract take events: those of a topic's key go to the service's key of the same name, and to the keys that have
+/// subscribed by <see cref="IEvents.Subscribe{T}"/>.
+/// </summary>
+/// <remarks>
+/// The method has one parameter, a <typeparamref name="T"/> or a <see cref="MeshEvent{T}"/>, and may have a cancellation token. Its
+/// service has one writer for each key, as with <see cref="IState{T}"/>.
+/// </remarks>
+/// <typeparam name="T">The events' type.</typeparam>
+[AttributeUsage(AttributeTargets.Method, Inherited = false)]
+public sealed class OnAttribute<T> : Attribute, IOnAttribute
+    where T : notnull
+{
+    /// <summary>Whether only keys that have subscribed get events, and not the key of the same name.</summary>
+    public bool ByRequest { get; set; }
+
+    Type IOnAttribute.EventType => typeof(T);
+}

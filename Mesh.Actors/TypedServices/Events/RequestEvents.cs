@@ -1,0 +1,89 @@
+using System.Text.Json;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
+/// <param name="messages">The request's messages, which these join in their order.</param>
+/// <param name="contract">The contract of its service.</param>
+/// <param name="key">Its key.</param>
+/// <param name="maxPayloadBytes">The largest payload of a request.</param>
+internal sealed class RequestEvents(RequestMessages messages, ServiceContract contract, string key, int maxPayloadBytes) : IEvents
+{
+    /// <summary>A topic's key copies an event for each subscriber of a page, in one commit.</summary>
+    public const int MaxEventBytes = 64 * 1024;
+
+    /// <inheritdoc/>
+    public void Publish<T>(T value)
+        where T : notnull => Publish(key, value);
+
+    /// <inheritdoc/>
+    public void Publish<T>(string key, T value)
+        where T : notnull
+    {
+        var (to, json) = Check(key, value, contract.Json, maxPayloadBytes);
+        Send(to, TopicMessage.Publish, new() { Value = json });
+    }
+
+    /// <inheritdoc/>
+    public void Subscribe<T>(string key)
+        where T : notnull
+    {
+        var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
+        if (!IsByContract<T>(contract, to, Own))
+        {
+            Send(to, TopicMessage.Subscribe, new() { Service = contract.Name, Key = Own });
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Unsubscribe<T>(string key)
+        where T : notnull
+    {
+        var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
+        ThrowIfByContract<T>(contract, to, Own);
+        Send(to, TopicMessage.Unsubscribe, new() { Service = contract.Name, Key = Own });
+    }
+
+    /// <summary>Returns where an event goes, and its JSON.</summary>
+    /// <exception cref="ArgumentException">It can't be published.</exception>
+    public static (TopicKey To, byte[] Json) Check<T>(string key, T value, JsonSerializerOptions json, int maxPayloadBytes)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        var topic = Topic.Of<T>(json);
+        var (to, written, most) = (TopicKey.Checked(topic.Name, key), topic.Write(value), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
+        return written.Length <= most
+            ? (to, written)
+            : throw new ArgumentException(
+                $"An event of '{topic.Name}' has {written.Length} bytes as JSON; {most} is the most. Publish where the rest can be found.",
+                nameof(value));
+    }
+
+    /// <summary>Whether a key of a service gets the events of a topic's key without a subscription.</summary>
+    /// <exception cref="ArgumentException">The service has no method for them.</exception>
+    public static bool IsByContract<T>(ServiceContract contract, in TopicKey to, string subscriber) =>
+        contract.FindOn(to.Topic)?.On is { } on
+            ? !on.ByRequest && to.Key == subscriber
+            : throw new ArgumentException(
+                $"{TypeNames.Of(contract.Type)} has no method for the events of '{to.Topic}'; "
+                + $"one with [On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] is wanted.",
+                nameof(T));
+
+    /// <inheritdoc cref="IsByContract"/>
+    public static void ThrowIfByContract<T>(ServiceContract contract, in TopicKey to, string subscriber)
+    {
+        if (IsByContract<T>(contract, to, subscriber))
+        {
+            throw new ArgumentException(
+                $"{contract.Name}/{subscriber} gets the events of {to} by its contract, and can't unsubscribe; "
+                + $"[On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] is wanted for that.",
+                nameof(T));
+        }
+    }
+
+    private string Own => key;
+
+    private void Send(in TopicKey to, string method, in TopicMessage message) =>
+        messages.Add(new OutgoingMessage(to.ToDurable(), method, message.ToJson()), "Events can't be published or subscribed to");
+}

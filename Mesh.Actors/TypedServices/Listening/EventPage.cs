@@ -1,0 +1,84 @@
+using System.Buffers.Binary;
+
+namespace Mesh.TypedServices;
+
+/// <summary>An event on its way to listeners.</summary>
+/// <param name="number">See <see cref="MeshEvent{T}.Number"/>.</param>
+/// <param name="value">The event as JSON, maybe on several lines.</param>
+internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> value)
+{
+    private const int Overhead = 160; // this object, its place in lists, and the rest of the message that it came in
+
+    public long Number => number;
+
+    public ReadOnlyMemory<byte> Value => value;
+
+    /// <summary>About how much memory it takes.</summary>
+    public int Bytes => value.Length + Overhead;
+
+    /// <summary>The event as a listener has read it, if others can have the same object.</summary>
+    public object? Shared { get; set; }
+}
+
+/// <summary>
+/// What a topic's key answers to a node that listens: two numbers of 8 bytes, and for each event its number, its length in 4 bytes and its
+/// JSON; all little-endian.
+/// </summary>
+/// <param name="Since">See <see cref="TopicState.Since"/>.</param>
+/// <param name="From">The number that the events come after: the one that was asked for, unless numbers have begun again.</param>
+/// <param name="Events">By number; maybe none, and maybe with gaps.</param>
+internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
+{
+    private const int Head = 2 * sizeof(long);
+    private const int EventHead = sizeof(long) + sizeof(int);
+
+    /// <summary>The number after which the next page begins.</summary>
+    public long Last => Events.Length > 0 ? Events[^1].Number : From;
+
+    /// <summary>Reads a page; null if the bytes are none.</summary>
+    public static EventPage? Read(ReadOnlyMemory<byte> bytes)
+    {
+        if (bytes.Length < Head)
+        {
+            return null;
+        }
+
+        var events = new List<LiveEvent>();
+        for (var rest = bytes[Head..]; !rest.IsEmpty; rest = rest[(EventHead + events[^1].Value.Length)..])
+        {
+            var length = rest.Length < EventHead ? -1 : BinaryPrimitives.ReadInt32LittleEndian(rest.Span[sizeof(long)..]);
+            if (length < 0 || length > rest.Length - EventHead)
+            {
+                return null;
+            }
+
+            events.Add(new(BinaryPrimitives.ReadInt64LittleEndian(rest.Span), rest.Slice(EventHead, length)));
+        }
+
+        return new(BinaryPrimitives.ReadInt64LittleEndian(bytes.Span), BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[sizeof(long)..]), [.. events]);
+    }
+
+    /// <summary>Writes the first event, and as many more as fit.</summary>
+    public byte[] ToBytes(int maxBytes)
+    {
+        var (count, length) = (0, Head);
+        while (count < Events.Length && (count == 0 || length + EventHead + Events[count].Value.Length <= maxBytes))
+        {
+            length += EventHead + Events[count++].Value.Length;
+        }
+
+        var bytes = new byte[length];
+        BinaryPrimitives.WriteInt64LittleEndian(bytes, Since);
+        BinaryPrimitives.WriteInt64LittleEndian(bytes.AsSpan(sizeof(long)), From);
+        var rest = bytes.AsSpan(Head);
+        foreach (var live in Events.AsSpan(0, count))
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(rest, live.Number);
+            BinaryPrimitives.WriteInt32LittleEndian(rest[sizeof(long)..], live.Value.Length);
+            live.Value.Span.CopyTo(rest[EventHead..]);
+            rest = rest[(EventHead + live.Value.Length)..];
+        }
+
+        return bytes;
+    }
+}

@@ -1,0 +1,220 @@
+using Mesh.Primitives;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The listeners of a node. It asks each key of a topic for events once, however many listen to it. Thread-safe.</summary>
+/// <param name="send">Asks the keys.</param>
+/// <param name="maxDeadline">The longest deadline of a request.</param>
+/// <param name="node">The node's clock and log.</param>
+/// <param name="counts">Counts the listeners.</param>
+internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeContext node, TopicCounts counts) : IDisposable
+{
+    /// <summary>The most listeners of a node.</summary>
+    public const int MaxListeners = 100_000;
+
+    /// <summary>The most keys that they listen to: each has a request in flight.</summary>
+    public const int MaxKeys = 10_000;
+
+    /// <summary>A key answers within half of it, also without events.</summary>
+    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(1);
+
+    private readonly Lock _gate = new();
+    private readonly Dictionary<TopicKey, Followed> _keys = [];
+    private readonly UnreadEvents _unread = new();
+    private int _listeners;
+    private bool _hasStopped;
+
+    /// <summary>Adds a listener, which its caller disposes of.</summary>
+    /// <param name="key">A valid key.</param>
+    /// <param name="after">The number of the last event that the listener has; null for the events from now on.</param>
+    /// <exception cref="MeshException">There are too many, or the node has stopped.</exception>
+    public TopicListener Add(TopicKey key, long? after)
+    {
+        lock (_gate)
+        {
+            if (_hasStopped)
+            {
+                throw Stopped(key);
+            }
+
+            if (_listeners == MaxListeners || (_keys.Count == MaxKeys && !_keys.ContainsKey(key)))
+            {
+                throw new MeshException(
+                    "overloaded",
+                    $"{node.Name} has {_listeners} listeners of {_keys.Count} keys; {MaxListeners} of {MaxKeys} is the most.",
+                    Outcome.Rejected,
+                    Reason.Overloaded);
+            }
+
+            if (!_keys.TryGetValue(key, out var followed))
+            {
+                _keys[key] = followed = new();
+
+                // Without the context of the first listener.
+                WorkPool.Queue(static one => _ = one.Self.FollowAsync(one.key, one.followed), (Self: this, key, followed), preferLocal: false);
+            }
+
+            var listener = new TopicListener(this, key, after, _unread);
+            followed.Listeners.Add(listener);
+            _listeners++;
+            counts.OnListeners(key.Topic, 1);
+            if (followed.Position is { } position)
+            {
+                listener.Begin(position);
+            }
+
+            return listener;
+        }
+    }
+
+    /// <summary>Says why the key of a listener has not answered the last time; null if it has.</summary>
+    public string? TroubleOf(TopicKey key)
+    {
+        lock (_gate)
+        {
+            return _keys.GetValueOrDefault(key)?.Trouble;
+        }
+    }
+
+    /// <summary>Removes a listener, if it is there.</summary>
+    public void Remove(TopicListener listener)
+    {
+        lock (_gate)
+        {
+            if (_keys.TryGetValue(listener.Key, out var followed) && followed.Listeners.Remove(listener))
+            {
+                _listeners--;
+                counts.OnListeners(listener.Key.Topic, -1);
+                if (followed.Listeners.Count == 0)
+                {
+                    _keys.Remove(listener.Key);
+                    WorkPool.Cancel(followed.End);
+                }
+            }
+        }
+    }
+
+    /// <summary>Asks a key until it answers.</summary>
+    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
+    public async ValueTask<EventPage> AskAsync(TopicKey key, string method, TopicMessage asked, CancellationToken cancellation)
+    {
+        var payload = TypedCall.ToPayload(method, asked.ToJson());
+        var options = new RequestOptions
+        {
+            Deadline = Deadline < maxDeadline ? Deadline : maxDeadline,
+            Idempotent = true,
+            IsReadOnly = true,
+            IsSystemRequest = true,
+        };
+        for (var pause = FirstPause; ; pause = 2 * pause < LongestPause ? 2 * pause : LongestPause)
+        {
+            var result = await send(TopicKey.Service, key.ToString(), payload, options, cancellation).ConfigureAwait(false);
+            cancellation.ThrowIfCancellationRequested();
+            if (result.IsReplied && EventPage.Read(result.Payload) is { } page)
+            {
+                return page;
+            }
+
+            var why = result.Reason == Reason.UnknownService
+                ? "no node has a service that publishes or takes events."
+                : result.Detail ?? "its answer can't be read.";
+            lock (_gate)
+            {
+                _keys.GetValueOrDefault(key)?.Trouble = why;
+            }
+
+            if (pause == LongestPause)
+            {
+                node.ThrottledLog.Of(nameof(Listeners)).ListenersWait(key.Topic, why);
+            }
+
+            await Task.Delay(pause, node.RequestClock, cancellation).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Ends all listeners.</summary>
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _hasStopped = true;
+            foreach (var listener in _keys.Values.SelectMany(followed => followed.Listeners).ToArray())
+            {
+                listener.End(Stopped(listener.Key));
+            }
+        }
+    }
+
+    private MeshException Stopped(TopicKey key) =>
+        new("node-stopped", $"{node.Name} has stopped, and with it the events of {key}.", Outcome.Rejected, Reason.Draining);
+
+    private async Task FollowAsync(TopicKey key, Followed followed)
+    {
+        try
+        {
+            var page = await AskAsync(key, TopicMessage.Replay, default, followed.End.Token).ConfigureAwait(false);
+            while (true)
+            {
+                Pass(followed, page);
+                var next = new TopicMessage { Since = page.Since, Number = page.Last };
+                page = await AskAsync(key, TopicMessage.Listen, next, followed.End.Token).ConfigureAwait(false);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // The last listener has gone.
+        }
+    }
+
+    private void Pass(Followed followed, EventPage page)
+    {
+        var bytes = page.Events.Sum(live => live.Bytes);
+        lock (_gate)
+        {
+            List<TopicListener>? slow = null;
+            foreach (var listener in followed.Listeners)
+            {
+                if (followed.Position is null)
+                {
+                    listener.Begin(page.From);
+                }
+
+                if (bytes > 0 && !listener.TryAdd(page.Events, bytes))
+                {
+                    (slow ??= []).Add(listener);
+                }
+            }
+
+            (followed.Position, followed.Trouble) = (page.Last, null);
+            slow?.ForEach(CutOff);
+        }
+    }
+
+    private void CutOff(TopicListener listener)
+    {
+        counts.OnCutOff(listener.Key.Topic);
+        node.ThrottledLog.Of(listener.Key.Topic).ListenerCutOff(listener.Key.Topic);
+        listener.End(new MeshException(
+            "listener-too-slow",
+            $"The events of {listener.Key} come faster than this listener reads them. Listen again, and take what is there now.",
+            Outcome.Rejected,
+            Reason.Overloaded));
+    }
+
+    /// <summary>A key that this node follows. Guarded by the lock.</summary>
+    private sealed class Followed
+    {
+        public HashSet<TopicListener> Listeners { get; } = [];
+
+        public CancellationTokenSource End { get; } = new(); // it has no timer, and nothing to free
+
+        /// <summary>The number of the last event that has come; null before the key's first answer.</summary>
+        public long? Position { get; set; }
+
+        public string? Trouble { get; set; }
+    }
+}

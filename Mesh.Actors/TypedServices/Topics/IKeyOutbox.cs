@@ -1,0 +1,13 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Takes what leaves with the changes of a key, once a request has succeeded.</summary>
+internal interface IKeyOutbox
+{
+    /// <summary>Sends messages, in their order.</summary>
+    void Send(IEnumerable<OutgoingMessage> messages);
+
+    /// <summary>Runs something brief when the changes are known to hold; never if they don't, or nobody knows.</summary>
+    void AfterCommit(Action action);
+}

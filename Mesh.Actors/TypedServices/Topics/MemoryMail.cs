@@ -1,0 +1,148 @@
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.Storage.Groups;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The events that leave a node without a store: requests, one after the other for each receiver. Thread-safe.</summary>
+/// <remarks>
+/// Events flow from publishers to the keys of topics, to pages, and to subscribers. A key is held up only by what waits for later stages
+/// than its own, so that memory is bounded and no stage waits for itself.
+/// </remarks>
+internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop)
+{
+    /// <summary>How many bytes may wait for the stages behind a key.</summary>
+    public const int MaxBytes = 32 * 1024 * 1024;
+
+    private const int BytesPerMessage = 256;
+    private const int MaxUnderWay = 1_024;
+    private const int Subscribers = TopicState.MaxDepth + 1; // the last stage
+
+    private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
+
+    private readonly string _origin = Guid.NewGuid().ToString("N");
+    private readonly Lock _gate = new();
+    private readonly Dictionary<DurableKey, Queue<OutgoingMessage>> _mailboxes = [];
+    private readonly long[] _bytes = new long[Subscribers + 1]; // by the stage of their receivers
+    private readonly FifoSemaphore _underWay = new(MaxUnderWay, TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _requests;
+
+    /// <summary>Whether no message waits.</summary>
+    public bool IsEmpty
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _mailboxes.Count == 0;
+            }
+        }
+    }
+
+    /// <summary>Returns the stage of a key: the depth of a topic's page, or the last one.</summary>
+    public static int StageOf(in DurableKey key) =>
+        key.Service != TopicKey.Service ? Subscribers
+        : key.Key.AsSpan().IndexOfAny('~', '/') is >= 0 and var at && key.Key[at] == '~'
+            ? Math.Clamp(key.Key.IndexOf('/', at) - at - 1, 0, TopicState.MaxDepth)
+        : 0;
+
+    /// <summary>Says why a key can't send for now, or returns null.</summary>
+    /// <param name="stage">The key's stage.</param>
+    /// <param name="isForEvent">Whether it works for an event. Then it gets more room than callers can fill.</param>
+    public string? FaultOf(int stage, bool isForEvent)
+    {
+        lock (_gate)
+        {
+            var (waiting, most) = stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
+            return waiting < most ? null : $"events with {waiting} bytes wait in the memory of {node.Name} already; {most} is the most.";
+        }
+    }
+
+    public void Add(IEnumerable<OutgoingMessage> messages)
+    {
+        foreach (var message in messages)
+        {
+            lock (_gate)
+            {
+                _bytes[StageOf(message.To)] += SizeOf(message);
+                if (_mailboxes.TryGetValue(message.To, out var mailbox))
+                {
+                    mailbox.Enqueue(message);
+                    continue;
+                }
+
+                _mailboxes[message.To] = [];
+            }
+
+            // Without the context of the request that has sent it.
+            WorkPool.Queue(static first => _ = first.Self.DeliverAllAsync(first.message), (Self: this, message), preferLocal: false);
+        }
+    }
+
+    private static int SizeOf(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
+
+    private async Task DeliverAllAsync(OutgoingMessage first)
+    {
+        for (var message = first; message is not null && !stop.IsCancellationRequested;)
+        {
+            await DeliverAsync(message).ConfigureAwait(false);
+            lock (_gate)
+            {
+                _bytes[StageOf(first.To)] -= SizeOf(message);
+                if (!_mailboxes[first.To].TryDequeue(out message))
+                {
+                    _mailboxes.Remove(first.To);
+                }
+            }
+        }
+    }
+
+    private async Task DeliverAsync(OutgoingMessage message)
+    {
+        var (payload, id) = (TypedCall.ToPayload(message.Method, message.Body), NewId());
+        for (var tries = 0; await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { IsReplied: false } result;)
+        {
+            var pause = ShortPause;
+            if (result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Overloaded or Reason.Draining or Reason.Expired))
+            {
+                var (now, why) = (node.RequestClock.GetUtcNow(), result.Detail ?? $"{result.Reason}");
+                (tries, var due) = MailRules.AfterFailure(tries, needsOtherVersion: false, now);
+                var log = node.ThrottledLog.Of($"{message.To.Service} {message.Method}");
+                if (due is null)
+                {
+                    log.MessageDropped(message.To.Service, message.Method, message.To.Key, tries, why);
+                    return;
+                }
+
+                pause = due.Value - now;
+                log.MessageFailed(exception: null, message.To.Service, message.Method, pause, why);
+                id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
+            }
+
+            await Task.Delay(pause, node.RequestClock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Returns null when the node stops.</summary>
+    private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id)
+    {
+        if (!await _underWay.TakeAsync(stop).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        var options = new RequestOptions
+        {
+            Deadline = MailRules.CallTime < maxDeadline ? MailRules.CallTime : maxDeadline,
+            Idempotent = true,
+            RequestId = id,
+            IsSystemRequest = true,
+        };
+        var result = await send(to.Service, to.Key, payload, options, CancellationToken.None).ConfigureAwait(false);
+        _underWay.Release();
+        return stop.IsCancellationRequested ? null : result;
+    }
+
+    private string NewId() => $"{_origin}-{Interlocked.Increment(ref _requests)}";
+}

@@ -1,0 +1,126 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Knows which services take the events of which topics by their contracts, also while all their nodes are away. Thread-safe.</summary>
+/// <remarks>
+/// Members say it in their roles. A node also stores it before it joins, and each node reads that at its start and every few seconds. So
+/// events can be fanned out from memory, which can't fail.
+/// </remarks>
+internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, Func<MeshView> view)
+{
+    /// <summary>How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.</summary>
+    public static readonly TimeSpan Lasts = TimeSpan.FromMinutes(10);
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<Subscription, TimeSpan> _seenAt = new();
+    private volatile ImmutableHashSet<Subscription> _stored = [];
+    private volatile Known? _known;
+
+    /// <summary>All subscriptions of services: those of members, and those that are stored.</summary>
+    public ImmutableHashSet<Subscription> All => Current.All;
+
+    private Known Current
+    {
+        get
+        {
+            var (members, stored) = (view(), _stored);
+            return _known is { } known && ReferenceEquals(known.View, members) && known.Stored == stored ? known : _known = See(members, stored);
+        }
+    }
+
+    /// <summary>Returns the services whose key of the same name gets the events of a topic's key.</summary>
+    public ImmutableArray<string> ServicesOf(string topic) => Current.ByContract.GetValueOrDefault(topic, []);
+
+    /// <summary>Whether some node of a service has a method for a topic's events, or had one a moment ago.</summary>
+    public bool IsTaken(string topic, string service) => new Subscription[] { new(topic, service), new(topic, service, ByRequest: true) }
+        .Any(one => All.Contains(one) || (_seenAt.TryGetValue(one, out var seen) && clock.Monotonic() - seen < Lasts));
+
+    /// <summary>Stores this node's subscriptions and reads those of others, now and from now on.</summary>
+    /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
+    public async Task StartAsync(ImmutableArray<Subscription> own, CancellationToken cancellation, CancellationToken stop)
+    {
+        while (!await TryRefreshAsync(own, cancellation).ConfigureAwait(false))
+        {
+            await Task.Delay(Interval, store.Clock, cancellation).ConfigureAwait(false);
+        }
+
+        WorkPool.Queue(static start => _ = start.Self.RunAsync(start.own, start.stop), (Self: this, own, stop), preferLocal: false);
+    }
+
+    /// <summary>Removes the stored subscription of a service that is gone. Returns whether there was one.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public async Task<bool> ForgetAsync(string topic, string service, CancellationToken giveUp)
+    {
+        var (gone, wasThere) = (new Subscription(topic, service), false);
+        _stored = await StoredSubscriptions.ChangeAsync(
+            store.Store,
+            stored =>
+            {
+                wasThere |= stored.Contains(gone);
+                return stored.Remove(gone);
+            },
+            giveUp).ConfigureAwait(false);
+        return wasThere;
+    }
+
+    private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            await Task.Delay(Interval, store.Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await TryRefreshAsync(own, stop).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<bool> TryRefreshAsync(ImmutableArray<Subscription> own, CancellationToken giveUp)
+    {
+        try
+        {
+            giveUp.ThrowIfCancellationRequested();
+            _known = See(view(), _stored);
+            _stored = await StoredSubscriptions.ChangeAsync(
+                store.Store,
+                stored => stored.Except(stored.Where(HasEnded)).Union(own.Where(one => !one.ByRequest)),
+                giveUp).ConfigureAwait(false);
+            return true;
+        }
+        catch (Exception fault) when (!giveUp.IsCancellationRequested)
+        {
+            store.OnNotReached(TopicKey.Service, fault.Message);
+            return false;
+        }
+        catch (Exception)
+        {
+            return false; // the store is closed
+        }
+    }
+
+    private bool HasEnded(Subscription stored) => clock.Monotonic() - _seenAt.GetOrAdd(stored, clock.Monotonic()) >= Lasts;
+
+    private Known See(MeshView members, ImmutableHashSet<Subscription> stored)
+    {
+        var present = Subscription.Of(members).ToImmutableHashSet();
+
+        // Nobody knows what a service without nodes will be when it is back.
+        foreach (var one in present.Concat(stored.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)))))
+        {
+            _seenAt[one] = clock.Monotonic();
+        }
+
+        var all = present.Union(stored);
+        return new(members, stored, all, all.Where(one => !one.ByRequest).GroupBy(one => one.Topic, one => one.Service)
+            .ToImmutableDictionary(topic => topic.Key, topic => topic.Order(StringComparer.Ordinal).ToImmutableArray()));
+    }
+
+    private sealed record Known(
+        MeshView View,
+        ImmutableHashSet<Subscription> Stored,
+        ImmutableHashSet<Subscription> All,
+        ImmutableDictionary<string, ImmutableArray<string>> ByContract);
+}

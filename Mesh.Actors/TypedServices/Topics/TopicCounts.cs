@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+
+namespace Mesh.TypedServices;
+
+/// <summary>What has happened to a topic on one node.</summary>
+/// <param name="Events">The events that its keys have numbered here.</param>
+/// <param name="Listeners">Those who listen here at present.</param>
+/// <param name="CutOff">The listeners that were too slow.</param>
+internal readonly record struct TopicCount(long Events, int Listeners, long CutOff);
+
+/// <summary>Counts by topic. Listeners may name any topic, so one that had no events is forgotten with its last listener. Thread-safe.</summary>
+internal sealed class TopicCounts
+{
+    private readonly Dictionary<string, TopicCount> _counts = []; // also the lock
+
+    public ImmutableSortedDictionary<string, TopicCount> Read()
+    {
+        lock (_counts)
+        {
+            return _counts.ToImmutableSortedDictionary(StringComparer.Ordinal);
+        }
+    }
+
+    public void OnPublished(string topic) => Add(topic, new(Events: 1, 0, 0));
+
+    public void OnListeners(string topic, int change) => Add(topic, new(0, change, 0));
+
+    public void OnCutOff(string topic) => Add(topic, new(0, 0, CutOff: 1));
+
+    private void Add(string topic, in TopicCount more)
+    {
+        lock (_counts)
+        {
+            var count = _counts.GetValueOrDefault(topic);
+            _counts[topic] = count = new(count.Events + more.Events, count.Listeners + more.Listeners, count.CutOff + more.CutOff);
+            if (count == default)
+            {
+                _counts.Remove(topic);
+            }
+        }
+    }
+}

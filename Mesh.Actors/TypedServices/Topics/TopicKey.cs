@@ -1,0 +1,50 @@
+using System.Text;
+using Mesh.Identity;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>A key of a topic, or one of the pages of its subscribers: a key of the service that runs topics.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="Key">Its key.</param>
+/// <param name="Page">A hexadecimal digit for each step from the topic's key to the page; empty for that key itself.</param>
+internal readonly record struct TopicKey(string Topic, string Key, string Page = "")
+{
+    /// <summary>The service that runs topics. Nodes offer it if one of their services publishes or takes events.</summary>
+    public const string Service = "mesh-topics";
+
+    /// <summary>The longest key, in bytes of UTF-8: the topic's name and a page come before it in the key of a request.</summary>
+    public const int MaxBytes = 900;
+
+    /// <summary>Says what is wrong with a topic's name or its key, or returns null.</summary>
+    public string? Fault() =>
+        !NameRules.IsService(Topic) ? "the topic's name is invalid; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first."
+        : Key.Length == 0 || Encoding.UTF8.GetByteCount(Key) > MaxBytes
+            ? $"the topic's key has {Encoding.UTF8.GetByteCount(Key)} bytes; 1 to {MaxBytes} bytes of UTF-8 are wanted."
+        : Key.Contains('\0') ? "the topic's key has the character U+0000; a key without it is wanted."
+        : RequestKey.FaultOf(Key);
+
+    /// <exception cref="ArgumentException">The key is invalid.</exception>
+    public static TopicKey Checked(string topic, string key)
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var made = new TopicKey(topic, key);
+        return made.Fault() is { } fault ? throw new ArgumentException($"'{topic}' can't have this key: {fault}", nameof(key)) : made;
+    }
+
+    /// <summary>Reads what <see cref="ToString"/> has written; null if it is none.</summary>
+    public static TopicKey? Parse(string text) => text.Split('/', 2) is [var head, var key]
+        && head.Split('~') is { Length: <= 2 } parts
+        && new TopicKey(parts[0], key, parts.ElementAtOrDefault(1) ?? "") is var read
+        && read.Fault() is null && read.Page.Length <= TopicState.MaxDepth && read.Page.All(char.IsAsciiHexDigitLower)
+            ? read
+            : null;
+
+    /// <summary>Returns one of the pages behind this one.</summary>
+    public TopicKey Next(int digit) => this with { Page = Page + "0123456789abcdef"[digit] };
+
+    public DurableKey ToDurable() => new(Service, ToString());
+
+    /// <summary><c>orders/anna</c>, and for a page <c>orders~3f/anna</c>.</summary>
+    public override string ToString() => Page.Length == 0 ? $"{Topic}/{Key}" : $"{Topic}~{Page}/{Key}";
+}

@@ -1,0 +1,168 @@
+using System.Text;
+using Mesh.Contracts;
+using Mesh.Identity;
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Runs what is sent to one key of a topic, or to a page of its subscribers.</summary>
+/// <remarks>Nothing here may fail or wait for a message that Mesh has sent: later events would overtake it.</remarks>
+/// <param name="store">The node's store.</param>
+/// <param name="text">The key, as requests name it.</param>
+/// <param name="isDurable">Whether state and messages are stored.</param>
+internal sealed class TopicRequests(NodeStore store, string text, bool isDurable) : IKeyRequests
+{
+    private static readonly byte[] Listen = TypedCall.ToPayload(TopicMessage.Listen, default);
+    private static readonly byte[] Replay = TypedCall.ToPayload(TopicMessage.Replay, default);
+
+    private readonly TopicKey? _key = TopicKey.Parse(text);
+    private readonly RecentEvents.Feed _feed = store.Topics.Recent.NewFeed();
+    private volatile bool _hasSubscribers;
+
+    /// <inheritdoc/>
+    public ServiceClass? Class => null;
+
+    /// <inheritdoc/>
+    public bool IsTrusted => true;
+
+    /// <inheritdoc/>
+    public bool MayForget => !_hasSubscribers;
+
+    /// <inheritdoc/>
+    public bool IsReadOnly(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
+
+    /// <inheritdoc/>
+    public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation)
+    {
+        if (_key is not { } key
+            || !TypedCall.TryRead(request.Payload.Span, out var name, out _, out var arguments)
+            || TopicMessage.Read(request.Payload[^arguments.Length..]) is not { } message)
+        {
+            return new(Malformed);
+        }
+
+        var isReadOnly = IsReadOnly(request.Payload.Span);
+        var access = state!.Begin(isReadOnly);
+        try
+        {
+            var kept = (IState<TopicState>)access;
+            if (isReadOnly)
+            {
+                var maxWait = request.Payload.Span.StartsWith(Listen) ? request.TimeLeft / 2 : TimeSpan.Zero;
+                return ListenAsync(message, kept.Value, maxWait, cancellation);
+            }
+
+            var (before, outbox) = (kept.Value, (IKeyOutbox)state);
+            var sent = new List<OutgoingMessage>();
+            if (Step(key, Encoding.UTF8.GetString(name), message, Begin(key, before, message), sent) is not { } after)
+            {
+                return new(Malformed);
+            }
+
+            if (after.Number == 0 && !after.HasSubscribers())
+            {
+                kept.Clear();
+            }
+            else if (!ReferenceEquals(after, before))
+            {
+                kept.Value = after;
+            }
+
+            access.Commit();
+            _hasSubscribers = after.HasSubscribers();
+            outbox.Send(MessageTrace.AddCurrent([.. sent]));
+            if (after.Number > before.Number)
+            {
+                outbox.AfterCommit(() => Announce(key, after, message.Value));
+            }
+
+            return new(Reply.Empty);
+        }
+        catch (IncompatibleStateException fault)
+        {
+            return new(fault.Answer);
+        }
+        finally
+        {
+            access.End();
+        }
+    }
+
+    /// <summary>Sends the nodes that listen to the key's next owner.</summary>
+    public Task StopAsync(Deactivate order)
+    {
+        _feed.Close();
+        return Task.CompletedTask;
+    }
+
+    private static Reply Malformed => Reply.Malformed(ErrorText.Join(
+        "bad-arguments", $"'{TopicKey.Service}' takes only what Mesh sends; publish by IEvents, and listen by IMesh or /v1/events."));
+
+    /// <summary>Returns the state that a message meets. A page forgets subscribers that its topic's key has lost.</summary>
+    private TopicState Begin(in TopicKey key, TopicState state, in TopicMessage message) =>
+        key.Page.Length > 0 ? (state.Since == message.Since ? state : new() { Since = message.Since })
+        : state.Since == 0 ? state with { Since = Math.Max(1, store.Clock.GetUtcNow().ToUnixTimeMilliseconds()) }
+        : state;
+
+    /// <summary>Returns the state after a message, and adds what that sends; null if it is no message for this key.</summary>
+    private TopicState? Step(in TopicKey key, string method, in TopicMessage message, TopicState state, List<OutgoingMessage> sent)
+    {
+        switch (method, message)
+        {
+            case (TopicMessage.Publish, { Value.IsEmpty: false }) when key.Page.Length == 0:
+                state = state with { Number = state.Number + 1 };
+                FanOut(key, state, message with { Key = key.Key, Number = state.Number, Since = state.Since }, sent);
+                return state;
+            case (TopicMessage.Forward, { Value.IsEmpty: false }) when key.Page.Length > 0:
+                FanOut(key, state, message, sent);
+                return state;
+            case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
+                when NameRules.IsService(service) && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
+                (state, var digit) = method == TopicMessage.Subscribe
+                    ? state.Subscribe($"{service}/{subscriber}", key.Page.Length)
+                    : state.Unsubscribe($"{service}/{subscriber}", key.Page.Length);
+                if (digit is { } next)
+                {
+                    sent.Add(new(key.Next(next).ToDurable(), method, (message with { Since = state.Since }).ToJson()));
+                }
+
+                return state;
+            default:
+                return null;
+        }
+    }
+
+    private void FanOut(TopicKey key, TopicState state, in TopicMessage message, List<OutgoingMessage> sent)
+    {
+        var byContract = store.Topics.Subscribers.ServicesOf(key.Topic);
+        var byRequest = state.Subscribers
+            .Select(subscriber => subscriber.Split('/', 2))
+            .Select(parts => new DurableKey(parts[0], parts[^1]))
+            .Where(subscriber => subscriber.Key != key.Key || !byContract.Contains(subscriber.Service));
+        var receivers = (key.Page.Length == 0 ? byContract : []).Select(service => new DurableKey(service, key.Key)).Concat(byRequest)
+            .GroupBy(subscriber => subscriber.Service)
+            .Where(service => !isDurable || store.MailboxFault(service.Key) is null) // it has no mailboxes any more
+            .SelectMany(service => service);
+        var (method, body) = (EventMethod.NameOf(key.Topic), message.ToJson());
+        sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
+        sent.AddRange(state.NextPages().Select(digit => new OutgoingMessage(key.Next(digit).ToDurable(), TopicMessage.Forward, body)));
+    }
+
+    private void Announce(in TopicKey key, TopicState state, ReadOnlyMemory<byte> value)
+    {
+        store.Topics.Counts.OnPublished(key.Topic);
+        _feed.Add(state.Since, new LiveEvent(state.Number, value));
+    }
+
+    private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)
+    {
+        // A listener that is ahead of the key knows another life of it: numbers have begun again, or the database has gone back.
+        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? state.Number, state.Number);
+        var page = await _feed.ReadAsync(state.Since, from, from == asked.Number ? maxWait : TimeSpan.Zero, cancellation)
+            .ConfigureAwait(false);
+        return page is null
+            ? Reply.Rejected(Reason.Overloaded, $"{RecentEvents.MaxWaiting} keys of topics are listened to here, which is the most.")
+            : Reply.With(page.ToBytes(store.MaxPayloadBytes));
+    }
+}

@@ -15,6 +15,7 @@ using Mesh.Primitives;
 using Mesh.Remoting;
 using Mesh.Services;
 using Mesh.Transport;
+using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -137,7 +138,10 @@ public static class MeshHosting
             options.Node.Name,
             provider.GetRequiredService<INodeQueryClient>(),
             provider.GetRequiredService<ManagedNode>().History,
-            () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()),
+            () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()) with
+            {
+                Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeStore>().Topics),
+            },
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddMeshInspection();

@@ -8,6 +8,7 @@ internal static class MeshPalette
     public static Palette Create() => new("mesh", "Where requests go from this node, and why.",
     [
         ServicesCommand.Definition,
+        TopicsCommand.Definition,
         UpstreamsCommand.Definition,
         RingCommand.Definition,
         ExplainCommand.Definition,
@@ -20,6 +21,7 @@ internal static class MeshPalette
         CertsCommand.Definition,
         RouteCommand.Definition,
         CallCommand.Definition,
+        ListenCommand.Definition,
         PlanCommand.Definition,
         DrainCommand.Definition,
         VotersCommand.Definition,

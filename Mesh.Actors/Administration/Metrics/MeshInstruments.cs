@@ -22,6 +22,7 @@ internal sealed class MeshInstruments : IHostedService
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
         StateMeter.Create(meters.Create(MeshMeters.Services), store, backlog);
+        TopicMeter.Create(meters.Create(MeshMeters.Services), store.Topics.Counts);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);
         PeerMeter.Create(meters.Create(MeshMeters.Links), node.State);
         ClusterMeter.Create(meters.Create(MeshMeters.Cluster), node.State, node.StatusCounts);

@@ -29,4 +29,7 @@ internal sealed record ClusterSnapshot(
 {
     /// <summary>Incarnation of the node: event ids and snapshot numbers of two incarnations can't be compared.</summary>
     public string Start { get; init; } = string.Empty;
+
+    /// <summary>The topics that the node knows.</summary>
+    public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
 }

@@ -97,6 +97,7 @@ internal sealed class ClusterSnapshotBuilder
             _events.All())
         {
             Start = facts.Start,
+            Topics = facts.Topics,
         };
 
         NodeSnapshot NodeOf(MeshMember member)

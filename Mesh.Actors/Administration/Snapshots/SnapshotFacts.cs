@@ -32,6 +32,9 @@ internal sealed record SnapshotFacts(
     ImmutableArray<ServiceSnapshot> Services,
     ImmutableArray<Alarm> Alarms)
 {
+    /// <summary>The topics that it knows.</summary>
+    public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
+
     public static SnapshotFacts Of(ManagedNode node)
     {
         var (state, clock) = (node.State, node.Context.Clock);

@@ -12,6 +12,7 @@ internal static class StatePalette
         StateParkedCommand.Definition,
         StateRetryCommand.Definition,
         StateDropCommand.Definition,
+        StateUnsubscribeCommand.Definition,
         StateExportCommand.Definition,
         StateImportCommand.Definition,
         StateSchemaCommand.Definition,

@@ -170,6 +170,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
 
         var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, store.NodeName) : null;
+        span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : EventMethod.TopicOf(message.Method));
         var payload = TypedCall.ToPayload(message.Method, message.Body);
         _runsMethod = true;
         var fault = await run.CallAsync(service, changes, MailNames.Of(store, message), payload, store.MaxPayloadBytes)

@@ -7,30 +7,32 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The services that take events by their contracts, as the state of one key: <c>{"byContract":["orders/billing"]}</c>.</summary>
-internal static class StoredSubscriptions
+/// <summary>Which services take events, as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
+/// <param name="ByContract">Those whose keys get the events of the same key.</param>
+/// <param name="Retired">Those that an operator has unsubscribed: their keys get nothing, whatever they have asked for.</param>
+internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByContract, ImmutableHashSet<Subscription> Retired)
 {
-    private const string Member = "byContract";
+    public static StoredSubscriptions None { get; } = new([], []);
 
     /// <summary>No node serves it, since it is no key of a topic. Whoever changes it claims it first.</summary>
-    public static DurableKey Key { get; } = new(TopicKey.Service, "subscribers");
+    private static DurableKey Key { get; } = new(TopicKey.Service, "subscribers");
 
     /// <summary>Changes what is stored, and returns that. Nothing is written if the change leaves it as it is.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public static async Task<ImmutableHashSet<Subscription>> ChangeAsync(
-        StateStore store, Func<ImmutableHashSet<Subscription>, ImmutableHashSet<Subscription>> change, CancellationToken giveUp)
+    public static async Task<StoredSubscriptions> ChangeAsync(
+        StateStore store, Func<StoredSubscriptions, StoredSubscriptions> change, CancellationToken giveUp)
     {
         while (true)
         {
             var stored = Read((await store.ReadAsync(Key, giveUp).ConfigureAwait(false)).State);
-            if (change(stored).SetEquals(stored))
+            if (change(stored).ToJson().SequenceEqual(stored.ToJson()))
             {
                 return stored;
             }
 
             var claimed = await store.ClaimAsync(Key, giveUp).ConfigureAwait(false);
             var changed = change(Read(claimed.Stored.State));
-            var commit = new KeyCommit { Before = new(Key, claimed.Claim, claimed.Stored.Version), State = Write(changed) };
+            var commit = new KeyCommit { Before = new(Key, claimed.Claim, claimed.Stored.Version), State = changed.ToJson() };
             var result = await store.CommitAsync(commit, giveUp).ConfigureAwait(false);
             if (result.Outcome != CommitOutcome.ClaimLost) // otherwise another node changes it at this moment
             {
@@ -41,20 +43,25 @@ internal static class StoredSubscriptions
         }
     }
 
-    /// <summary>What is no subscription is left out: people can edit stored state, and nodes store their own again.</summary>
-    private static ImmutableHashSet<Subscription> Read(byte[]? json) =>
-        json is not null && JsonNode.Parse(json) is JsonObject stored && stored[Member] is JsonArray entries
-            ?
-            [
-                .. entries.Where(entry => entry?.GetValueKind() == JsonValueKind.String)
-                    .Select(entry => entry!.GetValue<string>().Split('/'))
-                    .Where(parts => parts.Length == 2 && parts.All(NameRules.IsService))
-                    .Select(parts => new Subscription(parts[0], parts[1])),
-            ]
-            : [];
+    /// <summary>Adds the subscriptions of a node that runs.</summary>
+    public StoredSubscriptions With(ImmutableArray<Subscription> own) => new(
+        ByContract.Union(own.Where(one => !one.ByRequest)), Retired.Except(own.Select(one => one with { ByRequest = false })));
 
-    private static byte[] Write(ImmutableHashSet<Subscription> all) => Encoding.UTF8.GetBytes(new JsonObject
-    {
-        [Member] = new JsonArray([.. all.Select(one => $"{one.Topic}/{one.Service}").Order(StringComparer.Ordinal).Select(one => (JsonNode)one)]),
-    }.ToJsonString());
+    private static StoredSubscriptions Read(byte[]? json) =>
+        json is not null && JsonNode.Parse(json) is JsonObject stored ? new(SetOf(stored["byContract"]), SetOf(stored["retired"])) : None;
+
+    /// <summary>What is no subscription is left out: people can edit stored state, and nodes store their own again.</summary>
+    private static ImmutableHashSet<Subscription> SetOf(JsonNode? entries) =>
+    [
+        .. (entries as JsonArray ?? []).Where(entry => entry?.GetValueKind() == JsonValueKind.String)
+            .Select(entry => entry!.GetValue<string>().Split('/'))
+            .Where(parts => parts.Length == 2 && parts.All(NameRules.IsService))
+            .Select(parts => new Subscription(parts[0], parts[1])),
+    ];
+
+    private static JsonArray ArrayOf(ImmutableHashSet<Subscription> all) =>
+        new([.. all.Select(one => $"{one.Topic}/{one.Service}").Order(StringComparer.Ordinal).Select(one => (JsonNode)one)]);
+
+    private byte[] ToJson() =>
+        Encoding.UTF8.GetBytes(new JsonObject { ["byContract"] = ArrayOf(ByContract), ["retired"] = ArrayOf(Retired) }.ToJsonString());
 }

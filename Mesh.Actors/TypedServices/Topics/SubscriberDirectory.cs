@@ -19,7 +19,7 @@ internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, F
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<Subscription, TimeSpan> _seenAt = new();
-    private volatile ImmutableHashSet<Subscription> _stored = [];
+    private volatile StoredSubscriptions _stored = StoredSubscriptions.None;
     private volatile Known? _known;
 
     /// <summary>All subscriptions of services: those of members, and those that are stored.</summary>
@@ -30,7 +30,9 @@ internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, F
         get
         {
             var (members, stored) = (view(), _stored);
-            return _known is { } known && ReferenceEquals(known.View, members) && known.Stored == stored ? known : _known = See(members, stored);
+            return _known is { } known && ReferenceEquals(known.View, members) && ReferenceEquals(known.Stored, stored)
+                ? known
+                : _known = See(members, stored);
         }
     }
 
@@ -53,21 +55,14 @@ internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, F
         WorkPool.Queue(static start => _ = start.Self.RunAsync(start.own, start.stop), (Self: this, own, stop), preferLocal: false);
     }
 
-    /// <summary>Removes the stored subscription of a service that is gone. Returns whether there was one.</summary>
+    /// <summary>Whether an operator has unsubscribed a service, and it is not back.</summary>
+    public bool IsRetired(string topic, string service) =>
+        _stored.Retired.Contains(new(topic, service)) && !All.Contains(new(topic, service)) && !All.Contains(new(topic, service, true));
+
+    /// <summary>Unsubscribes a service that is gone.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task<bool> ForgetAsync(string topic, string service, CancellationToken giveUp)
-    {
-        var (gone, wasThere) = (new Subscription(topic, service), false);
-        _stored = await StoredSubscriptions.ChangeAsync(
-            store.Store,
-            stored =>
-            {
-                wasThere |= stored.Contains(gone);
-                return stored.Remove(gone);
-            },
-            giveUp).ConfigureAwait(false);
-        return wasThere;
-    }
+    public async Task RetireAsync(Subscription gone, CancellationToken giveUp) => _stored = await StoredSubscriptions.ChangeAsync(
+        store.Store, stored => new(stored.ByContract.Remove(gone), stored.Retired.Add(gone)), giveUp).ConfigureAwait(false);
 
     private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stop)
     {
@@ -86,7 +81,7 @@ internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, F
             _known = See(view(), _stored);
             _stored = await StoredSubscriptions.ChangeAsync(
                 store.Store,
-                stored => stored.Except(stored.Where(HasEnded)).Union(own.Where(one => !one.ByRequest)),
+                stored => (stored with { ByContract = stored.ByContract.Except(stored.ByContract.Where(HasEnded)) }).With(own),
                 giveUp).ConfigureAwait(false);
             return true;
         }
@@ -103,24 +98,25 @@ internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, F
 
     private bool HasEnded(Subscription stored) => clock.Monotonic() - _seenAt.GetOrAdd(stored, clock.Monotonic()) >= Lasts;
 
-    private Known See(MeshView members, ImmutableHashSet<Subscription> stored)
+    private Known See(MeshView members, StoredSubscriptions stored)
     {
         var present = Subscription.Of(members).ToImmutableHashSet();
 
         // Nobody knows what a service without nodes will be when it is back.
-        foreach (var one in present.Concat(stored.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)))))
+        var away = stored.ByContract.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)));
+        foreach (var one in present.Concat(away))
         {
             _seenAt[one] = clock.Monotonic();
         }
 
-        var all = present.Union(stored);
+        var all = present.Union(stored.ByContract);
         return new(members, stored, all, all.Where(one => !one.ByRequest).GroupBy(one => one.Topic, one => one.Service)
             .ToImmutableDictionary(topic => topic.Key, topic => topic.Order(StringComparer.Ordinal).ToImmutableArray()));
     }
 
     private sealed record Known(
         MeshView View,
-        ImmutableHashSet<Subscription> Stored,
+        StoredSubscriptions Stored,
         ImmutableHashSet<Subscription> All,
         ImmutableDictionary<string, ImmutableArray<string>> ByContract);
 }

@@ -19,6 +19,7 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
     private readonly TopicKey? _key = TopicKey.Parse(text);
     private readonly RecentEvents.Feed _feed = store.Topics.Recent.NewFeed();
     private volatile bool _hasSubscribers;
+    private long _announced = long.MaxValue; // the number of the last event that has reached the feed, once this node has numbered one
 
     /// <inheritdoc/>
     public ServiceClass? Class => null;
@@ -69,6 +70,7 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
                 kept.Value = after;
             }
 
+            Interlocked.CompareExchange(ref _announced, before.Number, long.MaxValue);
             access.Commit();
             _hasSubscribers = after.HasSubscribers();
             outbox.Send(MessageTrace.AddCurrent([.. sent]));
@@ -142,7 +144,8 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
             .Where(subscriber => subscriber.Key != key.Key || !byContract.Contains(subscriber.Service));
         var receivers = (key.Page.Length == 0 ? byContract : []).Select(service => new DurableKey(service, key.Key)).Concat(byRequest)
             .GroupBy(subscriber => subscriber.Service)
-            .Where(service => !isDurable || store.MailboxFault(service.Key) is null) // it has no mailboxes any more
+            .Where(service => !isDurable || store.MailboxFault(service.Key) is null) // otherwise it has no mailboxes any more
+            .Where(service => !store.Topics.Subscribers.IsRetired(key.Topic, service.Key))
             .SelectMany(service => service);
         var (method, body) = (EventMethod.NameOf(key.Topic), message.ToJson());
         sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
@@ -153,12 +156,14 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
     {
         store.Topics.Counts.OnPublished(key.Topic);
         _feed.Add(state.Since, new LiveEvent(state.Number, value));
+        Volatile.Write(ref _announced, state.Number);
     }
 
     private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)
     {
         // A listener that is ahead of the key knows another life of it: numbers have begun again, or the database has gone back.
-        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? state.Number, state.Number);
+        // One that begins does so before events that are committed and not in the feed yet: it could not fetch them afterwards.
+        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? Volatile.Read(ref _announced), state.Number);
         var page = await _feed.ReadAsync(state.Since, from, from == asked.Number ? maxWait : TimeSpan.Zero, cancellation)
             .ConfigureAwait(false);
         return page is null

@@ -34,6 +34,9 @@ public sealed record PageModel(
     ImmutableArray<HappeningRow> Happenings,
     string Service)
 {
+    /// <summary>The rows of the table of topics.</summary>
+    public ImmutableArray<TopicRow> Topics { get; init; } = [];
+
     internal static PageModel Of(ClusterSnapshot snapshot, PageQuery query, RingMemory memory)
     {
         var service = ServiceOf(snapshot, query.Service);
@@ -53,7 +56,10 @@ public sealed record PageModel(
             ServiceRow.Of(snapshot),
             [TrafficCharts.Rates(snapshot.Traffic), TrafficCharts.Times(snapshot.Traffic)],
             HappeningRow.Of(snapshot),
-            service?.Name ?? "");
+            service?.Name ?? "")
+        {
+            Topics = TopicRow.Of(snapshot),
+        };
     }
 
     /// <summary>Returns the requested service, or else the busiest one.</summary>

@@ -6,7 +6,7 @@ using Mesh.TypedServices;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>Those who use the bank. They repeat a request with its id until they have an answer, and sometimes once more.</summary>
-internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<string> keys)
+internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<string> keys) : ICallers
 {
     private static readonly TimeSpan[] Deadlines = [.. new[] { 0.2, 0.5, 2 }.Select(TimeSpan.FromSeconds)];
 
@@ -35,7 +35,6 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         }
     }
 
-    /// <summary>Sends so many requests at the same time.</summary>
     public void SendAtOnce(int count)
     {
         for (; count > 0; count--)
@@ -44,7 +43,6 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         }
     }
 
-    /// <summary>Called when the database has forgotten what happened since a time.</summary>
     public void ForgetSince(TimeSpan time)
     {
         foreach (var request in Requests.Where(request => !(request.AcknowledgedAt < time)))

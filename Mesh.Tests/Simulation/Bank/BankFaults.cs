@@ -1,7 +1,7 @@
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>Draws the faults of one run, and causes them.</summary>
-internal sealed class BankFaults(World world, KeyOwners owners, StoreServer server, BankCallers callers, Func<string, BankNode> start)
+internal sealed class BankFaults(World world, KeyOwners owners, StoreServer server, ICallers callers, Func<string, BankNode> start)
 {
     private static readonly TimeSpan SilentAfter = TimeSpan.FromSeconds(1);
 
@@ -12,6 +12,9 @@ internal sealed class BankFaults(World world, KeyOwners owners, StoreServer serv
 
     /// <summary>Whether the database fails over once, and nothing else happens.</summary>
     public bool IsFailover { get; init; }
+
+    /// <summary>Whether the database keeps all that it has committed.</summary>
+    public bool ForgetsNothing { get; init; }
 
     /// <summary>Plans some faults that begin within this time, and may overlap.</summary>
     public void Draw(TimeSpan from, TimeSpan to)
@@ -34,7 +37,7 @@ internal sealed class BankFaults(World world, KeyOwners owners, StoreServer serv
         var lasts = Heal(_random.SecondsByScale(0.05, 5));
         var node = _random.Pick(owners.Live);
         var key = _random.Pick([.. owners.Keys]);
-        switch (_random.Next(14))
+        switch (_random.Next(ForgetsNothing ? 13 : 14))
         {
             case 0 or 1:
                 Kill(node, lasts);

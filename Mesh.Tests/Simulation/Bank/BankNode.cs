@@ -7,7 +7,6 @@ using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Simulation.Bank;
 
@@ -22,7 +21,7 @@ internal sealed class BankNode : WorldProcess
     private static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(50);
     private static readonly MeshOptions Options = TestOptions.Of();
 
-    private readonly KeyHolders _holders;
+    private readonly List<KeyHolders> _holders = [];
     private readonly ServiceHosts _services;
     private readonly HashSet<string> _keys = []; // that this node was told to serve
     private readonly World _world;
@@ -34,7 +33,15 @@ internal sealed class BankNode : WorldProcess
     /// <param name="safeguards">Which guards are on.</param>
     /// <param name="view">Returns the members of the cluster.</param>
     /// <param name="look">Tells a key of its mail.</param>
-    public BankNode(World world, MeshMember member, StoreServer server, Safeguards safeguards, Func<MeshView> view, Func<BankNode, DurableKey, Task> look)
+    /// <param name="services">What it offers; null for the accounts.</param>
+    public BankNode(
+        World world,
+        MeshMember member,
+        StoreServer server,
+        Safeguards safeguards,
+        Func<MeshView> view,
+        Func<BankNode, DurableKey, Task> look,
+        IReadOnlyList<StoredService>? services = null)
         : base(world)
     {
         (_world, Member) = (world, member);
@@ -52,26 +59,30 @@ internal sealed class BankNode : WorldProcess
         store.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
 
         var running = new RunningRequests(Clock, TimeSpan.FromMinutes(1));
-        var definition = Options.ServiceDefaults with
+        var hosts = new List<KeyedHost>();
+        foreach (var service in services ?? [Accounts])
         {
-            Name = Service,
-            Type = typeof(StatefulService<IAccount, AccountService, Account>),
-            IsDurable = true,
-            Affinity = Affinity.Preferred, // the world decides who has a key, and may give it to two
-        };
-        var host = new KeyedHost(definition, MaxPayloadBytes, Clock, running) { Node = member.Name, Log = context.ThrottledLog };
-        host.Owner = _holders = new KeyHolders(
-            host,
-            key => new GuardedKey(
-                new DurableKeyHandler<Account>(Accounts, store, new DurableKey(Service, key.Key), new LeasedKey(this, host, key, key.Key), key.Work),
-                () => Serves(key.Key)));
-        _services = new ServiceHosts([host], running, new Deduplicator(Clock, Options.Dedup, running));
-        Schedule(TimeSpan.Zero, new MailSweep(store, context, [Service], view, tell).Start);
+            var definition = Options.ServiceDefaults with
+            {
+                Name = service.Name,
+                Type = service.Host,
+                IsDurable = true,
+                Affinity = Affinity.Preferred, // the world decides who has a key, and may give it to two
+            };
+            var host = new KeyedHost(definition, MaxPayloadBytes, Clock, running) { Node = member.Name, Log = context.ThrottledLog };
+            _holders.Add(new KeyHolders(
+                host, key => new GuardedKey(service.Create(store, key, new LeasedKey(this, host, key, key.Key)), () => Serves(key.Key))));
+            host.Owner = _holders[^1];
+            hosts.Add(host);
+        }
+
+        _services = new ServiceHosts(hosts, running, new Deduplicator(Clock, Options.Dedup, running));
+        Schedule(TimeSpan.Zero, new MailSweep(store, context, member.Services, view, tell).Start);
         Schedule(SweepInterval, Sweep);
     }
 
-    /// <summary>The accounts' service. Its own clock is for streams, and calls of other services.</summary>
-    public static TypedService Accounts { get; } = NewService();
+    /// <summary>The accounts' service.</summary>
+    public static StoredService Accounts { get; } = StoredService.Of<IAccount, AccountService, Account>();
 
     /// <summary>The node as a member of the cluster.</summary>
     public MeshMember Member { get; }
@@ -80,12 +91,13 @@ internal sealed class BankNode : WorldProcess
 
     public VirtualClock Clock { get; }
 
-    /// <summary>Makes a member that offers the bank's service.</summary>
-    public static MeshMember NewMember(string name, int incarnation) => Members.Of(name, incarnation) with
-    {
-        Services = [Service],
-        Roles = [NodeRoles.DurablePrefix + Service, NodeRoles.MailPrefix + Service, $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
-    };
+    /// <summary>Makes a member that offers some services; null for the accounts.</summary>
+    public static MeshMember NewMember(string name, int incarnation, IReadOnlyList<StoredService>? services = null) =>
+        Members.Of(name, incarnation) with
+        {
+            Services = [.. (services ?? [Accounts]).Select(service => service.Name)],
+            Roles = [.. (services ?? [Accounts]).SelectMany(service => service.Roles), $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
+        };
 
     /// <summary>Until when the node may serve its keys.</summary>
     public TimeSpan LeaseEnd { get; private set; }
@@ -105,17 +117,18 @@ internal sealed class BankNode : WorldProcess
     }
 
     /// <summary>Lets the node serve a key no longer. Completes when it has stopped.</summary>
-    public Task LoseAsync(string key) => _keys.Remove(key) ? _holders.StopAsync(key) : Task.CompletedTask;
+    public Task LoseAsync(string key) =>
+        _keys.Remove(key) ? Task.WhenAll(_holders.Select(holders => holders.StopAsync(key))) : Task.CompletedTask;
 
     /// <summary>Stops the keys that have nothing to do. The next request loads them again.</summary>
-    public void StopIdle() => _holders.StopIdle();
+    public void StopIdle() => _holders.ForEach(holders => holders.StopIdle());
 
     /// <summary>Takes a request from the network.</summary>
     /// <param name="letter">The request.</param>
     /// <param name="sink">Receives the answer.</param>
     public void Accept(Letter letter, IReplySink sink)
     {
-        var request = new IncomingRequest(0, sink, Service, letter.Key, letter.Payload, Clock.Monotonic() + letter.Deadline)
+        var request = new IncomingRequest(0, sink, letter.Service, letter.Key, letter.Payload, Clock.Monotonic() + letter.Deadline)
         {
             RequestId = letter.Id,
             MayHaveRun = letter.MayHaveRun,
@@ -128,14 +141,6 @@ internal sealed class BankNode : WorldProcess
         {
             request.Answer(AttemptReply.Rejected(Reason.Moved, "another node serves it."));
         }
-    }
-
-    private static TypedService NewService()
-    {
-        var service = ServiceClass.Read(typeof(IAccount), typeof(AccountService)).Class!;
-        var provider = new ServiceCollection().AddScoped<RequestScope>().BuildServiceProvider();
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // this service makes no calls
-        return new(service, new ServiceInstances(service, provider, client, TimeProvider.System), MaxPayloadBytes, TimeProvider.System);
     }
 
     private bool Serves(string key) => _world.Now < LeaseEnd && _keys.Contains(key);

@@ -182,7 +182,8 @@ internal sealed class KeyOwners
     {
         _silent = silent;
         ImmutableArray<MeshMember> members = [.. _nodes.Values.Select(node => node.Member with { Reachable = !silent.Contains(node.Name) })];
-        var service = new ServiceView("account", NoRing, 1, members);
-        View = MeshView.Empty with { Members = members, Services = new Dictionary<string, ServiceView> { [service.Name] = service }.ToFrozenDictionary() };
+        var services = members.SelectMany(member => member.Services).Distinct()
+            .ToFrozenDictionary(name => name, name => new ServiceView(name, NoRing, 1, members));
+        View = MeshView.Empty with { Members = members, Services = services };
     }
 }

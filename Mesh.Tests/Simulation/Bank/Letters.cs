@@ -8,7 +8,11 @@ namespace Mesh.Tests.Simulation.Bank;
 /// <param name="Id">The same for all attempts; null for none.</param>
 /// <param name="MayHaveRun">Whether an earlier attempt may have run.</param>
 /// <param name="Deadline">How long its sender waits.</param>
-internal sealed record Letter(string Key, ReadOnlyMemory<byte> Payload, string? Id, bool MayHaveRun, TimeSpan Deadline);
+internal sealed record Letter(string Key, ReadOnlyMemory<byte> Payload, string? Id, bool MayHaveRun, TimeSpan Deadline)
+{
+    /// <summary>The key's service. No two services have a key of the same name.</summary>
+    public string Service { get; init; } = BankNode.Service;
+}
 
 /// <summary>The network, which may deliver late: a request that its sender has given up can still arrive.</summary>
 internal sealed class Letters(World world, KeyOwners owners)

@@ -27,7 +27,7 @@ internal sealed class SimAccounts
         _host.Owner = _holders = new KeyHolders(
             _host,
             key => new DurableKeyHandler<Account>(
-                BankNode.Accounts, store, new DurableKey(BankNode.Service, key.Key), new ServedKey(_host, key), key.Work));
+                BankNode.Accounts.Typed!, store, new DurableKey(BankNode.Service, key.Key), new ServedKey(_host, key), key.Work));
         process.Schedule(Interval, Look);
     }
 

@@ -17,12 +17,15 @@ internal sealed class LedgerNodes : IAsyncDisposable
     /// <summary>The address of each node for pbm.</summary>
     public string[] Addresses => [.. _ports.Values.Select(port => $"127.0.0.1:{port}")];
 
-    public static async Task<LedgerNodes> StartAsync(int nodes, string hocon)
+    /// <summary>Those of the first node.</summary>
+    public IServiceProvider Services => _cluster[0].Services;
+
+    public static async Task<LedgerNodes> StartAsync(int nodes, string hocon, Action<MeshBuilder>? addServices = null)
     {
         var ports = Enumerable.Range(1, nodes).ToDictionary(number => $"node{number}", _ => Ports.Free());
         return new(ports, await TestCluster.StartAsync(
             nodes,
-            mesh => mesh.AddService<ILedger, LedgerService>(),
+            addServices ?? (mesh => mesh.AddService<ILedger, LedgerService>()),
             hocon,
             (config, services) => TestNode.Build(ConfigurationFactory.ParseString(PortOf(config)).WithFallback(config), services)));
 

@@ -141,6 +141,8 @@ public sealed class MetricsTableTests : IAsyncLifetime
         {
             using var stored = await PostAsync($"v1/services/vault/{key}/add", """{"number":1}""");
             stored.EnsureSuccessStatusCode();
+            using var published = await PostAsync($"v1/services/bell/{key}/ring", """{"tune":"ding"}""");
+            published.EnsureSuccessStatusCode();
         }
 
         GC.Collect();

@@ -86,7 +86,10 @@ internal sealed class NodePair : IAsyncDisposable
             akka.cluster { gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 50ms }
             {{hocon}}
             """));
-        var host = new NodeHost(plan, NodeCustomization.None with { AddServices = mesh => mesh.AddService<IVault, Vault>() });
+        var host = new NodeHost(plan, NodeCustomization.None with
+        {
+            AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>(),
+        });
         _hosts.Add(host);
         await host.StartAsync();
         _factories.Add(host.Services.GetRequiredService<IMeterFactory>());

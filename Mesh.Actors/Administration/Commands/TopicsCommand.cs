@@ -1,0 +1,56 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Mesh.Inspection;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Administration;
+
+/// <summary><c>mesh topics</c>: the topics of the cluster, and the services that take their events.</summary>
+internal static class TopicsCommand
+{
+    private static readonly ImmutableArray<OutputColumn> Columns =
+    [
+        new("TOPIC"), new("BY CONTRACT"), new("BY REQUEST"), new("EVENTS", true), new("LISTENERS", true), new("CUT OFF", true),
+    ];
+
+    public static CommandDefinition Definition { get; } = new(
+        "topics",
+        "Topics, the services that take their events, and this node's events and listeners.",
+        [],
+        Run)
+    { Role = PbmRole.Viewer };
+
+    private static IAsyncEnumerable<Output> Run(CommandContext context)
+    {
+        var node = context.Services.GetRequiredService<IMeshState>().NodeName;
+        var topics = context.Services.GetService<NodeStore>() is { } store ? TopicSnapshot.Of(store.Topics) : [];
+        return Output.Only(
+            new JsonObject { ["node"] = node, ["topics"] = new JsonArray([.. topics.Select(DocumentOf)]) },
+            topics.IsEmpty
+                ? [Output.LineOf($"No service takes events, and {node} has had none.")]
+                : [.. Output.Table(Columns, topics.Select(RowOf)), Output.LineOf(""), Output.LineOf($"The numbers are those of {node}.")]);
+    }
+
+    private static JsonNode DocumentOf(TopicSnapshot topic) => new JsonObject
+    {
+        ["name"] = topic.Name,
+        ["byContract"] = new JsonArray([.. topic.ByContract.Select(name => (JsonNode)name)]),
+        ["byRequest"] = new JsonArray([.. topic.ByRequest.Select(name => (JsonNode)name)]),
+        ["events"] = topic.Here.Events,
+        ["listeners"] = topic.Here.Listeners,
+        ["cutOff"] = topic.Here.CutOff,
+    };
+
+    private static ImmutableArray<OutputSpan> RowOf(TopicSnapshot topic) =>
+    [
+        new(topic.Name, Tone.Strong),
+        Names(topic.ByContract),
+        Names(topic.ByRequest),
+        $"{topic.Here.Events}",
+        $"{topic.Here.Listeners}",
+        $"{topic.Here.CutOff}",
+    ];
+
+    private static string Names(ImmutableArray<string> services) => services.IsEmpty ? "-" : string.Join(", ", services);
+}

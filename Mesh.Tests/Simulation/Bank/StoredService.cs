@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Mesh.Configuration;
+using Mesh.Services;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Tests.Simulation.Bank;
+
+/// <summary>A service of simulated nodes whose state is in their store.</summary>
+/// <param name="Name">Its name.</param>
+/// <param name="Host">The class that hosts it.</param>
+/// <param name="Create">Makes what runs the requests of a key.</param>
+internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Activation, ServedKey, IKeyHandler> Create)
+{
+    /// <summary>The service that runs topics.</summary>
+    public static StoredService Topics { get; } = new(
+        TopicKey.Service, typeof(TopicService), (store, key, served) => new TopicService(store, isDurable: true).Create(key, served, null!));
+
+    /// <summary>Its own clock is for streams and calls of other services, which it has none of.</summary>
+    public TypedService? Typed { get; private init; }
+
+    /// <summary>What the roles of its nodes say of it.</summary>
+    public ImmutableArray<string> Roles =>
+    [
+        NodeRoles.DurablePrefix + Name,
+        NodeRoles.MailPrefix + Name,
+        .. Typed is null ? [] : Subscription.Of(Typed.Contract).Select(subscription => subscription.ToRole()),
+    ];
+
+    public static StoredService Of<TContract, TService, TState>()
+        where TState : class, new()
+    {
+        var service = ServiceClass.Read(typeof(TContract), typeof(TService)).Class!;
+        var provider = new ServiceCollection().AddScoped<RequestScope>().BuildServiceProvider();
+        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
+        var typed = new TypedService(
+            service, new ServiceInstances(service, provider, client, TimeProvider.System), BankNode.MaxPayloadBytes, TimeProvider.System);
+        return new(service.Contract.Name, service.HostType, (store, key, served) => StatefulKeys.Create<TState>(typed, store, true, key, served))
+        {
+            Typed = typed,
+        };
+    }
+}

@@ -1,0 +1,42 @@
+using Mesh.Primitives;
+using Mesh.Storage;
+using Xunit.Abstractions;
+
+namespace Mesh.Tests.Simulation.Topics;
+
+/// <summary>Simulates topics in virtual time, each with the faults that its seed draws.</summary>
+public sealed class TopicTests(ITestOutputHelper output)
+{
+    private const int Many = 1_000;
+    private const int Few = 10;
+    private const ulong Enough = 300; // the first one that breaks ends the search
+
+    [Fact]
+    public void AThousandSubscribersGetEachEventOnceAndInOrder() =>
+        SeedRange.FromEnvironment(usually: 1).Check(seed => NewsRun.Run(seed, Many), output);
+
+    [Fact]
+    public void SoDoAFewWhateverTheSeed() => SeedRange.FromEnvironment(usually: 40).Check(seed => NewsRun.Run(seed, Few), output);
+
+    /// <summary>With few subscribers, or with many if <c>MESH_SIMULATION_MANY</c> is set.</summary>
+    [Fact]
+    public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(
+        seed => NewsRun.Run(seed, Environment.GetEnvironmentVariable("MESH_SIMULATION_MANY") is null ? Few : Many, traced: true), output);
+
+    [Fact]
+    public void TheSameSeedGivesTheSameRun() => Assert.Equal(NewsRun.Run(7, Few, traced: true).Log, NewsRun.Run(7, Few, traced: true).Log);
+
+    [Fact]
+    public void WithoutOrderEventsOvertakeEachOther() => AssertBreaks(StoreSafeguards.All with { Order = false }, "out of order");
+
+    [Fact]
+    public void WithoutOneTransactionEventsAreLostOrComeTwice() => AssertBreaks(StoreSafeguards.All with { OneTransaction = false }, "not once");
+
+    [Fact]
+    public void WithoutStoredRepliesARepeatedRequestPublishesTwice() => AssertBreaks(StoreSafeguards.All with { Replies = false }, "not once");
+
+    private static void AssertBreaks(StoreSafeguards safeguards, string promise) => Assert.Contains(
+        new SeedRange(1, Enough).All,
+        seed => NewsRun.Run(seed, Few, Safeguards.All with { Store = safeguards }).Broken
+            .Any(broken => broken.StartsWith(promise, StringComparison.Ordinal)));
+}

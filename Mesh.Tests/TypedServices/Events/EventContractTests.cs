@@ -1,0 +1,93 @@
+using System.Text.Json.Serialization;
+using Mesh.TypedServices;
+
+namespace Mesh.Tests.TypedServices.Events;
+
+public sealed class EventContractTests
+{
+    [Theory]
+    [InlineData(typeof(HTTPCallEnded), "http-call-ended")]
+    [InlineData(typeof(Cat), "pet")]
+    [InlineData(typeof(Renamed), "orders")]
+    public void ATypeNamesItsTopic(Type events, string topic) => Assert.Equal(topic, Topic.Read(events, ContractJson.Options).Topic!.Name);
+
+    [Theory]
+    [InlineData(typeof(string), "a record of your own")]
+    [InlineData(typeof(List<Cat>), "a record of your own")]
+    [InlineData(typeof(Misnamed), "\"Orders\"")]
+    [InlineData(typeof(Lossy), "can't be published")]
+    public void OthersAreRefused(Type events, string why) =>
+        Assert.Contains(why, Topic.Read(events, ContractJson.Options).Fault, StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("IWrong.Reading: ", "[ReadOnly]")]
+    [InlineData("IWrong.Two: ", "one Renamed or one MeshEvent<Renamed> is wanted")]
+    [InlineData("IWrong.Other: ", "takes (String)")]
+    [InlineData("IWrong.Derived: ", "Pet is wanted")]
+    [InlineData("IWrong.Both: ", "a method for each type")]
+    [InlineData("IWrong.First and IWrong.Second: ", "one method is wanted")]
+    public void AMethodThatCannotTakeEventsIsNamed(string method, string why) => Assert.Contains(
+        why,
+        Assert.Single(ServiceContract.Of(typeof(IWrong)).Faults, fault => fault.StartsWith(method, StringComparison.Ordinal)),
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void TheAttributeBelongsToTheContract() => Assert.Contains(
+        "it is wanted on the method of IRight",
+        Assert.Single(ServiceClass.Read(typeof(IRight), typeof(Misplaced)).Faults),
+        StringComparison.Ordinal);
+
+    public sealed record HTTPCallEnded(int Status);
+
+    [JsonDerivedType(typeof(Cat), "cat")]
+    public abstract record Pet;
+
+    public sealed record Cat(string Name) : Pet;
+
+    [MeshTopic("orders")]
+    public sealed record Renamed(int Count);
+
+    [MeshTopic("Orders")]
+    public sealed record Misnamed(int Count);
+
+    public sealed record Lossy(object Anything);
+
+    [MeshService("wrong")]
+    public interface IWrong
+    {
+        [On<Renamed>]
+        [ReadOnly]
+        ValueTask Reading(Renamed order);
+
+        [On<Renamed>]
+        ValueTask Two(Renamed order, int count);
+
+        [On<Renamed>]
+        ValueTask Other(string order);
+
+        [On<Cat>]
+        ValueTask Derived(Cat cat);
+
+        [On<Renamed>]
+        [On<Pet>]
+        ValueTask Both(Pet pet);
+
+        [On<Pet>]
+        ValueTask First(Pet pet);
+
+        [On<Pet>(ByRequest = true)]
+        ValueTask Second(MeshEvent<Pet> pet);
+    }
+
+    [MeshService("right")]
+    public interface IRight
+    {
+        ValueTask Take(Renamed order);
+    }
+
+    public sealed class Misplaced : IRight
+    {
+        [On<Renamed>]
+        public ValueTask Take(Renamed order) => default;
+    }
+}

@@ -1,0 +1,95 @@
+using System.Threading.Channels;
+using Mesh.Storage;
+using Mesh.Telemetry;
+using Mesh.Tests.Support;
+using Mesh.TypedServices;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Mesh.Tests.TypedServices.Events;
+
+public sealed class MemoryMailTests
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+    private static readonly DurableKey Anna = new("reader", "anna");
+    private static readonly TopicKey News = new("news", "a~/b");
+
+    private readonly FakeTimeProvider _clock = new();
+    private readonly Channel<Sent> _sent = Channel.CreateUnbounded<Sent>();
+    private readonly MemoryMail _mail;
+
+    public MemoryMailTests() => _mail = new(Send, Patience, new NodeContext("node1", _clock, NullLogger.Instance), CancellationToken.None);
+
+    [Fact]
+    public async Task WhatMayHaveRunIsSentAgainWithItsIdAndWhatHasFailedWithAnother()
+    {
+        _mail.Add([new(Anna, "one", []), new(Anna, "two", [])]);
+
+        var ids = new[]
+        {
+            await AnswerAsync("one", Outcome.Unknown, Reason.ConnectionLost),
+            await AnswerAsync("one", Outcome.Rejected, Reason.Overloaded),
+            await AnswerAsync("one", Outcome.HandlerFailed, Reason.HandlerThrew),
+            await AnswerAsync("one", Outcome.Replied, Reason.None),
+            await AnswerAsync("two", Outcome.Replied, Reason.None),
+        };
+
+        Assert.Equal([0, 0, 0, 3, 4], ids.Select(id => Array.IndexOf(ids, id)));
+    }
+
+    [Fact]
+    public async Task AfterTenFailuresTheNextOneComes()
+    {
+        _mail.Add([new(Anna, "one", []), new(Anna, "two", [])]);
+        for (var tries = 0; tries < MailRules.MaxTries; tries++)
+        {
+            await AnswerAsync("one", Outcome.Refused, Reason.Unprocessable);
+        }
+
+        await AnswerAsync("two", Outcome.Replied, Reason.None);
+        await Eventually.Async(() => _mail.IsEmpty, () => "something waits", Patience);
+    }
+
+    [Fact]
+    public void AKeyIsHeldUpOnlyByWhatWaitsForLaterStages()
+    {
+        var (topic, page, subscriber) = (StageOf(News), StageOf(News.Next(1)), MemoryMail.StageOf(Anna));
+        var much = new byte[MemoryMail.MaxBytes];
+
+        _mail.Add([new(News.Next(1).ToDurable(), TopicMessage.Forward, much)]);
+        Assert.Equal([false, true, false], new[] { subscriber, topic, page }.Select(stage => _mail.FaultOf(stage, false) is not null));
+
+        _mail.Add([new(News.ToDurable(), TopicMessage.Publish, much)]);
+        Assert.NotNull(_mail.FaultOf(subscriber, isForEvent: false));
+        Assert.Null(_mail.FaultOf(subscriber, isForEvent: true));
+
+        static int StageOf(TopicKey key) => MemoryMail.StageOf(key.ToDurable());
+    }
+
+    private ValueTask<RequestResult> Send(
+        string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
+    {
+        var sent = new Sent(payload, options.RequestId!, new());
+        _sent.Writer.TryWrite(sent);
+        return new(sent.Answer.Task);
+    }
+
+    /// <summary>Lets pauses pass until the next request comes, answers it, and returns its id.</summary>
+    private async Task<string> AnswerAsync(string method, Outcome outcome, Reason reason)
+    {
+        Sent? sent = null;
+        await Eventually.Async(
+            () =>
+            {
+                _clock.Advance(TimeSpan.FromHours(1));
+                return _sent.Reader.TryRead(out sent);
+            },
+            () => $"{method} was not sent",
+            Patience);
+        Assert.Equal(TypedCall.ToPayload(method, default), sent!.Payload.ToArray());
+        sent.Answer.SetResult(new() { Outcome = outcome, Reason = reason });
+        return sent.Id;
+    }
+
+    private sealed record Sent(ReadOnlyMemory<byte> Payload, string Id, TaskCompletionSource<RequestResult> Answer);
+}

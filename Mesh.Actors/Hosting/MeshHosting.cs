@@ -15,6 +15,7 @@ using Mesh.Primitives;
 using Mesh.Remoting;
 using Mesh.Services;
 using Mesh.Transport;
+using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -85,12 +86,14 @@ public static class MeshHosting
             throw new MeshConfigurationException([.. faults, .. builder.Faults]);
         }
 
-        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json }).WithServices(builder.Services).WithStore();
+        var options = (read! with { State = builder.State ?? read.State, Json = builder.Json })
+            .WithServices(builder.Services).WithTopics(builder.Typed).WithStore();
 
         ImmutableArray<string> unfit =
         [
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.MissingStores(builder.Typed),
+            .. options.TopicFaults(builder.Typed),
         ];
         if (!unfit.IsEmpty)
         {
@@ -135,7 +138,10 @@ public static class MeshHosting
             options.Node.Name,
             provider.GetRequiredService<INodeQueryClient>(),
             provider.GetRequiredService<ManagedNode>().History,
-            () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()),
+            () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()) with
+            {
+                Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeStore>().Topics),
+            },
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));
         services.AddMeshInspection();
@@ -183,6 +189,7 @@ public static class MeshHosting
         services.AddServices(options);
         services.AddTypedServices(builder.Typed, options.Requests, options.Json);
         services.AddNodeStore();
+        services.AddListeners();
         services.AddHostedService<LeaveOnStop>();
         return services;
     }

@@ -76,7 +76,8 @@ internal static class TopicHosting
 
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
-    internal static async Task StartTopicsAsync(this MeshRuntime runtime, NodeStore store, MeshClient client, CancellationToken cancellation)
+    internal static async Task StartTopicsAsync(
+        this MeshRuntime runtime, NodeStore store, MeshClient client, CancellationToken cancellation)
     {
         var topics = runtime.Options.DefinitionOf(TopicKey.Service);
         if (topics.Type != typeof(TopicService))

@@ -5,7 +5,9 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>Keeps the events and subscriptions of a service that a test creates with <c>new</c>. It refuses the events that a node refuses.</summary>
+/// <summary>
+/// Keeps the events and subscriptions of a service that a test creates with <c>new</c>. It refuses the events that a node refuses.
+/// </summary>
 public sealed class FakeEvents : IEvents
 {
     private readonly ConcurrentQueue<PublishedEvent> _published = new();
@@ -28,7 +30,8 @@ public sealed class FakeEvents : IEvents
     {
     }
 
-    private FakeEvents(string key, JsonSerializerOptions json) => (_key, _json) = (key ?? throw new ArgumentNullException(nameof(key)), json);
+    private FakeEvents(string key, JsonSerializerOptions json) =>
+        (_key, _json) = (key ?? throw new ArgumentNullException(nameof(key)), json);
 
     /// <summary>What was published, in its order.</summary>
     public IReadOnlyList<PublishedEvent> Published => [.. _published];

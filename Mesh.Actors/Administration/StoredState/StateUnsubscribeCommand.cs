@@ -34,7 +34,7 @@ internal static class StateUnsubscribeCommand
         if (Subscription.Of(context.Services.GetRequiredService<IMeshState>().View).Any(one => one with { ByRequest = false } == gone))
         {
             throw new CommandFailedException(
-                $"A node offers '{gone.Service}' with a method for '{gone.Topic}'; deploy a version without that method, or stop its nodes.");
+                $"A node offers '{gone.Service}' with a method for '{gone.Topic}'; deploy a version without it, or stop its nodes.");
         }
 
         if (!context.Arguments.Has("yes"))

@@ -41,7 +41,9 @@ public interface IMesh
     IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
 
-    /// <summary>Returns the events of a topic's key after one: first those that its node still has in memory, then all later ones.</summary>
+    /// <summary>
+    /// Returns the events of a topic's key after one: first those that its node still has in memory, then all later ones.
+    /// </summary>
     /// <inheritdoc cref="Listen{T}(string, CancellationToken)"/>
     /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="after">The number of the last event that the listener has; 0 for none.</param>

@@ -261,7 +261,8 @@ internal sealed class ContractReader
 
         foreach (var same in methods.GroupBy(method => method.On?.Topic.Name).Where(same => same.Key is not null && same.Count() > 1))
         {
-            Fault(string.Join(" and ", same.Select(method => PathOf(method.Info))), $"take the events of '{same.Key}'; one method is wanted.");
+            var all = string.Join(" and ", same.Select(method => PathOf(method.Info)));
+            Fault(all, $"take the events of '{same.Key}'; one method is wanted.");
         }
     }
 

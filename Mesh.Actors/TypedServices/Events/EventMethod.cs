@@ -28,7 +28,8 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
     public static string? TopicOf(string method) => method.StartsWith(Prefix, StringComparison.Ordinal) ? method[Prefix.Length..] : null;
 
     /// <inheritdoc cref="TopicOf(string)"/>
-    public static string? TopicOf(ReadOnlySpan<byte> method) => method.StartsWith("on:"u8) ? TopicOf(Encoding.UTF8.GetString(method)) : null;
+    public static string? TopicOf(ReadOnlySpan<byte> method) =>
+        method.StartsWith("on:"u8) ? TopicOf(Encoding.UTF8.GetString(method)) : null;
 
     /// <summary>Reads the attribute of a method; null if it has none, or a fault.</summary>
     /// <param name="method">The method.</param>
@@ -36,8 +37,7 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
     /// <param name="fault">Gets each fault, worded as the end of a sentence about the method.</param>
     public static EventMethod? Read(MethodInfo method, JsonSerializerOptions json, Action<string> fault)
     {
-        var attributes = method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().ToArray();
-        if (attributes is not [var on, ..])
+        if (method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().FirstOrDefault() is not { } on)
         {
             return null;
         }
@@ -46,8 +46,8 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
         var taken = method.GetParameters().Select(one => one.ParameterType).Where(type => type != typeof(CancellationToken)).ToArray();
         var envelope = typeof(MeshEvent<>).MakeGenericType(on.EventType);
         var (topic, why) = Topic.Read(on.EventType, json);
-        why = attributes.Length > 1 ? $"has [On] {attributes.Length} times; a method for each type of events is wanted."
-            : method.IsDefined(typeof(ReadOnlyAttribute)) ? $"has [On<{name}>] and [ReadOnly]; a method that may change something is wanted."
+        why = method.IsDefined(typeof(ReadOnlyAttribute))
+            ? $"has [On<{name}>] and [ReadOnly]; a method that may change something is wanted."
             : taken is not [var type] || (type != on.EventType && type != envelope)
                 ? $"has [On<{name}>], and takes ({string.Join(", ", taken.Select(TypeNames.Of))}); "
                     + $"one {name} or one MeshEvent<{name}> is wanted."

@@ -24,8 +24,8 @@ public interface IEvents
         where T : notnull;
 
     /// <summary>
-    /// Lets the key of the request get the events of a topic's key, by the method that has <see cref="OnAttribute{T}"/>. With a store it gets
-    /// all that are published after this request has ended. To subscribe twice is the same as once.
+    /// Lets the key of the request get the events of a topic's key, by the method that has <see cref="OnAttribute{T}"/>. With a store it
+    /// gets all that are published after this request has ended. To subscribe twice is the same as once.
     /// </summary>
     /// <typeparam name="T">The events' type.</typeparam>
     /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>

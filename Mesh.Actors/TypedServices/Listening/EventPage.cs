@@ -55,7 +55,8 @@ internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
             events.Add(new(BinaryPrimitives.ReadInt64LittleEndian(rest.Span), rest.Slice(EventHead, length)));
         }
 
-        return new(BinaryPrimitives.ReadInt64LittleEndian(bytes.Span), BinaryPrimitives.ReadInt64LittleEndian(bytes.Span[sizeof(long)..]), [.. events]);
+        var head = bytes.Span;
+        return new(BinaryPrimitives.ReadInt64LittleEndian(head), BinaryPrimitives.ReadInt64LittleEndian(head[sizeof(long)..]), [.. events]);
     }
 
     /// <summary>Writes the first event, and as many more as fit.</summary>

@@ -55,7 +55,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                 _keys[key] = followed = new();
 
                 // Without the context of the first listener.
-                WorkPool.Queue(static one => _ = one.Self.FollowAsync(one.key, one.followed), (Self: this, key, followed), preferLocal: false);
+                WorkPool.Queue(
+                    static one => _ = one.Self.FollowAsync(one.key, one.followed), (Self: this, key, followed), preferLocal: false);
             }
 
             var listener = new TopicListener(this, key, after, _unread);

@@ -42,7 +42,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             {
                 return taker.On!.ArgumentsOf(taker.Parameters[0], request.Payload[^sent.Length..]) is { } taken
                     ? HandleAsync(request with { Payload = TypedCall.ToPayload(taker.Name, taken) }, state, cancellation)
-                    : new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key, number and value.")));
+                    : new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key and value.")));
             }
 
             return new(Unknown(

@@ -1,6 +1,5 @@
 using Mesh.Primitives;
 using Mesh.Storage;
-using Mesh.Storage.Groups;
 using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
@@ -54,7 +53,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     {
         lock (_gate)
         {
-            var (waiting, most) = stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
+            var (waiting, most) =
+                stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
             return waiting < most ? null : $"events with {waiting} bytes wait in the memory of {node.Name} already; {most} is the most.";
         }
     }

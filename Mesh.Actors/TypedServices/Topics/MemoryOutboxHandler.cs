@@ -3,7 +3,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Runs the requests of one key whose state is in memory, and that sends events: they leave when a request has succeeded.</summary>
+/// <summary>
+/// Runs the requests of one key whose state is in memory, and that sends events: they leave when a request has succeeded.
+/// </summary>
 /// <param name="service">Runs them.</param>
 /// <param name="store">Has the node's <see cref="MemoryMail"/>.</param>
 /// <param name="key">The key.</param>

@@ -6,14 +6,18 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Knows which services take the events of which topics by their contracts, also while all their nodes are away. Thread-safe.</summary>
+/// <summary>
+/// Knows which services take the events of which topics by their contracts, also while all their nodes are away. Thread-safe.
+/// </summary>
 /// <remarks>
 /// Members say it in their roles. A node also stores it before it joins, and each node reads that at its start and every few seconds. So
 /// events can be fanned out from memory, which can't fail.
 /// </remarks>
 internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, Func<MeshView> view)
 {
-    /// <summary>How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.</summary>
+    /// <summary>
+    /// How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.
+    /// </summary>
     public static readonly TimeSpan Lasts = TimeSpan.FromMinutes(10);
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);

@@ -14,7 +14,8 @@ internal readonly record struct Subscription(string Topic, string Service, bool 
 
     /// <summary>Returns those of a contract.</summary>
     public static IEnumerable<Subscription> Of(ServiceContract contract) =>
-        contract.Methods.Select(method => method.On).OfType<EventMethod>().Select(on => new Subscription(on.Topic.Name, contract.Name, on.ByRequest));
+        contract.Methods.Select(method => method.On).OfType<EventMethod>()
+            .Select(on => new Subscription(on.Topic.Name, contract.Name, on.ByRequest));
 
     /// <summary>Returns those of all members, each once.</summary>
     public static IEnumerable<Subscription> Of(MeshView view) => view.Members.SelectMany(member => member.Roles)

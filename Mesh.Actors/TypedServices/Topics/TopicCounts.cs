@@ -8,7 +8,9 @@ namespace Mesh.TypedServices;
 /// <param name="CutOff">The listeners that were too slow.</param>
 internal readonly record struct TopicCount(long Events, int Listeners, long CutOff);
 
-/// <summary>Counts by topic. Listeners may name any topic, so one that had no events is forgotten with its last listener. Thread-safe.</summary>
+/// <summary>
+/// Counts by topic. Listeners may name any topic, so one that had no events is forgotten with its last listener. Thread-safe.
+/// </summary>
 internal sealed class TopicCounts
 {
     private readonly Dictionary<string, TopicCount> _counts = []; // also the lock

@@ -18,7 +18,8 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
 
     /// <summary>Says what is wrong with a topic's name or its key, or returns null.</summary>
     public string? Fault() =>
-        !NameRules.IsService(Topic) ? "the topic's name is invalid; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first."
+        !NameRules.IsService(Topic)
+            ? "the topic's name is invalid; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first."
         : Key.Length == 0 || Encoding.UTF8.GetByteCount(Key) > MaxBytes
             ? $"the topic's key has {Encoding.UTF8.GetByteCount(Key)} bytes; 1 to {MaxBytes} bytes of UTF-8 are wanted."
         : Key.Contains('\0') ? "the topic's key has the character U+0000; a key without it is wanted."

@@ -120,7 +120,8 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
                 FanOut(key, state, message, sent);
                 return state;
             case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
-                when NameRules.IsService(service) && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
+                when NameRules.IsService(service)
+                    && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
                 (state, var digit) = method == TopicMessage.Subscribe
                     ? state.Subscribe($"{service}/{subscriber}", key.Page.Length)
                     : state.Unsubscribe($"{service}/{subscriber}", key.Page.Length);
@@ -163,7 +164,8 @@ internal sealed class TopicRequests(NodeStore store, string text, bool isDurable
     {
         // A listener that is ahead of the key knows another life of it: numbers have begun again, or the database has gone back.
         // One that begins does so before events that are committed and not in the feed yet: it could not fetch them afterwards.
-        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? Volatile.Read(ref _announced), state.Number);
+        var from =
+            asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? Volatile.Read(ref _announced), state.Number);
         var page = await _feed.ReadAsync(state.Since, from, from == asked.Number ? maxWait : TimeSpan.Zero, cancellation)
             .ConfigureAwait(false);
         return page is null

@@ -73,5 +73,6 @@ internal sealed record TopicState
     private bool HasPage(int digit) => (Pages & (1 << digit)) != 0;
 
     /// <summary>Part of the stored format: a subscriber is looked for where this has put it.</summary>
-    private static int DigitOf(string subscriber, int depth) => (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber)) >> (4 * depth)) & 15;
+    private static int DigitOf(string subscriber, int depth) =>
+        (int)(XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(subscriber)) >> (4 * depth)) & 15;
 }

@@ -96,7 +96,8 @@ internal sealed class BankNode : WorldProcess
         Members.Of(name, incarnation) with
         {
             Services = [.. (services ?? [Accounts]).Select(service => service.Name)],
-            Roles = [.. (services ?? [Accounts]).SelectMany(service => service.Roles), $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
+            Roles =
+                [.. (services ?? [Accounts]).SelectMany(service => service.Roles), $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}"],
         };
 
     /// <summary>Until when the node may serve its keys.</summary>

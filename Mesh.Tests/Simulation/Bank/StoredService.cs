@@ -14,7 +14,9 @@ internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Act
 {
     /// <summary>The service that runs topics.</summary>
     public static StoredService Topics { get; } = new(
-        TopicKey.Service, typeof(TopicService), (store, key, served) => new TopicService(store, isDurable: true).Create(key, served, null!));
+        TopicKey.Service,
+        typeof(TopicService),
+        (store, key, served) => new TopicService(store, isDurable: true).Create(key, served, null!));
 
     /// <summary>Its own clock is for streams and calls of other services, which it has none of.</summary>
     public TypedService? Typed { get; private init; }
@@ -35,7 +37,8 @@ internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Act
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
         var typed = new TypedService(
             service, new ServiceInstances(service, provider, client, TimeProvider.System), BankNode.MaxPayloadBytes, TimeProvider.System);
-        return new(service.Contract.Name, service.HostType, (store, key, served) => StatefulKeys.Create<TState>(typed, store, true, key, served))
+        return new(
+            service.Contract.Name, service.HostType, (store, key, served) => StatefulKeys.Create<TState>(typed, store, true, key, served))
         {
             Typed = typed,
         };

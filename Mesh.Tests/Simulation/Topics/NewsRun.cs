@@ -132,5 +132,6 @@ internal sealed class NewsRun
         new(_world, BankNode.NewMember(name, ++_starts, Services), _server, _safeguards, () => _owners.View, LookAsync, Services);
 
     private Task<AttemptReply> LookAsync(BankNode sender, DurableKey key) =>
-        _letters.SendAsync(sender, new Letter(key.Key, KeyCalls.Mail, Id: null, MayHaveRun: false, TimeSpan.FromSeconds(2)) { Service = key.Service });
+        _letters.SendAsync(
+            sender, new Letter(key.Key, KeyCalls.Mail, Id: null, MayHaveRun: false, TimeSpan.FromSeconds(2)) { Service = key.Service });
 }

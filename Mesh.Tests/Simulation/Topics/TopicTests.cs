@@ -30,10 +30,12 @@ public sealed class TopicTests(ITestOutputHelper output)
     public void WithoutOrderEventsOvertakeEachOther() => AssertBreaks(StoreSafeguards.All with { Order = false }, "out of order");
 
     [Fact]
-    public void WithoutOneTransactionEventsAreLostOrComeTwice() => AssertBreaks(StoreSafeguards.All with { OneTransaction = false }, "not once");
+    public void WithoutOneTransactionEventsAreLostOrComeTwice() =>
+        AssertBreaks(StoreSafeguards.All with { OneTransaction = false }, "not once");
 
     [Fact]
-    public void WithoutStoredRepliesARepeatedRequestPublishesTwice() => AssertBreaks(StoreSafeguards.All with { Replies = false }, "not once");
+    public void WithoutStoredRepliesARepeatedRequestPublishesTwice() =>
+        AssertBreaks(StoreSafeguards.All with { Replies = false }, "not once");
 
     private static void AssertBreaks(StoreSafeguards safeguards, string promise) => Assert.Contains(
         new SeedRange(1, Enough).All,

@@ -24,7 +24,6 @@ public sealed class EventContractTests
     [InlineData("IWrong.Two: ", "one Renamed or one MeshEvent<Renamed> is wanted")]
     [InlineData("IWrong.Other: ", "takes (String)")]
     [InlineData("IWrong.Derived: ", "Pet is wanted")]
-    [InlineData("IWrong.Both: ", "a method for each type")]
     [InlineData("IWrong.First and IWrong.Second: ", "one method is wanted")]
     public void AMethodThatCannotTakeEventsIsNamed(string method, string why) => Assert.Contains(
         why,
@@ -67,10 +66,6 @@ public sealed class EventContractTests
 
         [On<Cat>]
         ValueTask Derived(Cat cat);
-
-        [On<Renamed>]
-        [On<Pet>]
-        ValueTask Both(Pet pet);
 
         [On<Pet>]
         ValueTask First(Pet pet);

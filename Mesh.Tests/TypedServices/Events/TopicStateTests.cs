@@ -22,7 +22,8 @@ public sealed class TopicStateTests
             for (TopicKey? at = _topic; at is { } key;)
             {
                 var page = _pages.GetValueOrDefault(key, new());
-                (_pages[key], var digit) = subscribes ? page.Subscribe(subscriber, key.Page.Length) : page.Unsubscribe(subscriber, key.Page.Length);
+                (_pages[key], var digit) =
+                    subscribes ? page.Subscribe(subscriber, key.Page.Length) : page.Unsubscribe(subscriber, key.Page.Length);
                 at = digit is { } next ? key.Next(next) : null;
             }
         }

@@ -63,7 +63,8 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await cluster.Get<IPaper>("times").Print("one");
         await SentAsync(cluster);
 
-        await Task.WhenAll(readers.Select((reader, number) => (number % 3 == 0 ? reader.Unfollow("times") : reader.Follow("times")).AsTask()));
+        await Task.WhenAll(
+            readers.Select((reader, number) => (number % 3 == 0 ? reader.Unfollow("times") : reader.Follow("times")).AsTask()));
         await SentAsync(cluster);
         await cluster.Get<IPaper>("times").Print("two", "three");
 
@@ -81,7 +82,8 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await cluster.Get<IPaper>("times").Replace("anna", "ben");
 
         await ExpectAsync(cluster.Get<IArchive>("times").Show, "Retired anna", "Hired ben");
-        Assert.Contains("StaffChange is wanted", Assert.Throws<ArgumentException>(() => cluster.Listen<Hired>("times")).Message, StringComparison.Ordinal);
+        var refusal = Assert.Throws<ArgumentException>(() => cluster.Listen<Hired>("times"));
+        Assert.Contains("StaffChange is wanted", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,7 +99,8 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await cluster.Get<IPaper>("times").Print("one");
 
         await ExpectAsync(cluster.Get<IReader>("anna").Show, "times 1 one");
-        await UntilAsync(() => Task.FromResult(Log.Any(line => line.Contains("on:article-printed of 'archive' failed", StringComparison.Ordinal))));
+        await UntilAsync(
+            () => Task.FromResult(Log.Any(line => line.Contains("on:article-printed of 'archive' failed", StringComparison.Ordinal))));
         Assert.Empty(await cluster.Get<IArchive>("times").Show());
         Jams.Clear();
         await UntilAsync(async () =>
@@ -147,7 +150,8 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await cluster.Get<IReader>("anna").Follow("times");
         await SentAsync(cluster);
         await cluster.StopNode("node1");
-        services = mesh => mesh.AddService<IPaper, PaperService>().AddService<IArchive, ArchiveService>().AddService<IIdleReader, IdleReader>();
+        services = mesh =>
+            mesh.AddService<IPaper, PaperService>().AddService<IArchive, ArchiveService>().AddService<IIdleReader, IdleReader>();
         await cluster.StartNode("node1");
 
         await cluster.Get<IPaper>("times").Print("one");

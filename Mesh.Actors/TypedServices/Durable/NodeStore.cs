@@ -12,7 +12,7 @@ namespace Mesh.TypedServices;
 /// <param name="maxPayloadBytes">The largest payload of a request and of a reply.</param>
 /// <param name="view">Returns the members of the cluster.</param>
 internal sealed partial class NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> view)
-    : IAsyncDisposable, IDisposable
+    : ITopicStore, IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 

@@ -23,4 +23,7 @@ internal static partial class EventLog
 
     [LoggerMessage(2334, LogLevel.Information, "'{Service}' has no method for the events of '{Topic}' on any node: they are dropped")]
     public static partial void EventsNotTaken(this ILogger log, string service, string topic);
+
+    [LoggerMessage(2335, LogLevel.Warning, "An event for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
+    public static partial void EventFailed(this ILogger log, string service, string method, TimeSpan pause, string why);
 }

@@ -14,10 +14,14 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     /// <summary>How many bytes may wait for the stages behind a key.</summary>
     public const int MaxBytes = 32 * 1024 * 1024;
 
+    /// <summary>How often a message is tried, as a stored one is. After that it is dropped.</summary>
+    public const int MaxTries = 10;
+
     private const int BytesPerMessage = 256;
     private const int MaxUnderWay = 1_024;
     private const int Subscribers = TopicState.MaxDepth + 1; // the last stage
 
+    private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
 
     private readonly string _origin = Guid.NewGuid().ToString("N");
@@ -106,17 +110,15 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             var pause = ShortPause;
             if (result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Overloaded or Reason.Draining or Reason.Expired))
             {
-                var (now, why) = (node.RequestClock.GetUtcNow(), result.Detail ?? $"{result.Reason}");
-                (tries, var due) = MailRules.AfterFailure(tries, needsOtherVersion: false, now);
-                var log = node.ThrottledLog.Of($"{message.To.Service} {message.Method}");
-                if (due is null)
+                var (log, why) = (node.ThrottledLog.Of($"{message.To.Service} {message.Method}"), result.Detail ?? $"{result.Reason}");
+                pause = TimeSpan.FromSeconds(1 << tries);
+                if (++tries == MaxTries)
                 {
                     log.MessageDropped(message.To.Service, message.Method, message.To.Key, tries, why);
                     return;
                 }
 
-                pause = due.Value - now;
-                log.MessageFailed(exception: null, message.To.Service, message.Method, pause, why);
+                log.EventFailed(message.To.Service, message.Method, pause, why);
                 id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
             }
 
@@ -134,7 +136,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
         var options = new RequestOptions
         {
-            Deadline = MailRules.CallTime < maxDeadline ? MailRules.CallTime : maxDeadline,
+            Deadline = CallTime < maxDeadline ? CallTime : maxDeadline,
             Idempotent = true,
             RequestId = id,
             IsSystemRequest = true,

@@ -4,15 +4,11 @@ using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Sends a request of Mesh's own to a key.</summary>
-internal delegate ValueTask<RequestResult> SendRequest(
-    string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation);
-
 /// <summary>What a node needs to run the keys of topics. Thread-safe.</summary>
 /// <param name="store">Its store.</param>
 /// <param name="node">Its name, clock and log.</param>
 /// <param name="view">Returns the members of the cluster.</param>
-internal sealed class NodeTopics(NodeStore store, NodeContext node, Func<MeshView> view) : IDisposable
+internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshView> view) : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
 

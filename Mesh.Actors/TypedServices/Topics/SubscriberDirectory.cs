@@ -13,7 +13,7 @@ namespace Mesh.TypedServices;
 /// Members say it in their roles. A node also stores it before it joins, and each node reads that at its start and every few seconds. So
 /// events can be fanned out from memory, which can't fail.
 /// </remarks>
-internal sealed class SubscriberDirectory(NodeStore store, TimeProvider clock, Func<MeshView> view)
+internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock, Func<MeshView> view)
 {
     /// <summary>
     /// How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.

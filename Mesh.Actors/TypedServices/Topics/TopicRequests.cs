@@ -11,7 +11,7 @@ namespace Mesh.TypedServices;
 /// <param name="store">The node's store.</param>
 /// <param name="text">The key, as requests name it.</param>
 /// <param name="isDurable">Whether state and messages are stored.</param>
-internal sealed class TopicRequests(NodeStore store, string text, bool isDurable) : IKeyRequests
+internal sealed class TopicRequests(ITopicStore store, string text, bool isDurable) : IKeyRequests
 {
     private static readonly byte[] Listen = TypedCall.ToPayload(TopicMessage.Listen, default);
     private static readonly byte[] Replay = TypedCall.ToPayload(TopicMessage.Replay, default);

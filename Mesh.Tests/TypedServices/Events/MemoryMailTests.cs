@@ -41,7 +41,7 @@ public sealed class MemoryMailTests
     public async Task AfterTenFailuresTheNextOneComes()
     {
         _mail.Add([new(Anna, "one", []), new(Anna, "two", [])]);
-        for (var tries = 0; tries < MailRules.MaxTries; tries++)
+        for (var tries = 0; tries < MemoryMail.MaxTries; tries++)
         {
             await AnswerAsync("one", Outcome.Refused, Reason.Unprocessable);
         }

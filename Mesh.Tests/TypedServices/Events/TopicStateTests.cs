@@ -41,7 +41,7 @@ public sealed class TopicStateTests
         var state = JsonSerializer.Deserialize<TopicState>(Stored, ContractJson.Options)!;
 
         Assert.Equal(Stored, JsonSerializer.Serialize(state, ContractJson.Options));
-        Assert.Equal("DIGITS", string.Join(' ', Enumerable.Range(0, 4).Select(depth => state.Subscribe("reader/ben", depth).PassTo)));
+        Assert.Equal("7 14 2 12", string.Join(' ', Enumerable.Range(0, 4).Select(depth => state.Subscribe("reader/ben", depth).PassTo)));
     }
 
     [Theory]

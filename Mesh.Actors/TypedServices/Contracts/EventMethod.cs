@@ -4,14 +4,6 @@ using System.Text.Json;
 
 namespace Mesh.TypedServices;
 
-/// <summary>An <see cref="OnAttribute{T}"/> of any type.</summary>
-internal interface IOnAttribute
-{
-    Type EventType { get; }
-
-    bool ByRequest { get; }
-}
-
 /// <summary>How a method of a contract takes events.</summary>
 /// <param name="Topic">Whose events.</param>
 /// <param name="ByRequest">See <see cref="OnAttribute{T}.ByRequest"/>.</param>

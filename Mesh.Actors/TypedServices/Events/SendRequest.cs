@@ -1,0 +1,5 @@
+namespace Mesh.TypedServices;
+
+/// <summary>Sends a request of Mesh's own to a key.</summary>
+internal delegate ValueTask<RequestResult> SendRequest(
+    string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation);

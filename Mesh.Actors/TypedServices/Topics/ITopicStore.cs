@@ -1,0 +1,25 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>What topics need of the place where their node keeps state.</summary>
+internal interface ITopicStore
+{
+    /// <summary>The node's topics.</summary>
+    NodeTopics Topics { get; }
+
+    /// <summary>The open store, if there is one.</summary>
+    StateStore Store { get; }
+
+    /// <summary>The clock of requests.</summary>
+    TimeProvider Clock { get; }
+
+    /// <summary>The largest payload of a request and of a reply.</summary>
+    int MaxPayloadBytes { get; }
+
+    /// <summary>Says why no key of a service can get stored messages, or returns null.</summary>
+    string? MailboxFault(string service);
+
+    /// <summary>Called when the store could not be reached for a service.</summary>
+    void OnNotReached(string service, string why);
+}

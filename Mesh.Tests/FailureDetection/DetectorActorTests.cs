@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.FailureDetection;
 using Mesh.Membership;
 using Mesh.Telemetry;
@@ -9,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.FailureDetection;
 
-public sealed class DetectorActorTests : TestKit
+public sealed class DetectorActorTests : ActorTest
 {
     [Fact]
     public async Task ANodeDoesNotCountItsOwnStartAsStarvation()

@@ -65,9 +65,10 @@ public sealed class PhiAccrualAgainstAkkaTests
             var verdict = mesh.IsAvailable(moment);
             available += verdict ? 1 : 0;
             unavailable += verdict ? 0 : 1;
-            Assert.True(
-                akka.IsAvailable == verdict,
-                $"At {now} ms Mesh says {verdict}, phi is {mesh.PhiAt(moment)}; seed {seed}, {options}.");
+            if (akka.IsAvailable != verdict) // writing the text for each millisecond would take most of the time
+            {
+                Assert.Fail($"At {now} ms Mesh says {verdict}, phi is {mesh.PhiAt(moment)}; seed {seed}, {options}.");
+            }
         }
 
         Assert.Equal(akka.IsMonitoring, mesh.IsMonitoring);

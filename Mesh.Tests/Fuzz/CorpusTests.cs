@@ -1,6 +1,7 @@
 using CsCheck;
 using Mesh.Fuzz.Running;
 using Mesh.Fuzz.Targets;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Fuzz;
 
@@ -32,7 +33,7 @@ public sealed class CorpusTests
         byte[][] good = [.. target.Seeds.Concat(Corpus.Shipped.Of(target).Select(one => one.Input)).Where(input => input.Length > 0)];
         var spoiled = Gen.Select(Gen.Int[0, good.Length - 1], Gen.Bool, Gen.Int[0, int.MaxValue], (which, cut, at) => Spoiled(good[which], cut, at));
 
-        spoiled.Sample(
+        spoiled.Seeded().Sample(
             input => Assert.Null(Finding.Of(target, input)?.ToString()),
             iter: name is "settings" or "links" or "upstreams" ? SpoilingsOfLargeTargets : Spoilings,
             threads: 1);

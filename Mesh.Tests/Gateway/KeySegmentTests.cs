@@ -1,6 +1,7 @@
 using System.Text;
 using CsCheck;
 using Mesh.Gateway.Http;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Gateway;
 
@@ -55,13 +56,13 @@ public sealed class KeySegmentTests
     }
 
     [Fact]
-    public void EveryKeyThatIsEscapedComesBack() => Gen.String[1, 200].Sample(text =>
+    public void EveryKeyThatIsEscapedComesBack() => Gen.String[1, 200].Seeded().Sample(text =>
     {
         var wanted = Encoding.UTF8.GetString(Encoding.UTF8.GetBytes(text)); // lone surrogates are not valid UTF-8
         return KeySegment.TryDecode(Uri.EscapeDataString(wanted), out var key, out _) && key == wanted;
     });
 
     [Fact]
-    public void RandomSegmentsNeverThrow() => Gen.String.Sample(
+    public void RandomSegmentsNeverThrow() => Gen.String.Seeded().Sample(
         segment => KeySegment.TryDecode(segment, out var key, out var fault) == (fault is null && key is not null));
 }

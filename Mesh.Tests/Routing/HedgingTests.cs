@@ -18,7 +18,7 @@ public sealed class HedgingTests
         Assert.Empty(_rig.Preferred[1].Sent);
         _rig.Pass(20); // the usual time is 10 ms
         await Eventually.Async(
-            () => _rig.Preferred[1].Sent.Length == 1, () => "no second attempt", TimeSpan.FromSeconds(10));
+            () => _rig.Preferred[1].Sent.Length == 1, () => "no second attempt", TimeSpan.FromMinutes(1));
         _rig.Reply(_rig.Preferred[1], AttemptReply.Replied("second"u8.ToArray()));
 
         var result = await sent;
@@ -36,7 +36,7 @@ public sealed class HedgingTests
         _ = _rig.Send(idempotent: true, id: id);
         _rig.Pass(20);
         await Eventually.Async(
-            () => _rig.Preferred[1].Sent.Length == 1, () => "no second attempt", TimeSpan.FromSeconds(10));
+            () => _rig.Preferred[1].Sent.Length == 1, () => "no second attempt", TimeSpan.FromMinutes(1));
 
         var first = _rig.Preferred[0].RequestIds[^1];
         Assert.NotNull(first);

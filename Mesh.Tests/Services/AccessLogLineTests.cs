@@ -110,7 +110,7 @@ public sealed class AccessLogLineTests
     [Fact]
     public void WhateverALineSaysIsRead() => Gen.Select(
         Words, Words, Words, Gen.Long[0, 4_000_000_000], Texts.WithoutControls(0, 50), Gen.Int[0, 999], Gen.OneOf<long>(Gen.Const(-1L), Gen.Long[0, long.MaxValue]), RandomBytes.Of(Gen.Int[0, 50]))
-        .Sample((client, identity, user, seconds, request, status, size, rest) =>
+        .Seeded().Sample((client, identity, user, seconds, request, status, size, rest) =>
         {
             var time = DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("dd/MMM/yyyy:HH:mm:ss +0000", CultureInfo.InvariantCulture);
             var quoted = request.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
@@ -126,12 +126,12 @@ public sealed class AccessLogLineTests
         });
 
     [Fact]
-    public void RandomBytesNeverThrow() => Gen.Byte.Array.Sample(
+    public void RandomBytesNeverThrow() => Gen.Byte.Array.Seeded().Sample(
         bytes => AccessLogLine.TryParse(bytes, out _, out var fault) == (fault is null));
 
     [Fact]
     public void ARealLineWithAnyOneByteChangedNeverThrows() =>
-        Gen.Select(Gen.Int[0, AccessExcerpt.Lines.Length - 1], Gen.Int[0, 500], Gen.Byte).Sample((line, at, value) =>
+        Gen.Select(Gen.Int[0, AccessExcerpt.Lines.Length - 1], Gen.Int[0, 500], Gen.Byte).Seeded().Sample((line, at, value) =>
         {
             var bytes = Encoding.UTF8.GetBytes(AccessExcerpt.Lines[line]);
             bytes[at % bytes.Length] = value;

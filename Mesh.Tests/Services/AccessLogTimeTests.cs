@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using CsCheck;
 using Mesh.Node.Services;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Services;
 
@@ -52,7 +53,7 @@ public sealed class AccessLogTimeTests
     [Fact]
     public void EveryTimeIsReadAsTheFrameworkReadsIt() =>
         Gen.Select(Gen.Long[-62135596800 + 86400, 253402300799 - 86400], Gen.Int[-14 * 60, 14 * 60])
-            .Sample((seconds, offsetMinutes) =>
+            .Seeded().Sample((seconds, offsetMinutes) =>
             {
                 var time = DateTimeOffset.FromUnixTimeSeconds(seconds).ToOffset(TimeSpan.FromMinutes(offsetMinutes));
                 var text = time.ToString("dd/MMM/yyyy:HH:mm:ss zzz", CultureInfo.InvariantCulture).Remove(24, 1);

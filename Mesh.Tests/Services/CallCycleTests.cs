@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -15,7 +14,7 @@ namespace Mesh.Tests.Services;
 /// Calls of keyed actors that wait for each other. A request lists the services and keys to call, each from the one before and
 /// awaited there, unless it says <c>leave</c>.
 /// </summary>
-public sealed class CallCycleTests : TestKit
+public sealed class CallCycleTests : ActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
@@ -26,7 +25,6 @@ public sealed class CallCycleTests : TestKit
     private ulong _id;
 
     public CallCycleTests()
-        : base("akka.loglevel = OFF")
     {
         _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
         foreach (var service in new[] { "cart", "stock" })
@@ -34,7 +32,7 @@ public sealed class CallCycleTests : TestKit
             var host = new KeyedHost(DefinitionOf(service), maxPayloadBytes: 1_000, _clock, _running);
             var keys = new ActorKeys(Props.Create(() => new Key(this)));
             Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-            AwaitCondition(() => host.Owner is not null, Patience);
+            WaitUntil(() => host.Owner is not null);
             _hosts[service] = host;
         }
 

@@ -1,10 +1,10 @@
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Services;
 
 namespace Mesh.Tests.Services;
 
-public sealed class DirectExecutorTests() : TestKit($"{DirectExecutorConfigurator.Dispatcher}.executor = \"Mesh.Services.DirectExecutorConfigurator, Mesh.Actors\"")
+public sealed class DirectExecutorTests()
+    : ActorTest($"{DirectExecutorConfigurator.Dispatcher}.executor = \"Mesh.Services.DirectExecutorConfigurator, Mesh.Actors\"")
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly AsyncLocal<string?> Ambient = new();
@@ -114,7 +114,7 @@ public sealed class DirectExecutorTests() : TestKit($"{DirectExecutorConfigurato
     /// Repeats this on a thread of the pool, which has no context as those of tests have: an actor is not idle yet when it has just
     /// answered.
     /// </summary>
-    private Task UntilAsync(Func<bool> isSo) => Task.Run(() => AwaitCondition(isSo, Patience));
+    private Task UntilAsync(Func<bool> isSo) => Task.Run(() => WaitUntil(isSo));
 
     private sealed class Handler(Action<object> handle) : UntypedActor
     {

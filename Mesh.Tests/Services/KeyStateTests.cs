@@ -1,5 +1,4 @@
 using System.Text;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
@@ -11,18 +10,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.Services;
 
 /// <summary>Keys with state, and requests that only read it.</summary>
-public sealed class KeyStateTests : TestKit
+public sealed class KeyStateTests : ActorTest
 {
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(9); // that of the rig's requests
 
     private readonly StubState _state = new();
     private readonly TaskCompletionSource _gate = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _reading;
-
-    public KeyStateTests()
-        : base("akka.loglevel = OFF")
-    {
-    }
 
     [Fact]
     public async Task ALeaseThatIsLostForAMomentTakesNothingFromAKey()
@@ -237,6 +231,7 @@ public sealed class KeyStateTests : TestKit
     {
         var rig = await StartAsync(Affinity.Preferred, forgetAfter: TimeSpan.FromDays(30));
         await rig.Ask("a", "go");
+        await rig.UntilAsync(() => rig.Host.Active == 0, "still running"); // a request is answered first
         rig.Clock.Advance(TimeSpan.FromDays(31));
 
         await rig.UntilAsync(() => rig.Host.Activations.IsEmpty, "not forgotten");

@@ -1,6 +1,5 @@
 using System.Text;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -11,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Tests.Services;
 
 /// <summary>Cancelling a request of a keyed actor affects no other request: the actor and its state stay.</summary>
-public sealed class KeyedCancellationTests : TestKit
+public sealed class KeyedCancellationTests : ActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
@@ -24,7 +23,6 @@ public sealed class KeyedCancellationTests : TestKit
     private ulong _id;
 
     public KeyedCancellationTests()
-        : base("akka.loglevel = OFF")
     {
         _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
         _host = new KeyedHost(
@@ -35,7 +33,7 @@ public sealed class KeyedCancellationTests : TestKit
         _hosts = new ServiceHosts([_host], _running, new Deduplicator(_clock, new DedupOptions(TimeSpan.FromMinutes(1), 1 << 20), _running));
         var keys = new ActorKeys(Props.Create(() => new Counter(_gate)));
         Sys.ActorOf(Props.Create(() => new KeyedServiceActor(_host, keys)));
-        AwaitCondition(() => _host.Owner is not null, Patience);
+        WaitUntil(() => _host.Owner is not null);
     }
 
     [Theory]

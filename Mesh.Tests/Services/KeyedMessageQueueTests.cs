@@ -1,6 +1,7 @@
 using Akka.Actor;
 using CsCheck;
 using Mesh.Services;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Services;
 
@@ -9,7 +10,7 @@ public sealed class KeyedMessageQueueTests
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [Fact]
-    public void ItIsAQueue() => Gen.Bool.Array[0, 300].Sample(steps =>
+    public void ItIsAQueue() => Gen.Bool.Array[0, 300].Seeded().Sample(steps =>
     {
         var (queue, model) = (new KeyedMessageQueue(), new Queue<object>());
         for (var step = 0; step < steps.Length; step++)

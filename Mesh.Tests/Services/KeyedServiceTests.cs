@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -9,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
-public sealed class KeyedServiceTests : TestKit
+public sealed class KeyedServiceTests : ActorTest
 {
     private readonly ReplyCollector _answers = new();
     private readonly FakeTimeProvider _clock = new();
@@ -17,8 +16,7 @@ public sealed class KeyedServiceTests : TestKit
     private readonly List<string> _made = [];
     private ulong _id;
 
-    public KeyedServiceTests()
-        : base("akka.loglevel = OFF") => _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
+    public KeyedServiceTests() => _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
 
     [Fact]
     public async Task EachKeyHasOneActorThatKeepsItsState()
@@ -66,6 +64,8 @@ public sealed class KeyedServiceTests : TestKit
     {
         var host = Start(passivateAfter: TimeSpan.FromMilliseconds(40));
         await Ask(host, "a", "count");
+        await IdleAsync(host);
+
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", TimeSpan.FromSeconds(20));
 
@@ -92,6 +92,7 @@ public sealed class KeyedServiceTests : TestKit
         Assert.Equal((2, 0), (host.Keys, host.Pending));
 
         state.IsEmpty = true;
+        await IdleAsync(host);
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", TimeSpan.FromSeconds(20));
         Assert.Equal(Outcome.Replied, (await Ask(host, "c", "count")).Outcome);
@@ -289,7 +290,6 @@ public sealed class KeyedServiceTests : TestKit
     {
         var host = NewHost(queueLimit, mailboxLimit, passivateAfter);
         Start(host);
-        AwaitCondition(() => host.Owner is not null, TimeSpan.FromSeconds(20));
         return host;
     }
 
@@ -297,7 +297,7 @@ public sealed class KeyedServiceTests : TestKit
     {
         var keys = new ActorKeys(Props.Create(() => new Key(_clock, Made)));
         var owner = Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-        AwaitCondition(() => host.Owner is not null, TimeSpan.FromSeconds(20));
+        WaitUntil(() => host.Owner is not null);
         return owner;
     }
 

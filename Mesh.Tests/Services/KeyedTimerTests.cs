@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -11,18 +10,13 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
-public sealed class KeyedTimerTests : TestKit
+public sealed class KeyedTimerTests : ActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly FakeTimeProvider _clock = new();
     private readonly ListLogger _log = new();
     private readonly ReplyCollector _answers = new();
-
-    public KeyedTimerTests()
-        : base("akka.loglevel = OFF")
-    {
-    }
 
     [Theory]
     [InlineData("keep", "An actor of 's' stopped (Idle) with 1 timers, which will not fire")]
@@ -44,10 +38,11 @@ public sealed class KeyedTimerTests : TestKit
         };
         var keys = new ActorKeys(Props.Create<Reminder>());
         Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-        AwaitCondition(() => host.Owner is not null, Patience);
+        WaitUntil(() => host.Owner is not null);
 
         host.Accept(new IncomingRequest(1, _answers, "s", key, default, _clock.Monotonic() + TimeSpan.FromHours(1)));
         Assert.Equal(Outcome.Replied, (await _answers.AnswerTo(1)).Outcome);
+        await Eventually.Async(() => host.Active == 0, () => "the request still runs", Patience); // it is answered first
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", Patience);
 

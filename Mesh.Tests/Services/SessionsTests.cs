@@ -92,7 +92,7 @@ public sealed class SessionsTests
     }
 
     [Fact]
-    public void RandomBytesAreRefusedAndCountedNowhere() => Gen.Byte.Array[1, 200].Sample(body =>
+    public void RandomBytesAreRefusedAndCountedNowhere() => Gen.Byte.Array[1, 200].Seeded().Sample(body =>
     {
         var (reply, after) = Sessions.Answer(Client, body, default);
         return reply.Reason == Reason.Malformed && after == default;

@@ -1,10 +1,9 @@
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Membership;
 
 namespace Mesh.Tests.Services;
 
-public sealed class StrictServiceTests : TestKit
+public sealed class StrictServiceTests : ActorTest
 {
     private const string One = "node1";
     private const string Two = "node2";
@@ -13,8 +12,7 @@ public sealed class StrictServiceTests : TestKit
 
     private readonly StrictRig _rig;
 
-    public StrictServiceTests()
-        : base("akka.loglevel = OFF") => _rig = new StrictRig(Sys);
+    public StrictServiceTests() => _rig = new StrictRig(Sys);
 
     [Fact]
     public async Task BeforeThereIsARingEveryKeyIsAnothers() =>

@@ -1,4 +1,3 @@
-using Akka.TestKit.Xunit2;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Primitives;
@@ -6,17 +5,12 @@ using Mesh.Primitives;
 namespace Mesh.Tests.Services;
 
 /// <summary>Keys whose handler or activation does not end. They affect no other key, and their own requests are answered.</summary>
-public sealed class StuckKeyTests : TestKit
+public sealed class StuckKeyTests : ActorTest
 {
     private const string One = "node1";
     private const string Two = "node2";
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(9); // that of the rig's requests
     private static readonly string Others = StrictRig.KeyOf(Two, One, Two);
-
-    public StuckKeyTests()
-        : base("akka.loglevel = OFF")
-    {
-    }
 
     [Fact]
     public async Task WhatExpiresBehindACallThatHangsIsAnsweredAndCountedOutOnce()

@@ -32,9 +32,10 @@ internal sealed record ClientRun(int ExitCode, string Output, string Error)
     /// <summary>Real time, in which limits that only a failure reaches are longer: this process runs many tests at once.</summary>
     private sealed class PatientClock : TimeProvider
     {
-        private static readonly TimeSpan Limit = TimeSpan.FromSeconds(10);
+        private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
+        private static readonly TimeSpan Added = TimeSpan.FromMinutes(2);
 
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
-            base.CreateTimer(callback, state, dueTime >= Limit ? 12 * dueTime : dueTime, period);
+            base.CreateTimer(callback, state, dueTime >= Shortest ? dueTime + Added : dueTime, period);
     }
 }

@@ -24,6 +24,7 @@ internal static class Ports
               }
             }
             petabridge.cmd.port = {{ports[3]}}
+            {{BusyMachine.Limits}}
             """;
     }
 }

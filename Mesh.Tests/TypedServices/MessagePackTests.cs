@@ -20,7 +20,7 @@ public sealed class MessagePackTests
         (name, day, price, at, tags) => new Tree(name, day, price, at, [.. tags], []));
 
     [Fact]
-    public void ValuesComeBackAsTheyWere() => Gen.Select(Trees, Trees.Array[0, 3]).Sample((root, children) =>
+    public void ValuesComeBackAsTheyWere() => Gen.Select(Trees, Trees.Array[0, 3]).Seeded().Sample((root, children) =>
     {
         var tree = root with { Children = [.. children] };
 
@@ -31,7 +31,7 @@ public sealed class MessagePackTests
     });
 
     [Fact]
-    public void NoBytesDoMoreThanFail() => Gen.Byte.Array[0, 60].Sample(bytes =>
+    public void NoBytesDoMoreThanFail() => Gen.Byte.Array[0, 60].Seeded().Sample(bytes =>
     {
         try
         {

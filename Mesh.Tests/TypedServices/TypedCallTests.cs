@@ -15,7 +15,7 @@ public sealed class TypedCallTests
         (text, count, share, day, names) => new object?[] { text, count, share, day, new Part(names) });
 
     [Fact]
-    public void ArgumentsArriveAsTheyWere() => Arguments.Sample(arguments =>
+    public void ArgumentsArriveAsTheyWere() => Arguments.Seeded().Sample(arguments =>
     {
         var payload = Method.Arguments.Write(TypedCall.ToPayload(Method.Name, default), [.. arguments, CancellationToken.None]);
 
@@ -29,7 +29,7 @@ public sealed class TypedCallTests
     });
 
     [Fact]
-    public void NoBytesMakeTheReaderThrow() => Gen.Byte.Array[0, 40].Sample(bytes =>
+    public void NoBytesMakeTheReaderThrow() => Gen.Byte.Array[0, 40].Seeded().Sample(bytes =>
     {
         if (TypedCall.TryRead(bytes, out _, out _, out var json))
         {

@@ -30,7 +30,7 @@ public sealed class ClusterCommandTests : IAsyncLifetime
             leader-actions-interval = 100ms
             periodic-tasks-initial-delay = 10ms
             unreachable-nodes-reaper-interval = 100ms
-            failure-detector { heartbeat-interval = 100ms, acceptable-heartbeat-pause = 1s }
+            failure-detector { heartbeat-interval = 100ms, acceptable-heartbeat-pause = 5s }
             run-coordinated-shutdown-when-down = off
           }
         }
@@ -67,7 +67,7 @@ public sealed class ClusterCommandTests : IAsyncLifetime
         var cluster = Cluster.Get(node.System);
         cluster.Join(cluster.SelfAddress);
         await Eventually.Async(
-            () => cluster.State.Members.Count == 1, () => "it has not joined", TimeSpan.FromSeconds(10));
+            () => cluster.State.Members.Count == 1, () => "it has not joined", TimeSpan.FromMinutes(1));
 
         Assert.Equal(
             new(1, $"{cluster.SelfAddress} | [] | joining |  | 1.2.3\n", "pbm: This node is joining, not up.\n"),

@@ -89,30 +89,22 @@ public sealed class ClusterMembersTests : IAsyncLifetime
         Golden.Is("cluster-down-unreachable.json", Named((await ClientRun.Of($"{_node.Address} cluster down-unreachable --json")).Output));
     }
 
-    [Fact]
-    public async Task LeaveAndDownSayWhomTheyMean()
+    [Theory] // each with a cluster of its own: the member that a command names is soon gone
+    [InlineData("leave -a {1}", "cluster-leave.txt")]
+    [InlineData("leave -a akka.tcp://mesh@{1} --json", "cluster-leave.json")]
+    [InlineData("down -a akka.tcp://mesh@{0}", "cluster-down.txt")]
+    [InlineData("down -a akka.tcp://mesh@{1} --json", "cluster-down.json")]
+    public async Task LeaveAndDownSayWhomTheyMean(string command, string golden)
     {
         await Cluster.JoinAsync(Cluster.SelfAddress);
         await Cluster.Get(_worker).JoinAsync(Cluster.SelfAddress);
         await SeesAsync(2, MemberStatus.Up);
 
-        var worker = Cluster.Get(_worker).SelfAddress;
-        Golden.Is("cluster-leave.txt", Named((await ClientRun.Of($"{_node.Address} cluster leave -a {worker.Host}:{worker.Port}")).Output));
-        Golden.Is("cluster-leave.json", Named((await ClientRun.Of($"{_node.Address} cluster leave -a {worker} --json")).Output));
-        Golden.Is("cluster-down.txt", Named((await ClientRun.Of($"{_node.Address} cluster down -a {Cluster.SelfAddress}")).Output));
-    }
-
-    [Fact]
-    public async Task ProgramsAreToldWhoIsDeclaredDead()
-    {
-        await Cluster.JoinAsync(Cluster.SelfAddress);
-        await Cluster.Get(_worker).JoinAsync(Cluster.SelfAddress);
-        await SeesAsync(2, MemberStatus.Up);
-
-        var run = await ClientRun.Of($"{_node.Address} cluster down -a {Cluster.Get(_worker).SelfAddress} --json");
+        var line = string.Format(null, command, $"127.0.0.1:{_ports[0]}", $"127.0.0.1:{_ports[1]}");
+        var run = await ClientRun.Of($"{_node.Address} cluster {line}");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        Golden.Is("cluster-down.json", Named(run.Output));
+        Golden.Is(golden, Named(run.Output));
     }
 
     [Fact]

@@ -50,7 +50,7 @@ public sealed class MessagePropertyTests
         Text.Array[0, 9].Select(items => (InspectionMessage)new Values([.. items])));
 
     [Fact]
-    public void AMessageSaysWhatItSaid() => Message.Sample(message =>
+    public void AMessageSaysWhatItSaid() => Message.Seeded().Sample(message =>
     {
         var written = Written(message);
         var buffer = new ReadOnlySequence<byte>(written);
@@ -64,29 +64,30 @@ public sealed class MessagePropertyTests
     });
 
     [Fact]
-    public Task MessagesThatTrickleInComeOneAfterTheOther() => Gen.Select(Message.Array[1, 5], Gen.Int[1, 300]).SampleAsync(async (messages, pieceBytes) =>
-    {
-        var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
-        var reader = new FrameReader(pipe.Reader);
-        var reading = Task.Run(async () =>
+    public Task MessagesThatTrickleInComeOneAfterTheOther() =>
+        Gen.Select(Message.Array[1, 5], Gen.Int[1, 300]).Seeded().SampleAsync(async (messages, pieceBytes) =>
         {
-            var read = new List<InspectionMessage>();
-            while (read.Count < messages.Length) // no message waits for the end of the connection
+            var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 0));
+            var reader = new FrameReader(pipe.Reader);
+            var reading = Task.Run(async () =>
             {
-                read.Add((await reader.ReadAsync(CancellationToken.None))!);
+                var read = new List<InspectionMessage>();
+                while (read.Count < messages.Length) // no message waits for the end of the connection
+                {
+                    read.Add((await reader.ReadAsync(CancellationToken.None))!);
+                }
+
+                return read;
+            });
+            foreach (var piece in messages.SelectMany(Written).Chunk(pieceBytes))
+            {
+                await pipe.Writer.WriteAsync(piece);
             }
 
-            return read;
+            Assert.Equal(messages.Select(Written), (await reading.WaitAsync(Patience)).Select(Written));
+            await pipe.Writer.CompleteAsync();
+            Assert.Null(await reader.ReadAsync(CancellationToken.None));
         });
-        foreach (var piece in messages.SelectMany(Written).Chunk(pieceBytes))
-        {
-            await pipe.Writer.WriteAsync(piece);
-        }
-
-        Assert.Equal(messages.Select(Written), (await reading.WaitAsync(Patience)).Select(Written));
-        await pipe.Writer.CompleteAsync();
-        Assert.Null(await reader.ReadAsync(CancellationToken.None));
-    });
 
     private static byte[] Written(InspectionMessage message)
     {

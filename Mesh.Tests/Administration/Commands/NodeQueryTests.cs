@@ -5,16 +5,15 @@ using Mesh.Serialization;
 
 namespace Mesh.Tests.Administration;
 
-public sealed class NodeQueryTests : Akka.TestKit.Xunit2.TestKit
+public sealed class NodeQueryTests : ActorTest
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
     private readonly MeshSerializer _serializer;
     private readonly TaskCompletionSource _release = new();
     private readonly NodeQueryHandler _desk;
 
     public NodeQueryTests()
-        : base("akka.loglevel = OFF")
     {
         _serializer = new MeshSerializer((ExtendedActorSystem)Sys);
         _desk = new NodeQueryHandler(
@@ -64,7 +63,7 @@ public sealed class NodeQueryTests : Akka.TestKit.Xunit2.TestKit
         var inspector = Inspector();
         for (var i = 0; i < NodeQueryActor.MaxInFlight; i++)
         {
-            inspector.Tell(new NodeQuery("slow", TimeSpan.FromSeconds(10), default), TestActor);
+            inspector.Tell(new NodeQuery("slow", Patience, default), TestActor);
         }
 
         inspector.Tell(new NodeQuery("echo", Patience, default), TestActor);

@@ -1,5 +1,6 @@
 using CsCheck;
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Hosting;
 
@@ -70,15 +71,16 @@ public sealed class QuantityTests
     public void ASizeIsShownAsItMayBeWritten(string text) => Assert.Equal(text, Quantity.Show(Quantity.Bytes(text)!.Value));
 
     [Fact]
-    public void EveryDurationIsReadAsItIsShown() => Gen.Long[0, MaxMilliseconds].Sample(milliseconds =>
+    public void EveryDurationIsReadAsItIsShown() => Gen.Long[0, MaxMilliseconds].Seeded().Sample(milliseconds =>
         Quantity.Duration(Quantity.Show(TimeSpan.FromMilliseconds(milliseconds))) == TimeSpan.FromMilliseconds(milliseconds));
 
     [Fact]
-    public void EverySizeIsReadAsItIsShown() => Gen.Long[0, MaxBytes].Sample(bytes => Quantity.Bytes(Quantity.Show(bytes)) == bytes);
+    public void EverySizeIsReadAsItIsShown() =>
+        Gen.Long[0, MaxBytes].Seeded().Sample(bytes => Quantity.Bytes(Quantity.Show(bytes)) == bytes);
 
     [Fact]
     public void WhateverIsReadIsWithinBounds() => Gen.Select(Gen.Char['0', '9'].Array[1, 30], Gen.OneOf("", "ms", "s", "d", "k", "MB", "GiB", " "), (digits, unit) => new string(digits) + unit)
-        .Sample(text =>
+        .Seeded().Sample(text =>
         {
             Assert.InRange(Quantity.Duration(text) ?? TimeSpan.Zero, TimeSpan.Zero, TimeSpan.MaxValue / 2);
             Assert.InRange(Quantity.Bytes(text) ?? 0, 0, MaxBytes);

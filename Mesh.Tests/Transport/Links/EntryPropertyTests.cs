@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using CsCheck;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Transport;
@@ -12,23 +13,23 @@ public sealed class EntryPropertyTests
     private delegate T ReadEntry<out T>(ref EntryReader entry);
 
     [Fact]
-    public void AHello() => WireValues.Hello.Sample(hello =>
+    public void AHello() => WireValues.Hello.Seeded().Sample(hello =>
         Assert.Equal(hello, Again(hello, Hello.MaxBytes, Hello.Write, static (ref entry) => Hello.Read(ref entry))));
 
     [Fact]
-    public void AnAnswerToIt() => WireValues.HelloAnswer.Sample(answer => Assert.Equal(answer, Again(
+    public void AnAnswerToIt() => WireValues.HelloAnswer.Seeded().Sample(answer => Assert.Equal(answer, Again(
         answer,
         HelloAnswer.MaxBytes,
         HelloAnswer.Write,
         (ref entry) => HelloAnswer.Read(answer.Refusal is null ? EntryKind.HelloAccepted : EntryKind.HelloRefused, ref entry))));
 
     [Fact]
-    public void APing() => Gen.Long[0, EntryReader.MaxMicroseconds].Sample(sentAt => Assert.Equal(
+    public void APing() => Gen.Long[0, EntryReader.MaxMicroseconds].Seeded().Sample(sentAt => Assert.Equal(
         TimeSpan.FromMicroseconds(sentAt),
         Again((ulong)sentAt, PingEntry.Size, PingEntry.WritePing, static (ref entry) => entry.ReadTimestamp())));
 
     [Fact]
-    public void APong() => WireValues.Pong.Sample(pong => Assert.Equal(
+    public void APong() => WireValues.Pong.Seeded().Sample(pong => Assert.Equal(
         (TimeSpan.FromMicroseconds((long)pong.SentAt), pong.Granted),
         Again(pong, PingEntry.Size, PingEntry.WritePong, static (ref entry) => PingEntry.ReadPong(ref entry))));
 
@@ -75,19 +76,19 @@ public sealed class EntryPropertyTests
     }
 
     [Fact]
-    public void ARing() => WireValues.Ring.Sample(ring =>
+    public void ARing() => WireValues.Ring.Seeded().Sample(ring =>
         Assert.Equal(ring, Again(ring, RingStateEntry.MaxBytes, RingStateEntry.Write, static (ref entry) => RingStateEntry.Read(ref entry))));
 
     [Fact]
-    public void ARingThatIsToldOn() => WireValues.RelayedRing.Sample(ring => Assert.Equal(
+    public void ARingThatIsToldOn() => WireValues.RelayedRing.Seeded().Sample(ring => Assert.Equal(
         ring, Again(ring, RingStateEntry.MaxRelayedBytes, RingStateEntry.WriteRelayed, static (ref entry) => RingStateEntry.ReadRelayed(ref entry))));
 
     [Fact]
-    public void ANode() => WireValues.NodeState.Sample(node => Equal(
+    public void ANode() => WireValues.NodeState.Seeded().Sample(node => Equal(
         node, Again(node, NodeStateEntry.SizeOf(node.State), NodeStateEntry.Write, static (ref entry) => NodeStateEntry.Read(ref entry))));
 
     [Fact]
-    public void ANodeThatIsToldOn() => WireValues.RelayedNodeState.Sample(node =>
+    public void ANodeThatIsToldOn() => WireValues.RelayedNodeState.Seeded().Sample(node =>
     {
         var again = Again(
             node, NodeStateEntry.RelayedSizeOf(node.Report.State), NodeStateEntry.WriteRelayed, static (ref entry) => NodeStateEntry.ReadRelayed(ref entry));
@@ -96,19 +97,19 @@ public sealed class EntryPropertyTests
     });
 
     [Fact]
-    public void ADigest() => Gen.ULong.Sample(digest =>
+    public void ADigest() => Gen.ULong.Seeded().Sample(digest =>
         Assert.Equal(digest, Again(digest, StateDigestEntry.Size, StateDigestEntry.Write, static (ref entry) => entry.ReadUInt64())));
 
     [Fact]
-    public void ADigestInBuckets() => Gen.ULong.Array[StateDigest.Buckets].Sample(sums => Assert.Equal(
+    public void ADigestInBuckets() => Gen.ULong.Array[StateDigest.Buckets].Seeded().Sample(sums => Assert.Equal(
         sums, Again(sums, StateDigestEntry.BucketsSize, StateDigestEntry.WriteBuckets, static (ref entry) => StateDigestEntry.ReadBuckets(ref entry))));
 
     [Fact]
-    public void ACancellation() => Gen.ULong.Sample(id =>
+    public void ACancellation() => Gen.ULong.Seeded().Sample(id =>
         Assert.Equal(id, Again(id, CancelEntry.Size, CancelEntry.Write, static (ref entry) => entry.ReadUInt64())));
 
     [Fact]
-    public void ARequest() => WireValues.Request.Sample(request =>
+    public void ARequest() => WireValues.Request.Seeded().Sample(request =>
     {
         var inline = request.Payload.Length <= Wire.MaxInline ? request.Payload.ToArray() : [];
         var (head, announced, payload) = Again(
@@ -123,7 +124,7 @@ public sealed class EntryPropertyTests
     });
 
     [Fact]
-    public void AReply() => WireValues.Reply.Sample(reply =>
+    public void AReply() => WireValues.Reply.Seeded().Sample(reply =>
     {
         var inline = ReplyEntry.InParts(reply.Answer) ? [] : reply.Answer.Payload.ToArray();
         var (head, payload) = Again(

@@ -29,7 +29,7 @@ public sealed class FramePropertyTests
     });
 
     [Fact]
-    public Task EverythingComesOutInItsOrder() => Gen.Select(Posts.Array[0, 40], Pieces).SampleAsync(
+    public Task EverythingComesOutInItsOrder() => Gen.Select(Posts.Array[0, 40], Pieces).Seeded().SampleAsync(
         async (posts, nextSize) =>
         {
             var bytes = await WrittenBy(posts);
@@ -45,7 +45,7 @@ public sealed class FramePropertyTests
         iter: Rounds);
 
     [Fact]
-    public Task BytesThatTrickleInAreReadAsTheyCome() => Gen.Select(Posts.Array[0, 10], Pieces).SampleAsync(
+    public Task BytesThatTrickleInAreReadAsTheyCome() => Gen.Select(Posts.Array[0, 10], Pieces).Seeded().SampleAsync(
         async (posts, nextSize) =>
         {
             var bytes = await WrittenBy(posts);

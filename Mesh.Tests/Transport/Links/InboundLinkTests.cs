@@ -76,8 +76,6 @@ public sealed class InboundLinkTests
     public async Task HandlersThatBlockTheirThreadsHoldUpNoOther()
     {
         const int Blocking = 8;
-        ThreadPool.GetMinThreads(out var workers, out var completions);
-        ThreadPool.SetMinThreads(Math.Max(workers, 4 * Blocking), completions);
         var (outbox, wire) = await GreetedAsync();
         for (var i = 0; i < 4 * Blocking; i++)
         {

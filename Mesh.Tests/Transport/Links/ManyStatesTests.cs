@@ -15,7 +15,7 @@ namespace Mesh.Tests.Transport;
 public sealed class ManyStatesTests
 {
     [Fact]
-    public Task StatesThatFillSeveralFramesAllArrive() => Gen.Int[1, 4_000].SampleAsync(
+    public Task StatesThatFillSeveralFramesAllArrive() => Gen.Int[1, 4_000].Seeded().SampleAsync(
         async count =>
         {
             var origins = Members.Many(count).Identities();

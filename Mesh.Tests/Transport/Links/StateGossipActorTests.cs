@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using Akka.Actor;
-using Akka.TestKit.Xunit2;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Services;
@@ -10,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Transport;
 
-public sealed class StateGossipActorTests : TestKit
+public sealed class StateGossipActorTests : ActorTest
 {
     private static readonly MeshMember Other = Members.Of("node1") with { Services = ["strict", "other"] };
 

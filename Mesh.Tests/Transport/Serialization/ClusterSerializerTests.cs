@@ -32,7 +32,7 @@ public sealed class ClusterSerializerTests : IAsyncLifetime
     public void AGossipOfAnySizeFitsIntoAFrameAndIsReadAgain()
     {
         var (serializer, former) = (new ClusterSerializer(_system, _settings), new GuardedSerializer(_system, _settings));
-        Gen.Select(Gen.Int[1, 2_000], Gen.Int).Sample(
+        Gen.Select(Gen.Int[1, 2_000], Gen.Int).Seeded().Sample(
             (count, seed) =>
             {
                 var gossip = GossipOf(count, new Random(seed));

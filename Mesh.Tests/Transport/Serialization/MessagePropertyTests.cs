@@ -1,6 +1,7 @@
 using CsCheck;
 using Mesh.Membership;
 using Mesh.Serialization;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Transport;
 
@@ -10,7 +11,7 @@ public sealed class MessagePropertyTests
     private readonly MeshSerializer _serializer = new(null!);
 
     [Fact]
-    public void ARequest() => MessageValues.Request.Sample(request =>
+    public void ARequest() => MessageValues.Request.Seeded().Sample(request =>
     {
         var read = Again(request);
         Assert.Equal((request.Service, request.Key, request.Options), (read.Service, read.Key, read.Options));
@@ -18,7 +19,7 @@ public sealed class MessagePropertyTests
     });
 
     [Fact]
-    public void AResult() => MessageValues.Result.Sample(result =>
+    public void AResult() => MessageValues.Result.Seeded().Sample(result =>
     {
         var read = Assert.IsType<RequestResult>(Again((object)result));
         Assert.Equal(result with { Payload = default }, read with { Payload = default });
@@ -26,10 +27,11 @@ public sealed class MessagePropertyTests
     });
 
     [Fact]
-    public void AWordOfForming() => MessageValues.Formation.Sample(message => Assert.Equivalent(message, Again<BootstrapMessage>(message), strict: true));
+    public void AWordOfForming() =>
+        MessageValues.Formation.Seeded().Sample(message => Assert.Equivalent(message, Again<BootstrapMessage>(message), strict: true));
 
     [Fact]
-    public void AnInquiry() => MessageValues.Inquiry.Sample(query =>
+    public void AnInquiry() => MessageValues.Inquiry.Seeded().Sample(query =>
     {
         var read = Again(query);
         Assert.Equal((query.Kind, query.Timeout), (read.Kind, read.Timeout));
@@ -37,7 +39,7 @@ public sealed class MessagePropertyTests
     });
 
     [Fact]
-    public void AnAnswer() => MessageValues.Answer.Sample(answer =>
+    public void AnAnswer() => MessageValues.Answer.Seeded().Sample(answer =>
     {
         var read = Again(answer);
         Assert.Equal(answer.End, read.End);
@@ -45,7 +47,7 @@ public sealed class MessagePropertyTests
     });
 
     [Fact]
-    public void AnEntryOfUpstreams() => MessageValues.Upstream.Sample(entry => Assert.Equal(entry, Again(entry)));
+    public void AnEntryOfUpstreams() => MessageValues.Upstream.Seeded().Sample(entry => Assert.Equal(entry, Again(entry)));
 
     private T Again<T>(T message)
         where T : class

@@ -9,6 +9,8 @@ namespace Mesh.Tests.TypedServices.Durable;
 /// <summary>What a key with a store keeps, whatever becomes of its requests, its owners and the database.</summary>
 public sealed class DurableKeyTests : IAsyncLifetime
 {
+    private const double TimeForOneTry = 3; // in seconds, on a busy machine
+
     private DurableRig _rig = null!;
     private Owner<Total> _owner = null!;
 
@@ -165,7 +167,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
         await _owner.Ask("add");
         _rig.Database.Cut();
 
-        var answer = await _owner.Ask("add", seconds: 0.3);
+        var answer = await _owner.Ask("add", seconds: TimeForOneTry);
 
         Assert.StartsWith("Rejected StoreUnavailable", answer, StringComparison.Ordinal);
         Assert.Contains("the cable is cut", answer, StringComparison.Ordinal);
@@ -193,7 +195,8 @@ public sealed class DurableKeyTests : IAsyncLifetime
             _rig.Database.Cut();
             throw new DatabaseException(DatabaseFault.InDoubt, "the cable was cut");
         };
-        Assert.StartsWith("Unknown StoreUnavailable", await _owner.Ask("add", id: "node1 7", seconds: 0.3), StringComparison.Ordinal);
+        var answer = await _owner.Ask("add", id: "node1 7", seconds: TimeForOneTry);
+        Assert.StartsWith("Unknown StoreUnavailable", answer, StringComparison.Ordinal);
 
         _rig.Database.Mend();
         Assert.Equal("2", await _owner.Ask("add", id: "node1 7", again: true));

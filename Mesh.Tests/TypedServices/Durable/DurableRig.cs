@@ -76,7 +76,12 @@ internal sealed record Owner<T>(KeyedHost Host, DurableKeyHandler<T> Content)
 {
     /// <summary>Sends a request, and returns its reply as text: <c>Rejected Moved</c> if it is no payload.</summary>
     public async Task<string> Ask(
-        string method, string arguments = "", string? id = null, bool again = false, double seconds = 5, CancellationToken cancellation = default)
+        string method,
+        string arguments = "",
+        string? id = null,
+        bool again = false,
+        double seconds = 30,
+        CancellationToken cancellation = default)
     {
         var payload = TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments));
         var request = new Request("counter", "a", payload, TimeSpan.FromSeconds(seconds)) { AttemptsId = id, MayHaveRun = again };

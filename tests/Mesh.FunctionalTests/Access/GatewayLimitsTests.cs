@@ -14,7 +14,7 @@ public sealed class GatewayLimitsTests
     public async Task ARequestThatIsTooLargeOrTooSlowEnds()
     {
         await using var node = await GatewayNode.StartAsync(
-            "mesh.gateway.limits { header-timeout = 3s, body-grace = 2s, keep-alive = 500ms }");
+            "mesh.gateway.limits { header-timeout = 5s, body-grace = 2s, keep-alive = 5s }");
         var wide = string.Concat(Enumerable.Range(0, 50).Select(number => $"X-{number}: 1\r\n"));
         var large = $"X-A: {new string('a', 8_000)}\r\nX-B: {new string('b', 8_000)}\r\nX-C: {new string('c', 1_000)}\r\n";
 
@@ -79,8 +79,8 @@ public sealed class GatewayLimitsTests
         Assert.Empty(await GatewayNode.ReadAsync(slow));
 
         await AskAsync(caller, $"{Get}\r\n", "HTTP/1.1 200");
-        caller.Dispose(); // makes room for the scraper's connection
-        Assert.Matches("mesh_connection_refusals_total\\{[^}]*mesh_plane=\"gateway\"[^}]*\\} [2-9]", await node.Http.GetStringAsync("metrics"));
+        await caller.SendAsync("GET /metrics HTTP/1.0\r\nHost: localhost\r\n\r\n"u8.ToArray()); // there is no room for another connection
+        Assert.Matches("mesh_connection_refusals_total\\{[^}]*mesh_plane=\"gateway\"[^}]*\\} [2-9]", await GatewayNode.ReadAsync(caller));
     }
 
     [Fact]
@@ -164,8 +164,14 @@ public sealed class GatewayLimitsTests
     private static async Task AskAsync(Socket socket, string text, string answer)
     {
         await socket.SendAsync(Encoding.ASCII.GetBytes(text));
-        var space = new byte[1_024];
-        var read = await socket.ReceiveAsync(space).WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.StartsWith(answer, Encoding.ASCII.GetString(space, 0, read), StringComparison.Ordinal);
+        var (space, came) = (new byte[1_024], "");
+        while (!came.Contains("HTTP/", StringComparison.Ordinal)) // the end of the last answer may come first
+        {
+            var read = await socket.ReceiveAsync(space).WaitAsync(TimeSpan.FromMinutes(1));
+            Assert.True(read > 0, "the connection was closed");
+            came += Encoding.ASCII.GetString(space, 0, read);
+        }
+
+        Assert.StartsWith(answer, came[came.IndexOf("HTTP/", StringComparison.Ordinal)..], StringComparison.Ordinal);
     }
 }

@@ -89,7 +89,8 @@ public sealed class ForwardingTests
     [Fact]
     public async Task ASafeRequestLeavesAServerThatFreezes()
     {
-        await using var cluster = await ForwardingCluster.StartAsync(servers: 2, hocon: Keyed);
+        await using var cluster = await ForwardingCluster.StartAsync(
+            servers: 2, hocon: $"{Keyed}\nmesh.upstream-defaults.check.suspect-after = 3s");
         var frozen = new TaskCompletionSource();
         var key = KeyOf(cluster, "a");
         cluster.Servers[0].Answer = _ => frozen.Task;

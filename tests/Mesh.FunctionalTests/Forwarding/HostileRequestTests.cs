@@ -34,16 +34,19 @@ public sealed class HostileRequestTests(HostileRequestTests.OneNode node) : ICla
         { "an escaped way out", $"GET /http/orders/%2e%2e/%2e%2e/nothing HTTP/1.1\r\n{Host}\r\n" },
     };
 
+    /// <summary>What the server got, but for the head of a broken request: that may arrive when its test is over.</summary>
+    private IEnumerable<string> Got => node.Cluster.Servers[0].Got.Where(got => got != "POST /broken");
+
     [Theory]
     [MemberData(nameof(Refused))]
     public async Task ItIsRefused(string what, string request)
     {
-        var before = node.Cluster.Servers[0].Got.Count;
+        var before = Got.Count();
 
         var answer = await SendAsync(request);
 
         Assert.True(answer.StartsWith("HTTP/1.1 4", StringComparison.Ordinal), $"{what}: {answer}");
-        Assert.Equal(before, node.Cluster.Servers[0].Got.Count);
+        Assert.Equal(before, Got.Count());
     }
 
     [Theory]
@@ -63,14 +66,14 @@ public sealed class HostileRequestTests(HostileRequestTests.OneNode node) : ICla
         var answer = await SendAsync(request);
 
         Assert.StartsWith("HTTP/1.1 200", answer, StringComparison.Ordinal);
-        Assert.Equal(arrives, Assert.Single(node.Cluster.Servers[0].Got));
+        Assert.Equal(arrives, Assert.Single(Got));
     }
 
     [Fact]
     public async Task ABodyThatBreaksHttpIsTheCallersFault()
     {
         var answer = await SendAsync(
-            $"POST /http/orders/ HTTP/1.1\r\n{Host}Transfer-Encoding: chunked\r\n\r\nzz\r\nx\r\n0\r\n\r\n");
+            $"POST /http/orders/broken HTTP/1.1\r\n{Host}Transfer-Encoding: chunked\r\n\r\nzz\r\nx\r\n0\r\n\r\n");
 
         Assert.StartsWith("HTTP/1.1 400", answer, StringComparison.Ordinal);
         Assert.Equal("healthy", (await node.Cluster.InstanceAsync("a")).GetProperty("state").GetString());

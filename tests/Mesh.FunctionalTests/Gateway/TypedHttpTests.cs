@@ -3,6 +3,7 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
+using Mesh.FunctionalTests.Hosting;
 using Mesh.Tests.Support;
 using Mesh.Tests.Support.People;
 using Microsoft.AspNetCore.Builder;
@@ -29,7 +30,7 @@ public sealed class TypedGateway : IAsyncLifetime, IDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.AddMesh(mesh => mesh
-            .Set("mesh.node.port", $"{Ports.Free()}").Set("mesh.node.data-port", "0").Set("petabridge.cmd.port", "0")
+            .ForTest()
             .Set("mesh.gateway.anonymous", "on")
             .AddService<TypedHttpTests.IShelf, TypedHttpTests.ShelfService>(shelf => shelf.MailboxLimit = 8)
             .AddService<IPeople, PeopleService>()

@@ -11,6 +11,8 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>A program of one's own whose database is away when it starts.</summary>
 public sealed class AwaitedStoreTests
 {
+    private const string Awaited = "the start waits for the store of typed services: PostgreSQL can't be reached";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     [Fact]
@@ -23,19 +25,22 @@ public sealed class AwaitedStoreTests
             .AddService<ITally, Tally>()
             .Set("mesh.state.postgres", $"Host=127.0.0.1;Port={Ports.Free()};Database=shop;Username=shop")
             .Set("mesh.gateway.anonymous", "on")
-            .Set("mesh.node.port", $"{Ports.Free()}").Set("mesh.node.data-port", "0").Set("petabridge.cmd.port", "0"));
+            .ForTest());
         builder.Services.AddHealthChecks().AddMesh();
         await using var app = builder.Build();
         app.MapMesh("/mesh");
 
         await Task.Run(() => app.StartAsync()).WaitAsync(Patience);
 
-        var health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
+        HealthReport health = null!;
+        await Eventually.Async( // the first try may not have ended yet
+            async () => (health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync())
+                .Entries["mesh"].Description!.Contains(Awaited, StringComparison.Ordinal),
+            () => $"{health.Entries["mesh"].Description}",
+            Patience);
         Assert.Equal(
             (HealthStatus.Healthy, HealthStatus.Unhealthy, HealthStatus.Degraded),
             (health.Entries["mesh-live"].Status, health.Entries["mesh"].Status, health.Entries["mesh-state"].Status));
-        Assert.Contains(
-            "the start waits for the store of typed services: PostgreSQL can't be reached", health.Entries["mesh"].Description, StringComparison.Ordinal);
 
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
         using var refusal = await http.PostAsync("/mesh/v1/services/tally/anna/add", null);

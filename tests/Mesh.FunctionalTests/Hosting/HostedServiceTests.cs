@@ -73,7 +73,7 @@ public sealed class HostedServiceTests
 
         builder.AddMesh(mesh => mesh
             .AddService<IGreeter, Greeter>()
-            .Set("mesh.node.port", $"{port ?? Ports.Free()}").Set("mesh.node.data-port", "0").Set("petabridge.cmd.port", "0"));
+            .ForTest(port));
         if (!isFirst)
         {
             builder.Services.AddHostedService<TService>();

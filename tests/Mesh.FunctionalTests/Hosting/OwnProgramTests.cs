@@ -130,7 +130,9 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
             ["Mesh:gateway:anonymous"] = "on",
         });
         builder.Services.AddSingleton<LastMoments>().AddHostedService(provider => provider.GetRequiredService<LastMoments>());
-        builder.AddMesh(mesh => mesh.AddService<Greeter>("greeter", greeter => greeter.Idempotent = true));
+        builder.AddMesh(mesh => mesh
+            .WithLimitsOfBusyMachine()
+            .AddService<Greeter>("greeter", greeter => greeter.Idempotent = true));
         builder.Services.AddHealthChecks().AddMesh();
         builder.Services.AddSingleton<StopOrder>().AddHostedService(provider => provider.GetRequiredService<StopOrder>());
         var app = builder.Build();

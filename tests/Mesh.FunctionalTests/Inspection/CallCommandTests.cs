@@ -19,7 +19,7 @@ public sealed class CallCommandTests(CallNodes nodes) : IClassFixture<CallNodes>
             Assert.Equal(new(0, "null\n", ""), await CallAsync(node, "show", "--json"));
             Assert.Equal(new(0, "{\"lines\":[\"2 thé\"]}\n", ""), await CallAsync(node, "add", """{"sku":"thé","count":2}"""));
             Assert.Equal(new(0, "{\"lines\":[\"2 th\\u00E9\"]}\n", ""), await CallAsync(node, "show", "--json"));
-            Assert.Equal(new(0, "", ""), await CallAsync(node, "CLEAR", "{}", "--deadline", "5"));
+            Assert.Equal(new(0, "", ""), await CallAsync(node, "CLEAR", "{}", "--deadline", "25"));
         }
     }
 

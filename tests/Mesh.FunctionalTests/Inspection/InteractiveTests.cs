@@ -20,7 +20,11 @@ public sealed class InteractiveTests : IAsyncLifetime
 
     private string Prompt => $"[{_node.Address}] pbm> ";
 
-    public async Task InitializeAsync() => _node = await StartNodeAsync();
+    public async Task InitializeAsync()
+    {
+        _node = await StartNodeAsync();
+        await ClientRun.Of($"complete -- {_node.Address} mesh explain s"); // compiles the node's part: pbm waits a second for completions
+    }
 
     public async Task DisposeAsync()
     {

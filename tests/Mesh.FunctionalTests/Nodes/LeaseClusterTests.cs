@@ -12,7 +12,7 @@ public sealed class LeaseClusterTests
     public async Task AWorkerLosesItsLeaseWithTheVoterAndEndsWithSeventy()
     {
         await using var cluster = await TestCluster.StartAsync(
-            2, mesh => mesh.AddService<EchoHandler>("echo"), "mesh.lease { duration = 2s, exit-after = 1s }");
+            2, mesh => mesh.AddService<EchoHandler>("echo"), "mesh.lease.exit-after = 3s");
         var (voter, worker) = (cluster[0], cluster[1]);
         var lease = worker.Runtime.Plane.Leases.Own;
         Assert.True(lease.Holds(worker.Runtime.Plane.Clock.Monotonic()));

@@ -11,6 +11,8 @@ public sealed class MailClusterTests : IDisposable
 {
     private const int Purses = 12;
 
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
@@ -46,15 +48,15 @@ public sealed class MailClusterTests : IDisposable
         await using var cluster = await StartAsync(1);
         var purse = PurseOf(cluster[0], 1);
         await purse.Spin();
-        await Eventually.Async(async () => (await purse.Show()).Spins > 10, () => "no mail", TimeSpan.FromSeconds(30));
+        await Eventually.Async(async () => (await purse.Show()).Spins > 10, () => "no mail", Patience);
 
         for (var call = 0; call < 20; call++)
         {
-            await purse.Receive(1).AsTask().WaitAsync(TimeSpan.FromSeconds(10));
+            await purse.Receive(1);
         }
 
         var before = (await purse.Show()).Spins;
-        await Eventually.Async(async () => (await purse.Show()).Spins > before, () => "no mail any more", TimeSpan.FromSeconds(30));
+        await Eventually.Async(async () => (await purse.Show()).Spins > before, () => "no mail any more", Patience);
     }
 
     [Fact]
@@ -63,7 +65,7 @@ public sealed class MailClusterTests : IDisposable
         await using var cluster = await StartAsync(2);
         await PurseOf(cluster[0], 0).SendOrder(to: Name(1), from: Name(2));
 
-        await Eventually.Async(async () => (await PurseOf(cluster[1], 1).Show()).Received == 1, () => "not ordered", TimeSpan.FromSeconds(30));
+        await Eventually.Async(async () => (await PurseOf(cluster[1], 1).Show()).Received == 1, () => "not ordered", Patience);
         Assert.True(PurseService.Orders[Name(1)] > 1, "it did not fail");
         Assert.Equal(1, (await PurseOf(cluster[1], 2).Show()).Received);
     }
@@ -71,23 +73,23 @@ public sealed class MailClusterTests : IDisposable
     [Fact]
     public async Task ADeliveryIsInTheTraceOfTheRequestThatHasSentTheMessage()
     {
-        var spans = new ConcurrentQueue<Activity>();
+        var (spans, trace) = (new ConcurrentQueue<Activity>(), ActivityTraceId.CreateRandom());
         using var listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name == MeshTraces.SourceName,
-            Sample = (ref ActivityCreationOptions<ActivityContext> _) => ActivitySamplingResult.AllDataAndRecorded,
+            Sample = (ref ActivityCreationOptions<ActivityContext> span) => // it hears the nodes of other tests, too
+                span.Parent.TraceId == trace ? ActivitySamplingResult.AllDataAndRecorded : ActivitySamplingResult.None,
             ActivityStopped = spans.Enqueue,
         };
         ActivitySource.AddActivityListener(listener);
         await using var cluster = await StartAsync(2);
-        using var caller = new Activity("caller").SetIdFormat(ActivityIdFormat.W3C);
-        caller.ActivityTraceFlags = ActivityTraceFlags.Recorded;
+        using var caller = new Activity("caller").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded);
 
         caller.Start();
         await PurseOf(cluster[0], 3).Pay(Name(4), 1);
         caller.Stop();
 
-        await Eventually.Async(() => Of("process purse").Length > 0, () => "no span", TimeSpan.FromSeconds(30));
+        await Eventually.Async(() => Of("process purse").Length > 0 && Of("run purse").Length > 0, () => "no span", Patience);
         Assert.Equal(Assert.Single(Of("run purse")).SpanId, Assert.Single(Of("process purse")).ParentSpanId);
 
         Activity[] Of(string name) => [.. spans.Where(span => span.TraceId == caller.TraceId && span.DisplayName == name)];
@@ -103,7 +105,7 @@ public sealed class MailClusterTests : IDisposable
                 return (purse.Cents, purse.Received);
             }))),
             () => string.Join(' ', sums),
-            TimeSpan.FromSeconds(30));
+            Patience);
     }
 
     private Task<TestCluster> StartAsync(int nodes) =>

@@ -15,7 +15,7 @@ public sealed class SparseClusterTests : IAsyncLifetime
     public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(
         5,
         mesh => mesh.AddService<EchoHandler>("echo").AddService<TallyActor>("tally"),
-        "mesh.links { full-mesh = 2, idle-after = 1s }");
+        "mesh.links { full-mesh = 2, idle-after = 3s }");
 
     public async Task DisposeAsync() => await _cluster.DisposeAsync();
 

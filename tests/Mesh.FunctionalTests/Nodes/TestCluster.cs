@@ -94,15 +94,14 @@ internal sealed class TestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Short intervals for Akka, no wait for load balancers, a first node that waits for no other, and no suspicion of nodes
-    /// because the machine is busy. Otherwise Mesh has its default settings.
+    /// Short intervals for Akka, no wait for load balancers, a first node that waits for no other, and the limits of a busy
+    /// machine. Otherwise Mesh has its default settings.
     /// </summary>
-    private const string Quick =
-        """
+    private const string Quick = $$"""
         petabridge.cmd.port = 0
         mesh.drain.announce = 0ms
         mesh.formation.alone = on
-        mesh.detection { min-ping-timeout = 3s, min-deviation = 500ms }
+        {{BusyMachine.LimitsAndDetection}}
         akka.cluster {
           gossip-interval = 100ms
           leader-actions-interval = 100ms
@@ -143,6 +142,7 @@ internal sealed class TestNode : IAsyncDisposable
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
         builder.Services.AddMesh(config, services);
+        PatientQueries.AddTo(builder.Services);
         return builder.Build();
     }
 

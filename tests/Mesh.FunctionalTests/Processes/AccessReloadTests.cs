@@ -38,8 +38,7 @@ public sealed class AccessReloadTests
 
         await File.WriteAllTextAsync(file.Path, $"{Alone}mesh.access.tokens.ci {{ hashes = [{young}], scopes = [mesh.read] }}");
         node.Hangup();
-        await Eventually.Async(
-            () => node.Output.Contains("mesh.access.tokens.ci.hashes[0] is a token itself", StringComparison.Ordinal), () => node.Output, Patience);
+        await node.SaysAsync("mesh.access.tokens.ci.hashes[0] is a token itself");
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), await StatusesAsync());
         Assert.DoesNotContain("wait for the next start", node.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(young, node.Output, StringComparison.Ordinal);
@@ -66,13 +65,12 @@ public sealed class AccessReloadTests
         var ports = NodePorts.Free();
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
         await Eventually.Async(async () => await HealthAsync(file, ports) == 0, () => node.Output, Patience);
-        Assert.Contains($"gateway https://127.0.0.1:{ports.Gateway}", node.Output, StringComparison.Ordinal);
+        await node.SaysAsync($"gateway https://127.0.0.1:{ports.Gateway}");
         Assert.Equal((first, SslApplicationProtocol.Http2, true), await ShownAsync(ports.Gateway));
 
         await File.WriteAllTextAsync(key.Path, "none");
         node.Hangup();
-        await Eventually.Async(
-            () => node.Output.Contains("they must be a certificate and its key in PEM", StringComparison.Ordinal), () => node.Output, Patience);
+        await node.SaysAsync("they must be a certificate and its key in PEM");
         Assert.Equal(first, (await ShownAsync(ports.Gateway)).Thumbprint);
 
         var second = SelfSigned.Write(certificate.Path, key.Path);
@@ -100,8 +98,7 @@ public sealed class AccessReloadTests
         var second = SelfSigned.Write(certificate.Path, key.Path);
 
         await Eventually.Async(async () => (await ShownAsync(ports.Gateway)).Thumbprint == second, () => node.Output, Patience);
-        await Eventually.Async(
-            () => node.Output.Contains("(gateway) was read anew, until ", StringComparison.Ordinal), () => node.Output, Patience);
+        await node.SaysAsync("(gateway) was read anew, until ");
     }
 
 #pragma warning disable SYSLIB0039, CA5397 // the test checks that nodes refuse it

@@ -96,7 +96,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         start.Environment["MESH_TLS_DIRECTORY"] = certificates ?? "";
         start.Environment["XDG_STATE_HOME"] = StateHome; // what one run of the tests stores is not for the next
         start.Environment["DOTNET_RUNNING_IN_CONTAINER"] = ""; // or it would store nothing, wherever the tests run in one
-        start.Environment["DOTNET_TieredPGO"] = "0"; // these processes end before it pays off
+        start.Environment["DOTNET_TC_CallCountingDelayMs"] = "FFFFF"; // optimizing hot code would take a third of its short life
         var node = new NodeProcess(name, ports, start);
         node._process.Start();
         node._process.BeginOutputReadLine();
@@ -104,6 +104,10 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         node._guard = Guard(node._process);
         return node;
     }
+
+    /// <summary>Waits until it has printed a text. Lines arrive after what they tell of.</summary>
+    public Task SaysAsync(string text) => Eventually.Async(
+        () => Output.Contains(text, StringComparison.Ordinal), () => $"no \"{text}\" in: {Output}", TimeSpan.FromMinutes(1));
 
     /// <summary>Kills the process by SIGKILL.</summary>
     public async Task KillAsync()

@@ -20,7 +20,7 @@ internal sealed class NodeProcesses : IAsyncDisposable
         _ports = [.. Enumerable.Range(0, count).Select(_ => NodePorts.Free())];
         _nodes = new NodeProcess?[count];
         _certificates = certificates;
-        _settings = new($"mesh.drain.announce = 0ms\n{hocon}"); // there is no load balancer to wait for
+        _settings = new($"{BusyMachine.Limits}\nmesh.drain.announce = 0ms\n{hocon}"); // there is no load balancer to wait for
     }
 
     public HttpClient Http { get; } = new(new SocketsHttpHandler { MaxConnectionsPerServer = 512 });
@@ -65,7 +65,7 @@ internal sealed class NodeProcesses : IAsyncDisposable
 
                 foreach (var node in wanted.Select(index => this[index]))
                 {
-                    if (!await node.IsReadyAsync(Http))
+                    if (node.HasEnded || !await node.IsReadyAsync(Http))
                     {
                         seen = $"{node.Name} is not ready: {node.Output}";
                         return false;

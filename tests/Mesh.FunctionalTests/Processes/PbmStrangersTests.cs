@@ -49,12 +49,17 @@ public sealed class PbmStrangersTests : IDisposable
             ("an operator", $"{anna} {_tokens.AsOperator}", Change, 0, "No member is unreachable."),
             ("a node", $"{Of("node1")} {_tokens.AsOperator}", "cluster leader", 0, "akka.ssl.tcp://mesh@"),
         ];
+        var refusals = 0;
         foreach (var (stranger, shown, line, exitCode, said) in table)
         {
             var run = await ClientRun.Of($"{shown} {node.Pbm} {line}");
             Assert.True(exitCode == run.ExitCode, $"{stranger}: {run}");
             Assert.Contains(said, run.Output + run.Error, StringComparison.Ordinal);
             IsSilentAboutTokens(run.Output + run.Error);
+
+            // A client learns of a failed handshake before the node has audited it.
+            refusals += exitCode == 0 ? 0 : 1;
+            await Eventually.Async(() => File.ReadAllLines(_audit.Path).Length >= refusals, () => $"{stranger} is not audited", Patience);
         }
 
         (string, string?, string?, string?, string)[] wanted =
@@ -89,13 +94,12 @@ public sealed class PbmStrangersTests : IDisposable
     {
         await File.WriteAllTextAsync(file.Path, Settings(""));
         node.Hangup();
-        await Eventually.Async(
-            () => node.Output.Contains("where others reach pbm, and nobody has a token for it", StringComparison.Ordinal), () => node.Output, Patience);
+        await node.SaysAsync("where others reach pbm, and nobody has a token for it");
         Assert.Equal(0, (await ClientRun.Of($"{viewer} {node.Pbm} cluster leader")).ExitCode);
 
         await File.WriteAllTextAsync(file.Path, $"mesh.formation.alone = on\n{Audit}");
         node.Hangup();
-        await Eventually.Async(() => node.Output.Contains("nobody has a token for pbm any more", StringComparison.Ordinal), () => node.Output, Patience);
+        await node.SaysAsync("nobody has a token for pbm any more");
         Assert.Equal(0, (await ClientRun.Of($"{viewer} {node.Pbm} cluster leader")).ExitCode);
 
         await File.WriteAllTextAsync(

@@ -26,20 +26,16 @@ public sealed class ReloadTests
             """);
         node.Hangup();
         await SeenAsync(node, http, "orders 2, prices 1");
-        await Eventually.Async( // the line is logged after the upstreams are taken
-            () => node.Output.Contains("they wait for the next start: mesh.requests.default-deadline", StringComparison.Ordinal),
-            () => node.Output,
-            Patience);
+        await node.SaysAsync("they wait for the next start: mesh.requests.default-deadline");
 
         await File.WriteAllTextAsync(file.Path, Alone + """
             mesh.upstreams.orders.instances.c.address = "ftp://127.0.0.1:9"
             mesh.upstreams.orders.policy = best
             """);
         node.Hangup();
-        await Eventually.Async(
-            () => node.Output.Contains("is not taken; nothing changes", StringComparison.Ordinal), () => node.Output, Patience);
-        Assert.Contains("mesh.upstreams.orders.policy is best", node.Output, StringComparison.Ordinal);
-        Assert.Contains("c.address is ftp://127.0.0.1:9", node.Output, StringComparison.Ordinal);
+        await node.SaysAsync("is not taken; nothing changes");
+        await node.SaysAsync("mesh.upstreams.orders.policy is best");
+        await node.SaysAsync("c.address is ftp://127.0.0.1:9");
         await SeenAsync(node, http, "orders 2, prices 1");
 
         await File.WriteAllTextAsync(file.Path, Alone);

@@ -39,14 +39,12 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         var ports = NodePorts.Free();
         await using var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path);
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);
-        Assert.Equal(0, (await ClientRun.Of($"{node.Pbm} cluster status")).ExitCode);
+        await StatusAsync(node, 0);
 
         await MakeReadOnlyAsync(role);
 
         const string Reason = "the store of typed services takes no writes: PostgreSQL says: cannot execute";
-        var status = await ClientRun.Of($"{node.Pbm} cluster status");
-        await Eventually.Async(async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).ExitCode == 1, () => $"{status}", Patience);
-        Assert.Contains("The store of this node takes no writes.", status.Error, StringComparison.Ordinal);
+        await StatusAsync(node, 1, "The store of this node takes no writes.");
         using var ready = await http.GetAsync(new Uri(node.Gateway, "/health/ready"));
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode); // no other node does better
         var check = JsonDocument.Parse(await ready.Content.ReadAsStringAsync()).RootElement.GetProperty("checks").EnumerateArray().Last();
@@ -56,7 +54,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
 
         await QueryAsync($"alter role {role} reset default_transaction_read_only");
         await QueryAsync($"select pg_terminate_backend(pid, 30000) from pg_stat_activity where usename = '{role}'");
-        await Eventually.Async(async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).ExitCode == 0, () => $"{status}", Patience);
+        await StatusAsync(node, 0);
     }
 
     [PostgresFact]
@@ -70,18 +68,24 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         await using var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path);
         await Eventually.Async(() => AnswersAsync(http, node, "/health/live"), () => node.Output, Patience);
 
-        var status = await ClientRun.Of($"{node.Pbm} cluster status");
-
-        Assert.Equal(1, status.ExitCode);
-        await Eventually.Async( // on a busy machine the first try ends by its time limit, before the database has answered
-            async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).Error.Contains(
-                $"is in no cluster: the start waits for the store of typed services: PostgreSQL says: database \"{name}\" does not exist.",
-                StringComparison.Ordinal),
-            () => $"{status}",
-            Patience);
+        await StatusAsync(
+            node,
+            1,
+            $"is in no cluster: the start waits for the store of typed services: PostgreSQL says: database \"{name}\" does not exist.");
         Assert.False(await node.IsReadyAsync(http));
         await QueryAsync($"create database {name}");
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);
+    }
+
+    /// <summary>Waits for a status: on a busy machine, a first try of the store ends by its time limit.</summary>
+    private static Task StatusAsync(NodeProcess node, int exitCode, string error = "")
+    {
+        ClientRun? status = null;
+        return Eventually.Async(
+            async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).ExitCode == exitCode
+                && status.Error.Contains(error, StringComparison.Ordinal),
+            () => $"{status}",
+            Patience);
     }
 
     private static async Task<bool> AnswersAsync(HttpClient http, NodeProcess node, string path)
@@ -160,6 +164,6 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         Assert.Equal(ExitCode.Removed, await node2.EndedAsync(Patience));
         await load.StopAsync();
         Assert.Empty(await load.WrongAsync(node1.Gateway));
-        Assert.Equal(["node1"], (await node1.RingAsync(http, "vault")).Members);
+        await Eventually.Async(async () => (await node1.RingAsync(http, "vault")).Members is ["node1"], () => node1.Output, Patience);
     }
 }

@@ -171,7 +171,12 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     [
         .. File.ReadAllLines(_audit.Path)
             .Select(line => JsonDocument.Parse(line).RootElement)
+            .Where(line => !IsOfHandshake(line))
             .Select(line => (
                 line.GetProperty("outcome").GetString()!, line.TryGetProperty("command", out var command) ? command.GetString() : null)),
     ];
+
+    /// <summary>A failed handshake is audited after its client has learned of it, and so perhaps during the next test.</summary>
+    private static bool IsOfHandshake(JsonElement line) =>
+        line.GetProperty("port").ValueEquals("pbm") && !line.TryGetProperty("certificate", out _);
 }

@@ -25,7 +25,12 @@ public sealed class TakeoverTests(PostgresServer postgres, ITestOutputHelper out
             return;
         }
 
-        _settings = new TemporaryFile($"mesh.state.postgres = \"{postgres.ConnectionTo("public")}\"");
+        // Nobody is removed within a request's deadline, however slow the machine is: only a takeover can answer it.
+        _settings = new TemporaryFile($"""
+            mesh.state.postgres = "{postgres.ConnectionTo("public")}"
+            mesh.lease.exit-after = 2m
+            akka.cluster.split-brain-resolver.stable-after = 1m
+            """);
         NodePorts[] ports = [NodePorts.Free(), NodePorts.Free(), NodePorts.Free()];
         _nodes = [.. ports.Select((own, index) => NodeProcess.StartWithServices($"node{index + 1}", own, ports, "--config", _settings.Path))];
         await Eventually.Async(IsWholeAsync, () => string.Join(Environment.NewLine, _nodes.Select(node => node.Output)), Patience);

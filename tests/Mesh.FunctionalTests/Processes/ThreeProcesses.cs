@@ -1,3 +1,5 @@
+using Mesh.Tests.Support;
+
 namespace Mesh.FunctionalTests.Processes;
 
 /// <summary>
@@ -15,6 +17,13 @@ public sealed class ThreeProcesses : IAsyncLifetime
     internal async Task<NodeProcesses> WholeAsync()
     {
         await _nodes.AgreeAsync();
+
+        // A node that has just started may need longer for its first answer to another one than commands wait.
+        ClientRun? verified = null;
+        await Eventually.Async(
+            async () => (verified = await ClientRun.Of($"{_nodes[0].Pbm} mesh verify --keys 1")).ExitCode == 0,
+            () => $"{verified}",
+            TimeSpan.FromMinutes(1));
         return _nodes;
     }
 }

@@ -7,6 +7,8 @@ namespace Mesh.FunctionalTests.Processes;
 /// <summary>Real nodes with TLS, and strangers at their ports.</summary>
 public sealed class TlsTests
 {
+    private const byte TlsAlert = 0x15;
+
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [Fact]
@@ -23,7 +25,8 @@ public sealed class TlsTests
             ("expired", certificates.Issue("late", Roles.Node, expired: true)),
             ("another role", certificates.Issue("anna", Roles.Viewer)),
         ];
-        await using var nodes = await NodeProcesses.StartAsync(3, certificates.Directory, TlsStranger.PatientNode);
+        // Only signals make the nodes read their certificates, so that each line about it is the answer to one.
+        await using var nodes = await NodeProcesses.StartAsync(3, certificates.Directory, $"{TlsStranger.PatientNode}mesh.tls.reload = 1h");
         int[] ports = [nodes[0].ControlPort, nodes[0].DataPort];
         await Task.WhenAll(ports.Select(async port =>
         {
@@ -35,7 +38,7 @@ public sealed class TlsTests
             Assert.True(await TlsStranger.IsLetInAsync(port, former, ours), "a node was refused");
             Assert.True(await IsPlainRefusedAsync(port));
         }));
-        Assert.Contains("Refused a connection from 127.0.0.1:", nodes[0].Output, StringComparison.Ordinal);
+        await nodes[0].SaysAsync("Refused a connection from 127.0.0.1:");
         await AnswersAsync(nodes);
 
         foreach (var gone in new[] { TlsFiles.In(certificates.Directory, "late"), TlsFiles.In(certificates.Directory, "anna") })
@@ -132,7 +135,7 @@ public sealed class TlsTests
         try
         {
             var buffer = new byte[64];
-            return await client.GetStream().ReadAsync(buffer).AsTask().WaitAsync(Patience) is 0 or > 0; // an alert, or nothing
+            return await client.GetStream().ReadAsync(buffer).AsTask().WaitAsync(Patience) == 0 || buffer[0] == TlsAlert;
         }
         catch (IOException)
         {

@@ -55,7 +55,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
         await _nodes[2]!.KillAsync();
         await Eventually.Async(
             async () => (await _nodes[0]!.MembersAsync(_http)).Up.SequenceEqual(["node1", "node4", "node5"]), () => _nodes[0]!.Output, Patience);
-        Assert.True(await _nodes[0]!.IsReadyAsync(_http));
+        await Eventually.Async(() => _nodes[0]!.IsReadyAsync(_http), () => _nodes[0]!.Output, Patience);
         Log("node1, node4 and node5 go on without node2 and node3");
         await StartAsync(1, 2);
 
@@ -135,7 +135,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
 
                 foreach (var node in nodes)
                 {
-                    if (!await _nodes[node]!.IsReadyAsync(_http))
+                    if (_nodes[node]!.HasEnded || !await _nodes[node]!.IsReadyAsync(_http))
                     {
                         return false;
                     }

@@ -105,10 +105,12 @@ public sealed class MetricsTableTests : IAsyncLifetime
 
         await _nodes.StopLastAsync();
         await _nodes.SeenAsync(1);
-        var after = await ScrapeAsync(0);
-
-        Assert.DoesNotContain("\"node2\"", after, StringComparison.Ordinal);
-        Assert.Equal(1, MetricsText.Value(after, "mesh_membership_changes_total", Label("status", "removed")));
+        var after = "";
+        await Eventually.Async( // links and counts follow the view
+            async () => !(after = await ScrapeAsync(0)).Contains("\"node2\"", StringComparison.Ordinal)
+                && MetricsText.Value(after, "mesh_membership_changes_total", Label("status", "removed")) == 1,
+            () => after,
+            TimeSpan.FromMinutes(1));
     }
 
     private static bool IsNameOf(string name, Instrument instrument) =>

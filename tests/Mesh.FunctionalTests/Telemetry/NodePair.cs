@@ -84,6 +84,7 @@ internal sealed class NodePair : IAsyncDisposable
             }
             petabridge.cmd.port = {{Ports.Free()}}
             akka.cluster { gossip-interval = 100ms, leader-actions-interval = 100ms, periodic-tasks-initial-delay = 50ms }
+            {{BusyMachine.LimitsAndDetection}}
             {{hocon}}
             """));
         var host = new NodeHost(plan, NodeCustomization.None with { AddServices = mesh => mesh.AddService<IVault, Vault>() });

@@ -1,3 +1,4 @@
+using System.Collections.ObjectModel;
 using System.Diagnostics;
 using Akka.Configuration;
 using Mesh.FunctionalTests.Nodes;
@@ -19,7 +20,7 @@ namespace Mesh.FunctionalTests.Telemetry;
 /// </summary>
 public sealed class TracedCluster : IAsyncLifetime
 {
-    private readonly List<Activity> _exported = [];
+    private readonly ExportedSpans _exported = [];
     private WebApplication _backend = null!;
     private TracerProvider _tracer = null!;
 
@@ -72,9 +73,9 @@ public sealed class TracedCluster : IAsyncLifetime
     /// <summary>Returns all spans of a trace that have arrived so far.</summary>
     internal Activity[] Of(ActivityTraceId trace)
     {
-        lock (_exported)
+        lock (_exported.Gate)
         {
-            return [.. _exported.ToArray().Where(span => span?.TraceId == trace)];
+            return [.. _exported.Where(span => span.TraceId == trace)];
         }
     }
 
@@ -98,5 +99,19 @@ public sealed class TracedCluster : IAsyncLifetime
         app.Run(context => context.Response.WriteAsync(context.Request.Headers.TraceParent.ToString()));
         await app.StartAsync();
         return app;
+    }
+
+    /// <summary>Takes the lock of its readers: the spans of all other tests arrive, too.</summary>
+    private sealed class ExportedSpans : Collection<Activity>
+    {
+        public Lock Gate { get; } = new();
+
+        protected override void InsertItem(int index, Activity item)
+        {
+            lock (Gate)
+            {
+                base.InsertItem(index, item);
+            }
+        }
     }
 }

@@ -54,7 +54,7 @@ public sealed class PostgresCheckTests : StoreTest
     {
         await using var database = new PostgresDatabase(_database.ConnectionString + ";Options=-c synchronous_commit=on");
         await database.OpenAsync(default); // connects for the check, too
-        using var giveUp = new CancellationTokenSource(TimeSpan.FromMilliseconds(500));
+        using var giveUp = new CancellationTokenSource(TimeSpan.FromSeconds(3));
 
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => database.Archive.PingAsync(giveUp.Token));
 

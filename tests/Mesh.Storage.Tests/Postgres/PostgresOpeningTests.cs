@@ -50,8 +50,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
         var connection = new NpgsqlConnectionStringBuilder(_database.ConnectionString) { Username = node };
         await _database.QueryAsync($"create role {node} login; grant usage on schema {connection.SearchPath} to {node}");
 
-        using var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        var missing = await Assert.ThrowsAsync<StoreUnavailableException>(() => OpenAsync(connection.ConnectionString, deadline.Token));
+        var missing = await FailToOpenAsync(connection.ConnectionString);
         Assert.Contains("permission denied for schema", missing.Message, StringComparison.Ordinal);
         Assert.Contains("Mesh.Node --state-schema", missing.Message, StringComparison.Ordinal);
 
@@ -104,11 +103,8 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
     {
         var name = $"late_{Guid.NewGuid():N}";
         var late = new NpgsqlConnectionStringBuilder(_database.ConnectionString) { Database = name, SearchPath = null };
-        using (var deadline = new CancellationTokenSource(TimeSpan.FromSeconds(1)))
-        {
-            var missing = await Assert.ThrowsAsync<StoreUnavailableException>(() => OpenAsync(late.ConnectionString, deadline.Token));
-            Assert.Equal($"PostgreSQL says: database \"{name}\" does not exist. See mesh.state.postgres.", missing.Message);
-        }
+        var missing = await FailToOpenAsync(late.ConnectionString);
+        Assert.Equal($"PostgreSQL says: database \"{name}\" does not exist. See mesh.state.postgres.", missing.Message);
 
         var opening = OpenAsync(late.ConnectionString);
         await _database.QueryAsync($"create database {name}");
@@ -152,4 +148,23 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
 
     private static Task<StateStore> OpenAsync(string connectionString, CancellationToken giveUp = default) =>
         StateStore.OpenAsync(new PostgresDatabase(connectionString), new StoreOptions(), giveUp);
+
+    /// <summary>Gives up when the first try has failed, however long that takes.</summary>
+    private static async Task<StoreUnavailableException> FailToOpenAsync(string connectionString)
+    {
+        using var giveUp = new CancellationTokenSource();
+        var options = new StoreOptions { Clock = new PauseListener(giveUp.Cancel) };
+        return await Assert.ThrowsAsync<StoreUnavailableException>(
+            () => StateStore.OpenAsync(new PostgresDatabase(connectionString), options, giveUp.Token));
+    }
+
+    /// <summary>A clock that tells when a pause begins.</summary>
+    private sealed class PauseListener(Action paused) : TimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            paused();
+            return base.CreateTimer(callback, state, dueTime, period);
+        }
+    }
 }

@@ -23,7 +23,7 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
     {
         if (PostgresServer.Missing is null)
         {
-            await FollowAsync("reset synchronous_standby_names");
+            await FollowAsync("nobody");
         }
 
         await DisposeAsync();
@@ -112,11 +112,13 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
         () => "no commit waits for a standby",
         Patience);
 
-    private Task GiveUpStandbyAsync() => FollowAsync("set synchronous_standby_names = ''");
+    private Task GiveUpStandbyAsync() => FollowAsync("");
 
-    private async Task FollowAsync(string change)
+    private async Task FollowAsync(string standby)
     {
-        await Beside.QueryAsync($"alter system {change}");
-        await Beside.QueryAsync("select pg_reload_conf()");
+        await Beside.QueryAsync($"alter system set synchronous_standby_names = '{standby}'");
+        await Beside.QueryAsync("select pg_reload_conf()"); // only sends a signal
+        await Eventually.Async(
+            async () => standby.Equals(await Beside.QueryAsync("show synchronous_standby_names")), () => "it is not reloaded", Patience);
     }
 }

@@ -1,0 +1,19 @@
+namespace Mesh.Tests.Support;
+
+/// <summary>Settings for real nodes of tests, which share few processors with many others, and compile their code as they go.</summary>
+internal static class BusyMachine
+{
+    /// <summary>Longer limits for requests, connections and probes. A test of such a limit sets its own.</summary>
+    public const string Limits = """
+        mesh.requests.default-deadline = 30s
+        mesh.http.connect-timeout = 30s
+        mesh.upstream-defaults.check.timeout = 30s
+        mesh.upstream-defaults.check.suspect-after = 10s
+        """;
+
+    /// <summary>The same, and no suspicion of a node that only waits for a processor.</summary>
+    public const string LimitsAndDetection = $$"""
+        {{Limits}}
+        mesh.detection { min-ping-timeout = 3s, min-deviation = 500ms }
+        """;
+}

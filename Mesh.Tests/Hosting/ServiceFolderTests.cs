@@ -46,7 +46,8 @@ public sealed class ServiceFolderTests : IDisposable
             "Unloadable", // because it is where no assembly is searched for
             [CSharpSyntaxTree.ParseText("public class Caller { public Mesh.MeshClient Client; }")],
             platform.Select(path => MetadataReference.CreateFromFile(path)),
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary)).Emit(Path.Combine(_folder.FullName, "Unloadable.dll"));
+            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, concurrentBuild: false))
+            .Emit(Path.Combine(_folder.FullName, "Unloadable.dll"));
         Assert.True(written.Success, string.Join(' ', written.Diagnostics));
         File.CreateSymbolicLink(Path.Combine(_folder.FullName, "gone.dll"), "nowhere");
         var mesh = new MeshBuilder();

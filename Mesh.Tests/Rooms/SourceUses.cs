@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.CodeAnalysis.CSharp.Syntax;
@@ -40,15 +39,15 @@ internal static class SourceUses
     /// <param name="sources">The source texts, by path.</param>
     public static SourceUse[] Between(string assembly, IReadOnlyDictionary<string, string> sources)
     {
-        var trees = sources.AsParallel().Select(source => CSharpSyntaxTree.ParseText(source.Value, Options, source.Key)).ToArray();
+        var trees = sources.Select(source => CSharpSyntaxTree.ParseText(source.Value, Options, source.Key)).ToArray();
         var platform = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator);
         var compilation = CSharpCompilation.Create(
             assembly,
             [.. trees, CSharpSyntaxTree.ParseText(ImplicitUsings, Options, "usings.cs")],
             platform.Where(path => Path.GetFileNameWithoutExtension(path) != assembly).Select(path => MetadataReference.CreateFromFile(path)),
-            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary));
-        var uses = new ConcurrentBag<SourceUse>();
-        Parallel.ForEach(trees, tree =>
+            new CSharpCompilationOptions(OutputKind.DynamicallyLinkedLibrary, concurrentBuild: false));
+        var uses = new List<SourceUse>();
+        foreach (var tree in trees) // in parallel it would take all threads of the pool, and starve other tests
         {
             var model = compilation.GetSemanticModel(tree);
             foreach (var name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
@@ -59,7 +58,7 @@ internal static class SourceUses
                     uses.Add(new(FolderOf(tree.FilePath), FolderOf(file), $"{tree.FilePath}:{line} uses {name.Identifier} of {file}"));
                 }
             }
-        });
+        }
         return [.. uses.OrderBy(use => use.Where, StringComparer.Ordinal)];
     }
 

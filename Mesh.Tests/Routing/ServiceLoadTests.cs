@@ -139,7 +139,11 @@ public sealed class ServiceLoadTests
     [Fact]
     public void ManyThreadsLeaveNothingInFlight()
     {
-        Parallel.For(0, 20_000, i => _rig.End(i % 4, i % 3 == 0 ? LoadOutcome.Failed : LoadOutcome.Answered));
+        Parallel.For(
+            0,
+            20_000,
+            new() { MaxDegreeOfParallelism = 8 },
+            i => _rig.End(i % 4, i % 3 == 0 ? LoadOutcome.Failed : LoadOutcome.Answered));
 
         Assert.Equal(0, _rig.Service.InFlight);
         Assert.All(_rig.Loads, load => Assert.Equal(0, load.InFlight));

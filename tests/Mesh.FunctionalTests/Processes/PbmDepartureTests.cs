@@ -1,6 +1,5 @@
 using Mesh.Tests.Support;
 
-
 namespace Mesh.FunctionalTests.Processes;
 
 /// <summary>The commands of pbm that take a node out of the cluster, and the nodes that they end.</summary>
@@ -106,6 +105,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
             using var answer = await nodes.Http.PostAsync(
                 new Uri(nodes[i % 2].Gateway, $"/v1/services/echo/key-{caller}-{i % 500}"), body, CancellationToken.None);
             statuses.Add(answer.StatusCode);
+            await Task.Delay(5, CancellationToken.None); // leaves the nodes time to answer the command
         }
 
         return statuses;

@@ -38,7 +38,12 @@ internal static class ProveVerb
     private static async Task<int> RunAsync(ParseResult result)
     {
         var names = result.GetValue(Names) ?? [];
-        _ = SafeguardNames.Without(string.Join(',', names));
+        if (SafeguardNames.FaultOf(string.Join(',', names)) is { } fault)
+        {
+            Console.Error.WriteLine(fault);
+            return 1;
+        }
+
         var (shown, missing, skipped) = (0, 0, 0);
         foreach (var proof in SafeguardProof.All.Where(proof => names.Length == 0 || names.Contains(proof.Safeguard)))
         {

@@ -71,7 +71,13 @@ internal static class RunVerb
     private static async Task<int> RunAsync(ParseResult result)
     {
         var without = result.GetValue(Without)!;
-        _ = SafeguardNames.Without(without);
+        var rows = result.GetValue(Rows)!;
+        if ((SafeguardNames.FaultOf(without) ?? ScenarioCatalog.FaultOf(rows)) is { } fault)
+        {
+            Console.Error.WriteLine(fault);
+            return 1;
+        }
+
         var runner = new ScenarioRunner(
             result.GetValue(Network), without, result.GetValue(Short), result.GetValue(Folder)!, result.GetValue(Keep))
         {
@@ -80,7 +86,7 @@ internal static class RunVerb
         };
         var runs = new List<ScenarioResult>();
         var skipped = 0;
-        foreach (var scenario in ScenarioCatalog.Find(result.GetValue(Rows)!))
+        foreach (var scenario in ScenarioCatalog.Find(rows))
         {
             if (runner.MissingFor(scenario) is var missing and not 0)
             {

@@ -27,12 +27,17 @@ internal static class SafeguardNames
     /// <summary>All names, sorted.</summary>
     internal static IEnumerable<string> All => Off.Keys;
 
+    /// <summary>Says what is wrong with names that are separated by commas; null if each is a safeguard's.</summary>
+    internal static string? FaultOf(string names) => Split(names).FirstOrDefault(name => !Off.ContainsKey(name)) is { } unknown
+        ? $"\"{unknown}\" is no mechanism; wanted one of: {string.Join(", ", All)}."
+        : null;
+
     /// <summary>All safeguards except the named ones.</summary>
     /// <param name="names">Names separated by commas; null or empty for all safeguards.</param>
     /// <exception cref="ArgumentException">No safeguard has this name.</exception>
-    internal static Safeguards Without(string? names) =>
-        (names ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
-            .Aggregate(Safeguards.All, (rest, name) => Off.TryGetValue(name, out var off)
-                ? off(rest)
-                : throw new ArgumentException($"\"{name}\" is no mechanism; wanted one of: {string.Join(", ", All)}."));
+    internal static Safeguards Without(string? names) => FaultOf(names ?? "") is { } fault
+        ? throw new ArgumentException(fault)
+        : Split(names ?? "").Aggregate(Safeguards.All, (rest, name) => Off[name](rest));
+
+    private static string[] Split(string names) => names.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

@@ -22,22 +22,21 @@ internal static class ScenarioCatalog
 
     /// <summary>Finds scenarios by row, or by <c>all</c>, <c>change</c>, <c>night</c>, <c>attacks</c> or <c>short</c>.</summary>
     /// <exception cref="ArgumentException">A word matches no scenario.</exception>
-    internal static ImmutableArray<Scenario> Find(IEnumerable<string> words) =>
-        [.. words.SelectMany(word => Named(word)).Distinct()];
+    internal static ImmutableArray<Scenario> Find(IReadOnlyCollection<string> words) =>
+        FaultOf(words) is { } fault ? throw new ArgumentException(fault) : [.. words.SelectMany(Named).Distinct()];
 
-    private static ImmutableArray<Scenario> Named(string word)
+    /// <summary>Names the first word that matches no scenario; null if there is none.</summary>
+    internal static string? FaultOf(IEnumerable<string> words) => words.FirstOrDefault(word => !Named(word).Any()) is { } unknown
+        ? $"\"{unknown}\" is no story; wanted all, change, night, attacks, short or a row: see list."
+        : null;
+
+    private static IEnumerable<Scenario> Named(string word) => All.Where(scenario => word switch
     {
-        var named = word switch
-        {
-            "all" => All,
-            "change" => [.. All.Where(scenario => scenario.Tier == Tier.Change)],
-            "night" => [.. All.Where(scenario => scenario.Tier == Tier.Night)],
-            "attacks" => [.. All.Where(scenario => scenario.Tier == Tier.Attacks)],
-            "short" => [.. All.Where(scenario => scenario.IsShort)],
-            _ => [.. All.Where(scenario => scenario.Row == word)],
-        };
-        return named.IsEmpty
-            ? throw new ArgumentException($"\"{word}\" is no story; wanted all, change, night, attacks, short or a row: see list.")
-            : named;
-    }
+        "all" => true,
+        "change" => scenario.Tier == Tier.Change,
+        "night" => scenario.Tier == Tier.Night,
+        "attacks" => scenario.Tier == Tier.Attacks,
+        "short" => scenario.IsShort,
+        _ => scenario.Row == word,
+    });
 }

@@ -1,0 +1,163 @@
+using Mesh.TypedServices;
+
+namespace Mesh.Tests.TypedServices.Durable;
+
+/// <summary>Messages that were under way when their node ended: which of them may have caused that, and which have not.</summary>
+public sealed class SuspectMessageTests : MailTest
+{
+    [Fact]
+    public async Task OneThatEndsTwoProcessesIsParked()
+    {
+        var begun = 0;
+        await PayAsync(1);
+        for (var node = 0; node < 8; node++)
+        {
+            var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Rig.OnDeposit = (_, _) =>
+            {
+                begun++;
+                running.SetResult();
+                return new TaskCompletionSource().Task; // the node is gone
+            };
+            await Task.WhenAny(Rig.Activate("b").Look(), running.Task);
+            Rig.EndProcess();
+            Rig.Clock.Advance(MailRules.EndIsKnownAfter);
+        }
+
+        Assert.Equal(2, begun);
+        Assert.Equal(2, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+    }
+
+    [Fact]
+    public async Task ASuspectThatStillRunsOnTheFormerOwnerIsNotParked()
+    {
+        await PayAsync(1, 2);
+        await LookAndDieAsync(of: 1);
+        var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
+        Rig.OnDeposit = (_, _) => running.TrySetResult() ? go.Task : Task.CompletedTask;
+        var former = Task.Run(() => Receiver.Look());
+        await running.Task;
+
+        var next = Rig.Activate("b");
+        await next.Look();
+        Assert.Empty(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+
+        go.SetResult();
+        await former;
+        await next.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System)); // it must not undo that end
+        var last = Rig.Activate("b");
+        await last.Look();
+        Assert.Equal("\"3: 1 2\"", await last.Ask("show"));
+    }
+
+    [Fact]
+    public async Task ThoseThatWereUnderWayBesideItAreDone()
+    {
+        await PayAsync(1, 2, 3);
+        for (var node = 0; node < 4; node++)
+        {
+            await LookAndDieAsync(of: 2);
+        }
+
+        Assert.Equal("\"4: 1 3\"", await Rig.Activate("b").Ask("show"));
+    }
+
+    [Fact]
+    public async Task OneNodeRunsOneSuspectAtATime()
+    {
+        await PayAsync(1);
+        await Sender.Ask("transfer", """{"to":"c","cents":1}""");
+        await LookAndDieAsync(of: 1);
+        await LookAndDieAsync(of: 1, key: "c");
+        var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
+        Rig.OnDeposit = (_, _) =>
+        {
+            running.TrySetResult();
+            return go.Task;
+        };
+        var first = Task.Run(() => Receiver.Look());
+        await running.Task;
+        var c = Rig.Activate("c");
+
+        await c.Look();
+        Assert.Equal("\"0:\"", await c.Ask("show"));
+        go.SetResult();
+        await first;
+        await c.Look();
+        Assert.Equal("\"1: 1\"", await c.Ask("show"));
+    }
+
+    [Fact]
+    public async Task WhatATurnHasTakenAndHadNoTimeForIsNoSuspect()
+    {
+        await PayAsync(1, 2, 3, 4);
+        Assert.True(Rig.Store.Suspects.TryBegin()); // so that no suspect could run
+        Rig.OnDeposit = (cents, _) =>
+        {
+            Rig.Clock.Advance(cents == 1 ? 2 * MailRules.TurnTime : default);
+            return Task.CompletedTask;
+        };
+
+        await Receiver.Look();
+        await Receiver.Look();
+
+        Assert.Equal("\"10: 1 2 3 4\"", await Receiver.Ask("show"));
+    }
+
+    [Fact]
+    public async Task WhatANodeLeavesToTheNextOwnerIsNoSuspect()
+    {
+        await PayAsync(1, 2);
+        Rig.OnDeposit = (_, _) =>
+        {
+            Rig.Clock.Advance(TimeSpan.FromMilliseconds(60));
+            return Task.CompletedTask;
+        };
+        await Receiver.Look();
+        await Receiver.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
+        Assert.True(Rig.Store.Suspects.TryBegin()); // so that no suspect could run
+
+        var next = Rig.Activate("b");
+        await next.Look();
+        Assert.Equal("\"3: 1 2\"", await next.Ask("show"));
+    }
+
+    [Fact]
+    public async Task WhatAnInterruptedNodeHasNotDoneIsNoFailure()
+    {
+        await PayAsync(1);
+        for (var node = 0; node < 8; node++)
+        {
+            using var stop = new CancellationTokenSource();
+            Rig.OnDeposit = async (_, cancellation) =>
+            {
+                await stop.CancelAsync();
+                cancellation.ThrowIfCancellationRequested();
+            };
+            Assert.StartsWith("Rejected Moved", await Rig.Activate("b").Look(stop.Token), StringComparison.Ordinal);
+        }
+
+        Rig.OnDeposit = (_, _) => Task.CompletedTask;
+        await Receiver.Look();
+        Assert.Equal("\"1: 1\"", await Receiver.Ask("show"));
+    }
+
+    /// <summary>Lets a new owner of a key look at its mail, and end when it runs a deposit of so many cents.</summary>
+    private async Task LookAndDieAsync(int of, string key = "b")
+    {
+        var died = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Rig.OnDeposit = (cents, _) =>
+        {
+            if (cents != of)
+            {
+                return Task.CompletedTask;
+            }
+
+            died.TrySetResult();
+            return new TaskCompletionSource().Task;
+        };
+        await Task.WhenAny(Rig.Activate(key).Look(), died.Task);
+        Rig.EndProcess();
+        Rig.Clock.Advance(MailRules.EndIsKnownAfter);
+    }
+}

@@ -37,10 +37,11 @@ COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/
 COPY Mesh.Pbm/ Mesh.Pbm/
 # Compiled ahead of time, a node takes its first request in about half the time, and pbm answers in 135 ms, not 185.
+# Analyzers change nothing in the image, and `dotnet build` runs them.
 RUN dotnet publish Mesh.Node --no-restore --configuration Release --output /out/node \
-        --use-current-runtime --self-contained false -p:PublishReadyToRun=true \
+        --use-current-runtime --self-contained false -p:PublishReadyToRun=true -p:RunAnalyzers=false \
     && dotnet publish Mesh.Pbm --no-restore --configuration Release --output /out/pbm \
-        --use-current-runtime --self-contained false -p:PublishReadyToRun=true
+        --use-current-runtime --self-contained false -p:PublishReadyToRun=true -p:RunAnalyzers=false
 
 FROM ${RUNTIME_IMAGE}
 WORKDIR /app

@@ -40,7 +40,7 @@ public abstract class NewspaperTests(ITestOutputHelper output)
         {
             Hocon = $"mesh.requests.default-deadline = 30s\n{(isStored ? "" : "mesh.state.store = memory")}\n{hocon}",
             Services = services => services.AddSingleton(Jams),
-            Patience = Patience,
+            Timeout = Patience,
             Log = line =>
             {
                 Log.Enqueue(line);

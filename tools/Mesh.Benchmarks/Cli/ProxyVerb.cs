@@ -25,7 +25,8 @@ internal static class ProxyVerb
         var command = new Command("proxy", "The time and memory that a call spends in its proxy, beside a class that is written out.");
         command.SetAction(_ =>
         {
-            (string Name, ICart Cart)[] contenders = [("DispatchProxy", DispatchProxy.Create<ICart, Dispatched>()), ("class", new Written())];
+            (string Name, ICart Cart)[] contenders =
+                [("DispatchProxy", DispatchProxy.Create<ICart, Dispatched>()), ("class", new Written())];
             var rounds = Enumerable.Range(0, Rounds).SelectMany(_ => contenders, (_, one) => (one.Name, Cost: Measure(one.Cart)));
             foreach (var contender in rounds.GroupBy(round => round.Name, round => round.Cost))
             {
@@ -37,6 +38,7 @@ internal static class ProxyVerb
         return command;
     }
 
+    [SuppressMessage("Reliability", "CA2012", Justification = "The task is complete; to await it would be measured, too.")]
     private static (double Nanoseconds, long Bytes) Measure(ICart cart)
     {
         var (allocated, began) = (GC.GetAllocatedBytesForCurrentThread(), Stopwatch.GetTimestamp());

@@ -101,7 +101,8 @@ internal static class UpgradeScenarios
         var older = await BuildAsync("0.6.0");
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
-        var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
+        var cluster = await context.StartAsync(
+            3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
         using var vaults = new VaultLoad(context, cluster);
         await vaults.RunAsync(() => UpgradeAsync(context, cluster));
 

@@ -49,7 +49,9 @@ internal sealed class VaultLoad(ScenarioContext context, Cluster cluster) : IDis
         }
 
         context.Promise(
-            "each acknowledged number is stored once", wrong == 0 && numbers >= Vaults, $"{numbers} numbers; {wrong} of {Vaults} keys differ");
+            "each acknowledged number is stored once",
+            wrong == 0 && numbers >= Vaults,
+            $"{numbers} numbers; {wrong} of {Vaults} keys differ");
     }
 
     public void Dispose() => _caller.Dispose();

@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
@@ -67,11 +68,13 @@ internal static class TopicHosting
     internal static void AddListeners(this IServiceCollection services) => services.AddSingleton(provider =>
     {
         var runtime = provider.GetRequiredService<MeshRuntime>();
-        return new Listeners(
+        var listeners = new Listeners(
             provider.GetRequiredService<MeshClient>().SendAsync,
             runtime.Options.Requests.MaxDeadline,
             runtime.Node,
             provider.GetRequiredService<NodeStore>().Topics.Counts);
+        provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(listeners.Dispose);
+        return listeners;
     });
 
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>

@@ -28,11 +28,12 @@ public interface IMesh
     T Get<T>(string key, RequestOptions options)
         where T : class => throw new NotSupportedException($"{GetType()} takes no options.");
 
-    /// <summary>Returns the events of a topic's key from the moment in which the enumeration begins, until it is cancelled.</summary>
+    /// <summary>Returns the events of a topic's key from now on, until that is cancelled or the program stops.</summary>
     /// <remarks>
-    /// Each comes at most once, in their order. The enumeration outlasts failures of other nodes; what was lost meanwhile shows as a gap in
-    /// <see cref="MeshEvent{T}.Number"/>. No publisher waits for a listener: one that is too far behind gets a
-    /// <see cref="MeshException"/> with the code <c>listener-too-slow</c>.
+    /// It begins when the key has answered, usually within a millisecond of the enumeration's start: where no event of that moment may be
+    /// missed, use <see cref="ListenAfter{T}"/>. Each event comes at most once, in their order. The enumeration outlasts failures of other
+    /// nodes; what was lost meanwhile shows with the next event, as a gap in <see cref="MeshEvent{T}.Number"/>. No publisher waits for a
+    /// listener: one that is too far behind gets a <see cref="MeshException"/> with the code <c>listener-too-slow</c>.
     /// </remarks>
     /// <typeparam name="T">The events' type.</typeparam>
     /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>

@@ -76,12 +76,25 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         Topic<T> topic, TopicKey key, long? after, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var listener = Listeners!.Add(key, after);
-        while (true)
+        while (await NextAsync(listener, cancellation).ConfigureAwait(false) is { } events)
         {
-            foreach (var live in await listener.ReadAsync(cancellation).ConfigureAwait(false))
+            foreach (var live in events)
             {
                 yield return topic.Read(key.Key, live);
             }
+        }
+    }
+
+    /// <summary>Returns null when the program stops: that is no error, and its requests and hosted services must end.</summary>
+    private static async ValueTask<LiveEvent[]?> NextAsync(TopicListener listener, CancellationToken cancellation)
+    {
+        try
+        {
+            return await listener.ReadAsync(cancellation).ConfigureAwait(false);
+        }
+        catch (MeshException end) when (end.Code == Listeners.StoppedCode)
+        {
+            return null;
         }
     }
 

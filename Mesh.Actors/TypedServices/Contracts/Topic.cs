@@ -51,7 +51,7 @@ internal abstract class Topic(string name, Type type)
             return (null, $"{TypeNames.Of(type)} names no topic; a record of your own is wanted for events.");
         }
 
-        var name = given is null ? JsonNamingPolicy.KebabCaseLower.ConvertName(type.Name) : given.Name;
+        var name = given is null ? JsonNamingPolicy.KebabCaseLower.ConvertName(type.DeclaringType?.Name + type.Name) : given.Name;
         if (name is null || !NameRules.IsService(name))
         {
             return (null, $"The topic of {TypeNames.Of(type)} is \"{name}\"; a [MeshTopic] with 1 to 63 lower-case letters, digits and "

@@ -8,8 +8,8 @@ internal static partial class EventLog
     [LoggerMessage(
         2330,
         LogLevel.Warning,
-        "There is no store: events on their way are lost when a node ends, and subscriptions by request also when their topic's key "
-        + "moves. Set mesh.state.postgres if events must take effect")]
+        "There is no store: events on their way are lost when a node ends, and subscriptions by request also when nodes "
+        + "join. Set mesh.state.postgres if events must take effect")]
     public static partial void EventsInMemory(this ILogger log);
 
     [LoggerMessage(2331, LogLevel.Error, "A message for {Method} of '{Service}' to '{Key}' is dropped after {Tries} tries: {Why}")]

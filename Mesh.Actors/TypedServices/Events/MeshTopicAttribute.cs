@@ -1,6 +1,8 @@
 namespace Mesh;
 
-/// <summary>Names the topic of an event's type. Without it the topic of <c>OrderPlaced</c> is <c>order-placed</c>.</summary>
+/// <summary>
+/// Names the topic of an event's type. Without it the topic of <c>OrderPlaced</c> and of <c>Order.Placed</c> is <c>order-placed</c>.
+/// </summary>
 /// <remarks>
 /// Subscriptions are stored by this name: a type that has it may be renamed. Types that derive from this one, and that it names with
 /// <c>[JsonDerivedType]</c>, are events of the same topic; subscribers and listeners take the base.

@@ -16,6 +16,9 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     /// <summary>The most keys that they listen to: each has a request in flight.</summary>
     public const int MaxKeys = 10_000;
 
+    /// <summary>The code of the exception by which listeners end when their node stops.</summary>
+    public const string StoppedCode = "node-stopped";
+
     /// <summary>A key answers within half of it, also without events.</summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(10);
 
@@ -151,7 +154,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     }
 
     private MeshException Stopped(TopicKey key) =>
-        new("node-stopped", $"{node.Name} has stopped, and with it the events of {key}.", Outcome.Rejected, Reason.Draining);
+        new(StoppedCode, $"{node.Name} has stopped, and with it the events of {key}.", Outcome.Rejected, Reason.Draining);
 
     private async Task FollowAsync(TopicKey key, Followed followed)
     {
@@ -173,7 +176,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
 
     private void Pass(Followed followed, EventPage page)
     {
-        var bytes = page.Events.Sum(live => live.Bytes);
+        var batch = _unread.Add(page.Events);
         lock (_gate)
         {
             List<TopicListener>? slow = null;
@@ -184,7 +187,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                     listener.Begin(page.From);
                 }
 
-                if (bytes > 0 && !listener.TryAdd(page.Events, bytes))
+                if (batch.Bytes > 0 && !listener.TryAdd(batch))
                 {
                     (slow ??= []).Add(listener);
                 }
@@ -193,6 +196,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             (followed.Position, followed.Trouble) = (page.Last, null);
             slow?.ForEach(CutOff);
         }
+
+        batch.Release();
     }
 
     private void CutOff(TopicListener listener)

@@ -10,7 +10,7 @@ namespace Mesh.TypedServices;
 /// <param name="unread">Counts what all listeners of the node have not read.</param>
 internal sealed class TopicListener(Listeners listeners, TopicKey key, long? after, UnreadEvents unread) : IDisposable
 {
-    private readonly Channel<(LiveEvent[] Events, int Bytes)> _pages = Channel.CreateUnbounded<(LiveEvent[], int)>(); // see UnreadEvents
+    private readonly Channel<UnreadEvents.Batch> _pages = Channel.CreateUnbounded<UnreadEvents.Batch>(); // TryAdd bounds it
     private readonly TaskCompletionSource<long> _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ended = new();
     private volatile Exception? _why;
@@ -54,16 +54,18 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     public void Begin(long position) => _began.TrySetResult(position);
 
     /// <summary>Adds events; false if it has not read too many before.</summary>
-    public bool TryAdd(LiveEvent[] events, int bytes)
+    public bool TryAdd(UnreadEvents.Batch page)
     {
         if (!unread.HasRoom(Volatile.Read(ref _bytes)))
         {
             return false;
         }
 
-        if (_pages.Writer.TryWrite((events, bytes)))
+        page.Hold();
+        Interlocked.Add(ref _bytes, page.Bytes);
+        if (!_pages.Writer.TryWrite(page))
         {
-            Count(bytes);
+            Release(page);
         }
 
         return true;
@@ -82,7 +84,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         _began.TrySetResult(0);
         while (_pages.Reader.TryRead(out var page))
         {
-            Count(-page.Bytes);
+            Release(page);
         }
 
         WorkPool.Cancel(_ended);
@@ -90,10 +92,10 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
 
     public void Dispose() => End(new ObjectDisposedException(nameof(TopicListener)));
 
-    private void Count(int bytes)
+    private void Release(UnreadEvents.Batch page)
     {
-        Interlocked.Add(ref _bytes, bytes);
-        unread.Add(bytes);
+        Interlocked.Add(ref _bytes, -page.Bytes);
+        page.Release();
     }
 
     /// <summary>Fetches events from before the listener began, as far as their key still has them.</summary>
@@ -127,7 +129,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
             throw _why!;
         }
 
-        Count(-page.Bytes);
+        Release(page);
         if (_why is { } why)
         {
             throw why; // pages before this one may be gone

@@ -6,16 +6,41 @@ internal sealed class UnreadEvents
     /// <summary>How far a listener may be behind, in <see cref="LiveEvent.Bytes"/>.</summary>
     public const int MaxBytes = 8 * 1024 * 1024;
 
-    /// <summary>Listeners of one key share their events, but each counts here: the memory is at most this.</summary>
-    private const long MaxTotalBytes = 1024L * 1024 * 1024;
+    private const int MaxTotalBytes = 256 * 1024 * 1024;
 
     /// <summary>How far a listener may be behind while all together are at their limit.</summary>
     private const int MinBytes = 64 * 1024;
 
     private long _bytes;
 
-    public void Add(int bytes) => Interlocked.Add(ref _bytes, bytes);
+    /// <summary>Counts events until their caller, and each listener that it gives them to, has released them.</summary>
+    public Batch Add(LiveEvent[] events)
+    {
+        var batch = new Batch(this, events);
+        Interlocked.Add(ref _bytes, batch.Bytes);
+        return batch;
+    }
 
     /// <summary>Whether a listener that is behind by some bytes gets more events.</summary>
     public bool HasRoom(long behind) => behind < (Volatile.Read(ref _bytes) < MaxTotalBytes ? MaxBytes : MinBytes);
+
+    /// <summary>Events that the listeners of a key share.</summary>
+    internal sealed class Batch(UnreadEvents all, LiveEvent[] events)
+    {
+        private int _holders = 1;
+
+        public LiveEvent[] Events => events;
+
+        public int Bytes { get; } = events.Sum(live => live.Bytes);
+
+        public void Hold() => Interlocked.Increment(ref _holders);
+
+        public void Release()
+        {
+            if (Interlocked.Decrement(ref _holders) == 0)
+            {
+                Interlocked.Add(ref all._bytes, -Bytes);
+            }
+        }
+    }
 }

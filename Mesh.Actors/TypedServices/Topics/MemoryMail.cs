@@ -7,7 +7,8 @@ namespace Mesh.TypedServices;
 /// <summary>The events that leave a node without a store: requests, one after the other for each receiver. Thread-safe.</summary>
 /// <remarks>
 /// Events flow from publishers to the keys of topics, to pages, and to subscribers. A key is held up only by what waits for later stages
-/// than its own, so that memory is bounded and no stage waits for itself.
+/// than its own, so that memory is bounded and no stage waits for itself. A receiver that fails holds up nobody: what waits for those is
+/// counted apart, and dropped when it is too much.
 /// </remarks>
 internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop)
 {
@@ -18,6 +19,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     public const int MaxTries = 10;
 
     private const int BytesPerMessage = 256;
+    private const string TooManyFail = "too many wait for receivers that fail.";
     private const int MaxUnderWay = 1_024;
     private const int Subscribers = TopicState.MaxDepth + 1; // the last stage
 
@@ -26,9 +28,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private readonly string _origin = Guid.NewGuid().ToString("N");
     private readonly Lock _gate = new();
-    private readonly Dictionary<DurableKey, Queue<OutgoingMessage>> _mailboxes = [];
+    private readonly Dictionary<DurableKey, Mailbox> _mailboxes = [];
     private readonly long[] _bytes = new long[Subscribers + 1]; // by the stage of their receivers
     private readonly FifoSemaphore _underWay = new(MaxUnderWay, TaskCreationOptions.RunContinuationsAsynchronously);
+    private long _failingBytes;
     private long _requests;
 
     /// <summary>Whether no message waits.</summary>
@@ -69,14 +72,20 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         {
             lock (_gate)
             {
-                _bytes[StageOf(message.To)] += SizeOf(message);
-                if (_mailboxes.TryGetValue(message.To, out var mailbox))
+                var isFirst = !_mailboxes.TryGetValue(message.To, out var mailbox);
+                mailbox ??= _mailboxes[message.To] = new(StageOf(message.To));
+                if (mailbox.IsFailing && _failingBytes >= MaxBytes)
                 {
-                    mailbox.Enqueue(message);
+                    LogDropped(message, tries: 0, TooManyFail);
                     continue;
                 }
 
-                _mailboxes[message.To] = [];
+                Count(mailbox, SizeOf(message));
+                if (!isFirst)
+                {
+                    mailbox.Waiting.Enqueue(message);
+                    continue;
+                }
             }
 
             // Without the context of the request that has sent it.
@@ -93,8 +102,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             await DeliverAsync(message).ConfigureAwait(false);
             lock (_gate)
             {
-                _bytes[StageOf(first.To)] -= SizeOf(message);
-                if (!_mailboxes[first.To].TryDequeue(out message))
+                var mailbox = _mailboxes[first.To];
+                Count(mailbox, -SizeOf(message));
+                if (!mailbox.Waiting.TryDequeue(out message))
                 {
                     _mailboxes.Remove(first.To);
                 }
@@ -105,26 +115,63 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private async Task DeliverAsync(OutgoingMessage message)
     {
         var (payload, id) = (TypedCall.ToPayload(message.Method, message.Body), NewId());
-        for (var tries = 0; await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { IsReplied: false } result;)
+        for (var tries = 0; await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { } result;)
         {
+            if (result.IsReplied)
+            {
+                SetFailing(message.To, isFailing: false);
+                return;
+            }
+
             var pause = ShortPause;
             if (result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Overloaded or Reason.Draining or Reason.Expired))
             {
-                var (log, why) = (node.ThrottledLog.Of($"{message.To.Service} {message.Method}"), result.Detail ?? $"{result.Reason}");
-                pause = TimeSpan.FromSeconds(1 << tries);
+                SetFailing(message.To, isFailing: true);
+                (var why, pause) = (result.Detail ?? $"{result.Reason}", TimeSpan.FromSeconds(1 << tries));
                 if (++tries == MaxTries)
                 {
-                    log.MessageDropped(message.To.Service, message.Method, message.To.Key, tries, why);
+                    LogDropped(message, tries, why);
                     return;
                 }
 
-                log.EventFailed(message.To.Service, message.Method, pause, why);
+                node.ThrottledLog.Of($"{message.To.Service} {message.Method}").EventFailed(message.To.Service, message.Method, pause, why);
                 id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
             }
 
             await Task.Delay(pause, node.RequestClock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private void Count(Mailbox mailbox, long bytes)
+    {
+        mailbox.Bytes += bytes;
+        (mailbox.IsFailing ? ref _failingBytes : ref _bytes[mailbox.Stage]) += bytes;
+    }
+
+    private void SetFailing(in DurableKey receiver, bool isFailing)
+    {
+        lock (_gate)
+        {
+            var mailbox = _mailboxes[receiver];
+            while (isFailing && !mailbox.IsFailing && _failingBytes >= MaxBytes && mailbox.Waiting.TryDequeue(out var message))
+            {
+                Count(mailbox, -SizeOf(message));
+                LogDropped(message, tries: 0, TooManyFail);
+            }
+
+            if (mailbox.IsFailing != isFailing)
+            {
+                var bytes = mailbox.Bytes;
+                Count(mailbox, -bytes);
+                mailbox.IsFailing = isFailing;
+                Count(mailbox, bytes);
+            }
+        }
+    }
+
+    private void LogDropped(OutgoingMessage message, int tries, string why) =>
+        node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
+            .MessageDropped(message.To.Service, message.Method, message.To.Key, tries, why);
 
     /// <summary>Returns null when the node stops.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id)
@@ -147,4 +194,18 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     }
 
     private string NewId() => $"{_origin}-{Interlocked.Increment(ref _requests)}";
+
+    /// <summary>What is on its way to one receiver. Guarded by the lock.</summary>
+    private sealed class Mailbox(int stage)
+    {
+        public int Stage => stage;
+
+        /// <summary>Those behind the one that is being sent.</summary>
+        public Queue<OutgoingMessage> Waiting { get; } = new();
+
+        /// <summary>The size of all of them.</summary>
+        public long Bytes { get; set; }
+
+        public bool IsFailing { get; set; }
+    }
 }

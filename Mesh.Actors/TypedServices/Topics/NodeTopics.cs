@@ -13,7 +13,7 @@ internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshV
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>The services that take events.</summary>
-    public SubscriberDirectory Subscribers { get; } = new(store, node.Clock, view);
+    public SubscriberDirectory Subscribers { get; } = new(store, node.RequestClock, view);
 
     /// <summary>The last events of the keys that are here, for listeners.</summary>
     public RecentEvents Recent { get; } = new(node.RequestClock);

@@ -43,9 +43,14 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
     /// <summary>Returns the services whose key of the same name gets the events of a topic's key.</summary>
     public ImmutableArray<string> ServicesOf(string topic) => Current.ByContract.GetValueOrDefault(topic, []);
 
-    /// <summary>Whether some node of a service has a method for a topic's events, or had one a moment ago.</summary>
-    public bool IsTaken(string topic, string service) => new Subscription[] { new(topic, service), new(topic, service, ByRequest: true) }
-        .Any(one => All.Contains(one) || (_seenAt.TryGetValue(one, out var seen) && clock.Monotonic() - seen < Lasts));
+    /// <summary>
+    /// Whether some node of a service may have a method for a topic's events: false once this node has missed it for <see cref="Lasts"/>.
+    /// </summary>
+    public bool IsTaken(string topic, string service)
+    {
+        Subscription[] both = [new(topic, service), new(topic, service, ByRequest: true)];
+        return both.Any(All.Contains) || both.Count(HasEnded) < both.Length; // asks of both, so that both begin their time
+    }
 
     /// <summary>Stores this node's subscriptions and reads those of others, now and from now on.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
@@ -100,7 +105,7 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
         }
     }
 
-    private bool HasEnded(Subscription stored) => clock.Monotonic() - _seenAt.GetOrAdd(stored, clock.Monotonic()) >= Lasts;
+    private bool HasEnded(Subscription one) => clock.Monotonic() - _seenAt.GetOrAdd(one, clock.Monotonic()) >= Lasts;
 
     private Known See(MeshView members, StoredSubscriptions stored)
     {
@@ -108,7 +113,7 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
 
         // Nobody knows what a service without nodes will be when it is back.
         var away = stored.ByContract.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)));
-        foreach (var one in present.Concat(away))
+        foreach (var one in present.Concat(away).Concat(_known is { } before ? Subscription.Of(before.View) : []))
         {
             _seenAt[one] = clock.Monotonic();
         }

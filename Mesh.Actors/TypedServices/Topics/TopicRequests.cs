@@ -55,8 +55,13 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             }
 
             var (before, outbox) = (kept.Value, (IKeyOutbox)state);
-            var sent = new List<OutgoingMessage>();
-            if (Step(key, Encoding.UTF8.GetString(name), message, Begin(key, before, message), sent) is not { } after)
+            var (method, sent) = (Encoding.UTF8.GetString(name), new List<OutgoingMessage>());
+            if (key.Page.Length > 0 && message.Since != before.Since && method != TopicMessage.Subscribe)
+            {
+                return new(Reply.Empty); // the page has no subscribers from that life of its topic's key
+            }
+
+            if (Step(key, method, message, Begin(key, before, message), sent) is not { } after)
             {
                 return new(Malformed);
             }
@@ -145,12 +150,19 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             .Where(subscriber => subscriber.Key != key.Key || !byContract.Contains(subscriber.Service));
         var receivers = (key.Page.Length == 0 ? byContract : []).Select(service => new DurableKey(service, key.Key)).Concat(byRequest)
             .GroupBy(subscriber => subscriber.Service)
-            .Where(service => !isDurable || store.MailboxFault(service.Key) is null) // otherwise it has no mailboxes any more
-            .Where(service => !store.Topics.Subscribers.IsRetired(key.Topic, service.Key))
+            .Where(service => Takes(key.Topic, service.Key))
             .SelectMany(service => service);
         var (method, body) = (EventMethod.NameOf(key.Topic), message.ToJson());
         sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
         sent.AddRange(state.NextPages().Select(digit => new OutgoingMessage(key.Next(digit).ToDurable(), TopicMessage.Forward, body)));
+    }
+
+    /// <summary>Whether events are sent to a service: not if it is gone for good, or keeps no mailboxes any more.</summary>
+    private bool Takes(string topic, string service)
+    {
+        var subscribers = store.Topics.Subscribers;
+        return !subscribers.IsRetired(topic, service)
+            && (!isDurable || store.MailboxFault(service) is null || subscribers.IsTaken(topic, service));
     }
 
     private void Announce(in TopicKey key, TopicState state, ReadOnlyMemory<byte> value)

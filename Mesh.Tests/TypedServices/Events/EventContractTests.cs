@@ -6,8 +6,8 @@ namespace Mesh.Tests.TypedServices.Events;
 public sealed class EventContractTests
 {
     [Theory]
-    [InlineData(typeof(HTTPCallEnded), "http-call-ended")]
-    [InlineData(typeof(Cat), "pet")]
+    [InlineData(typeof(HTTPCallEnded), "event-contract-tests-http-call-ended")]
+    [InlineData(typeof(Cat), "event-contract-tests-pet")]
     [InlineData(typeof(Renamed), "orders")]
     public void ATypeNamesItsTopic(Type events, string topic) => Assert.Equal(topic, Topic.Read(events, ContractJson.Options).Topic!.Name);
 

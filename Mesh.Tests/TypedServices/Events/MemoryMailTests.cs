@@ -66,6 +66,22 @@ public sealed class MemoryMailTests
         static int StageOf(TopicKey key) => MemoryMail.StageOf(key.ToDurable());
     }
 
+    [Fact]
+    public async Task ASubscriberThatFailsHoldsUpNobodyAndLosesWhatIsTooMuch()
+    {
+        var topic = MemoryMail.StageOf(News.ToDurable());
+        _mail.Add([new(Anna, "one", []), new(Anna, "much", new byte[MemoryMail.MaxBytes])]);
+        Assert.NotNull(_mail.FaultOf(topic, isForEvent: false));
+
+        await AnswerAsync("one", Outcome.HandlerFailed, Reason.HandlerThrew);
+        await Eventually.Async(() => _mail.FaultOf(topic, isForEvent: false) is null, () => "the topic is held up", Patience);
+        _mail.Add([new(Anna, "lost", [])]);
+
+        await AnswerAsync("one", Outcome.Replied, Reason.None);
+        await AnswerAsync("much", Outcome.Replied, Reason.None);
+        await Eventually.Async(() => _mail.IsEmpty, () => "something waits", Patience);
+    }
+
     private ValueTask<RequestResult> Send(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
     {
@@ -86,7 +102,7 @@ public sealed class MemoryMailTests
             },
             () => $"{method} was not sent",
             Patience);
-        Assert.Equal(TypedCall.ToPayload(method, default), sent!.Payload.ToArray());
+        Assert.True(sent!.Payload.Span.StartsWith(TypedCall.ToPayload(method, default)), $"another one than {method} was sent");
         sent.Answer.SetResult(new() { Outcome = outcome, Reason = reason });
         return sent.Id;
     }

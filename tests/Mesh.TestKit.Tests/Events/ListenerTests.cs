@@ -127,6 +127,19 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
         Assert.Throws<ArgumentException>(() => cluster.Listen<ArticlePrinted>(""));
     }
 
+    [Fact]
+    public async Task SoDoesTheStopOfItsProgramWithoutAnError()
+    {
+        await using var cluster = await StartAsync(isStored: true, nodes: 1, OnlyPaper);
+        var services = cluster.Nodes[0].Services;
+        await using var events = services.GetRequiredService<IMesh>().Listen<ArticlePrinted>("times", _patience.Token).GetAsyncEnumerator();
+        var next = NextAsync(events, 1);
+
+        services.GetRequiredService<Microsoft.Extensions.Hosting.IHostApplicationLifetime>().StopApplication();
+
+        Assert.Empty(await next);
+    }
+
     private static void OnlyPaper(MeshBuilder mesh) => mesh.AddService<IPaper, PaperService>();
 
     private static async Task<string[]> NextAsync(IAsyncEnumerator<MeshEvent<ArticlePrinted>> events, int count)

@@ -143,7 +143,25 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
     }
 
     [Fact]
-    public async Task EventsForAMethodThatIsGoneDoNotPileUp()
+    public async Task EventsWaitWhileOnlyAVersionWithoutMailboxesIsThere()
+    {
+        Action<MeshBuilder> services = AddAll;
+        await using var cluster = await StartAsync(isStored: true, nodes: 1, mesh => services(mesh));
+        await cluster.StopNode("node1");
+        services = mesh => mesh.AddService<IPaper, PaperService>().AddService<IEmptyArchive, EmptyArchive>();
+        await cluster.StartNode();
+
+        await cluster.Get<IPaper>("times").Print("one");
+        await UntilAsync(() => Task.FromResult(cluster.Database.Tables.AllMail.Any(mail => mail.Key.Service == "archive")));
+        await cluster.StopNode("node2");
+        services = AddAll;
+        await cluster.StartNode("node1");
+
+        await ExpectAsync(cluster.Get<IArchive>("times").Show, "one");
+    }
+
+    [Fact]
+    public async Task EventsForAMethodThatIsGoneWaitForItTenMinutesAndNoLonger()
     {
         Action<MeshBuilder> services = AddAll;
         await using var cluster = await StartAsync(isStored: true, nodes: 1, mesh => services(mesh));
@@ -156,7 +174,14 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
 
         await cluster.Get<IPaper>("times").Print("one");
 
-        await SentAsync(cluster);
+        var began = Clock.GetUtcNow();
+        await UntilAsync(() => Task.FromResult(cluster.Database.Tables.AllMail.Any(one => one.Mail.IsParked)));
+        await UntilAsync(() =>
+        {
+            Clock.Advance(TimeSpan.FromMinutes(1));
+            return Task.FromResult(!cluster.Database.Tables.AllMail.Any());
+        });
+        Assert.True(Clock.GetUtcNow() - began >= TimeSpan.FromMinutes(9), $"it was dropped after {Clock.GetUtcNow() - began}");
         Assert.Contains(Log, line => line.Contains("'reader' has no method for the events of 'article-printed'", StringComparison.Ordinal));
     }
 
@@ -204,6 +229,17 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
 
     private static async Task FailsAsync(Func<ValueTask> call, string why) =>
         Assert.Contains(why, (await Assert.ThrowsAsync<MeshException>(async () => await call())).Message, StringComparison.Ordinal);
+
+    [MeshService("archive")]
+    public interface IEmptyArchive
+    {
+        ValueTask Rest();
+    }
+
+    public sealed class EmptyArchive : IEmptyArchive
+    {
+        public ValueTask Rest() => default;
+    }
 
     [MeshService("reader")]
     public interface IIdleReader

@@ -14,7 +14,7 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
 {
     public static StoredSubscriptions None { get; } = new([], []);
 
-    /// <summary>No node serves it, since it is no key of a topic. Whoever changes it claims it first.</summary>
+    /// <summary>No node serves it, since it is no key of a topic. A node that changes it claims it first.</summary>
     private static DurableKey Key { get; } = new(TopicKey.Service, "subscribers");
 
     /// <summary>Changes what is stored, and returns that. Nothing is written if the change leaves it as it is.</summary>

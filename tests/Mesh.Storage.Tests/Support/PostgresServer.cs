@@ -5,7 +5,9 @@ namespace Mesh.Storage.Tests.Support;
 /// <summary>A PostgreSQL of the tests' own, in a temporary directory and on a Unix socket. It ends with this process, however that ends.</summary>
 public sealed class PostgresServer : IAsyncLifetime
 {
-    private static readonly string? Binaries = Directory.Exists("/usr/lib/postgresql")
+    /// <summary>The folder with <c>initdb</c>: <c>POSTGRES_BIN</c>, to test another version, or else Debian's newest.</summary>
+    private static readonly string? Binaries = Environment.GetEnvironmentVariable("POSTGRES_BIN") is { Length: > 0 } given ? given
+        : Directory.Exists("/usr/lib/postgresql")
         ? Directory.GetDirectories("/usr/lib/postgresql").Select(version => Path.Combine(version, "bin")).Where(Directory.Exists).Max()
         : null;
 

@@ -64,7 +64,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await SentAsync(cluster);
 
         await Task.WhenAll(
-            readers.Select((reader, number) => (number % 3 == 0 ? reader.Unfollow("times") : reader.Follow("times")).AsTask()));
+            readers.Select(async (reader, number) => await (number % 3 == 0 ? reader.Unfollow("times") : reader.Follow("times"))));
         await SentAsync(cluster);
         await cluster.Get<IPaper>("times").Print("two", "three");
 

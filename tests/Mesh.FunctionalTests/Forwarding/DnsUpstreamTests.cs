@@ -187,7 +187,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
     private string Hocon(string name) =>
         $$"""
         mesh.http.dns-servers = ["{{_dns.Endpoint}}"]
-        mesh.upstreams.orders { dns = ["{{name}}"], keyless-policy = round-robin, slow-start = 0s }
+        mesh.upstreams.orders { dns = ["{{name}}"], keyless-policy = round-robin }
         """;
 
     private async Task AddServerAsync(int number, int port = 0) => _servers.Add(await UpstreamServer.StartAsync(

@@ -13,14 +13,13 @@ public sealed class PlanAndDoneTests
     private const int Callers = 16;
     private const double APoint = 0.01;
 
-    // A plan predicts the final state, but a new node normally gets its keys gradually. And no owner may become suspect on a busy
-    // machine, because requests for its keys would then count elsewhere.
-    private const string AtOnce = "mesh.services.echo.slow-start = 0s\nmesh.detection { min-ping-timeout = 10s, phi-threshold = 100 }";
+    // No owner may become suspect on a busy machine, because requests for its keys would then count elsewhere.
+    private const string NoSuspicion = "mesh.detection { min-ping-timeout = 10s, phi-threshold = 100 }";
 
     [Fact]
     public async Task ThePredictedSharesAreThoseOfTheRequestsOnceItIsDone()
     {
-        await using var cluster = await TestCluster.StartAsync(3, mesh => mesh.AddService<EchoHandler>("echo"), AtOnce);
+        await using var cluster = await TestCluster.StartAsync(3, mesh => mesh.AddService<EchoHandler>("echo"), NoSuspicion);
 
         var added = await PlanAsync(cluster[0], "add", "node4", "2");
         await cluster.AddAsync("node4", "mesh.node.weight = 2");

@@ -40,7 +40,6 @@ public sealed class TracedCluster : IAsyncLifetime
             $$"""
             mesh {
               upstreams.shop.instances.one.address = "{{_backend.Urls.Single()}}"
-              service-defaults.slow-start = 0s
               detection { min-ping-timeout = 10s, phi-threshold = 100 } # no machine is too busy for the route that is wanted
             }
             """,

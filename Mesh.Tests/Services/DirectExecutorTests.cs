@@ -114,7 +114,7 @@ public sealed class DirectExecutorTests()
     /// Repeats this on a thread of the pool, which has no context as those of tests have: an actor is not idle yet when it has just
     /// answered.
     /// </summary>
-    private Task UntilAsync(Func<bool> isSo) => Task.Run(() => WaitUntil(isSo));
+    private static Task UntilAsync(Func<bool> isSo) => Task.Run(() => WaitUntil(isSo));
 
     private sealed class Handler(Action<object> handle) : UntypedActor
     {

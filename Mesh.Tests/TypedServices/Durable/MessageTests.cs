@@ -1,5 +1,3 @@
-using Mesh.TypedServices;
-
 namespace Mesh.Tests.TypedServices.Durable;
 
 /// <summary>Messages between keys with a store: their order, their failures, and owners that follow each other.</summary>
@@ -41,7 +39,10 @@ public sealed class MessageTests : MailTest
 
     [Fact]
     public async Task AMethodThatOnlyReadsCantSend() =>
-        Assert.Contains("[ReadOnly]", (await Assert.ThrowsAsync<InvalidOperationException>(() => Sender.Ask("sendAnyway"))).Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "[ReadOnly]",
+            (await Assert.ThrowsAsync<InvalidOperationException>(() => Sender.Ask("sendAnyway"))).Message,
+            StringComparison.Ordinal);
 
     [Fact]
     public async Task AMessageThatFailsStepsAsideAndComesAgain()

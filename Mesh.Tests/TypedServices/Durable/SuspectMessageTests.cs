@@ -44,7 +44,8 @@ public sealed class SuspectMessageTests : MailTest
 
         go.SetResult();
         await former;
-        await next.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System)); // it must not undo that end
+        await next.Content.StopAsync( // it must not undo that end
+            new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
         var last = Rig.Activate("b");
         await last.Look();
         Assert.Equal("\"3: 1 2\"", await last.Ask("show"));

@@ -28,7 +28,7 @@ internal static class GatewayEndpoints
     /// </summary>
     internal static IServiceCollection AddMeshGateway(this IServiceCollection services, GatewayOptions gateway)
     {
-        services.TryAddSingleton<SendRequest>(provider => provider.GetRequiredService<MeshClient>().SendAtOnceAsync);
+        services.TryAddSingleton<Services.SendRequest>(provider => provider.GetRequiredService<MeshClient>().SendAtOnceAsync);
         services.TryAddSingleton(provider => provider.GetRequiredService<MeshOptions>().Requests);
         services.TryAddSingleton<ServiceRequests>();
         services.TryAddSingleton(new TypedServiceSet([])); // unless the runtime has registered its own

@@ -18,6 +18,9 @@ internal static class GatewayPolicies
     /// <summary>Requests to the upstream that the host names.</summary>
     internal static AuthorizationPolicy ForwardByHost { get; } = Of(AccessScope.Forward, HostRoute.UpstreamOf);
 
+    /// <summary>The events of the topic that the route names.</summary>
+    internal static AuthorizationPolicy Listen { get; } = Of(AccessScope.Listen, context => context.Request.RouteValues["topic"] as string);
+
     /// <summary>Changes of upstreams.</summary>
     internal static AuthorizationPolicy Admin { get; } = Of(AccessScope.Admin);
 

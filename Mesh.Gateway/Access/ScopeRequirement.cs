@@ -5,7 +5,7 @@ namespace Mesh.Gateway.Access;
 
 /// <summary>Requires that the caller has a scope.</summary>
 /// <param name="kind">The kind of the scope.</param>
-/// <param name="target">Returns the service or upstream that a request is for; null where the kind has no target.</param>
+/// <param name="target">Returns the service, upstream or topic that a request is for; null where the kind has no target.</param>
 internal sealed class ScopeRequirement(string kind, Func<HttpContext, string?>? target = null)
     : AuthorizationHandler<ScopeRequirement>, IAuthorizationRequirement
 {

@@ -1,4 +1,6 @@
+using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
+using Mesh.Identity;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.OpenApi;
 using Microsoft.OpenApi;
@@ -23,7 +25,16 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         document.Paths = [];
         var services = context.ApplicationServices.GetRequiredService<TypedServiceSet>();
         var problem = new ContractSchemas(document, ContractJson.Options).Of(typeof(Problem)); // a program's own JSON does not count for it
-        ContractDocument.AddTo(document, services.Contracts, new ContractSchemas(document, services.Json), problem);
+        var schemas = new ContractSchemas(document, services.Json);
+        ContractDocument.AddTo(document, services.Contracts, schemas, problem);
+        foreach (var topic in KnownTopics.Of(services)) // after the methods, so that no topic changes the name of one of their types
+        {
+            var operation = await OperationAsync(RouteOf(topic), problem, context, cancellationToken);
+            operation.OperationId = $"listenTo_{topic.Name}"; // no service's name has a capital letter
+            operation.Responses!["200"].Content![EventResponse.ContentType].Schema = schemas.Of(topic.Type);
+            document.Paths[RouteOf(topic).Path] = new OpenApiPathItem { Operations = new() { [HttpMethod.Get] = operation } };
+        }
+
         foreach (var route in ApiRoutes.All)
         {
             if (!document.Paths.TryGetValue(route.Path, out var item))
@@ -38,6 +49,14 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
             }
         }
     }
+
+    private static ApiRoute RouteOf(Topic topic) => ApiRoutes.Topic with
+    {
+        Path = $"{EventsEndpoint.Path}/{topic.Name}/{{key}}",
+        Summary = $"The events of a key of {topic.Name}, as server-sent events; the schema is that of their data.",
+        Scope = $"{AccessScope.Listen}:{topic.Name}",
+        Parameters = ApiRoutes.Topic.Parameters.RemoveAll(parameter => parameter.Name == "topic"),
+    };
 
     private static async Task<OpenApiOperation> OperationAsync(
         ApiRoute route, IOpenApiSchema problem, OpenApiDocumentTransformerContext context, CancellationToken cancellation)

@@ -54,6 +54,31 @@ internal static class ApiRoutes
     private static readonly ImmutableArray<(int, string)> ChangeProblems =
         [(400, "The change is refused as a whole; faults has every fault."), (503, "The change could not be stored.")];
 
+    /// <summary>The events of any topic. Those that a node knows are described in the same words.</summary>
+    internal static ApiRoute Topic { get; } = new("GET", TopicEndpoint.Path, "The events of a topic's key, as server-sent events.")
+    {
+        Scope = "mesh.listen:{topic}",
+        Parameters =
+        [
+            new("path", "topic", "The topic's name."),
+            new("path", "key", "The topic's key, percent-encoded: 1 to 900 bytes of UTF-8."),
+            new("query", TopicEndpoint.After, "The number of the last event that the listener has; later ones in memory come first."),
+            new("header", EventResponse.LastEventId, "The same, as browsers send it when they reconnect; it wins over after."),
+            new("header", GatewayHeaders.DeadlineMs, "How long the caller waits for the stream to begin, in whole milliseconds."),
+        ],
+        Responses =
+        [
+            new(200, new(
+                EventResponse.ContentType,
+                "The stream. It begins with an event of the type listening; each later one has its number as id, and its JSON as data.")),
+        ],
+        Problems =
+        [
+            (400, "The topic's name, the key, after or a header can't be understood."),
+            (503, "The topic's key does not answer, or there are as many streams as there may be; Retry-After says when to come back."),
+        ],
+    };
+
     internal static ImmutableArray<ApiRoute> All { get; } =
     [
         new("POST", "/v1/services/{service}/{key}", "Sends one request to the service, which runs on the node that owns the key.")
@@ -112,9 +137,10 @@ internal static class ApiRoutes
             ],
             Responses = [new(
                 200,
-                new(EventsEndpoint.ContentType, "The stream; the data of a picture is JSON as in the schema.", typeof(PictureDocument)))],
+                new(EventResponse.ContentType, "The stream; the data of a picture is JSON as in the schema.", typeof(PictureDocument)))],
             Problems = [(400, "A type is none."), (503, "There are as many streams as there may be; Retry-After says when to come back.")],
         },
+        Topic,
         Reads("/v1/upstreams", "The HTTP services that requests are forwarded to.", typeof(UpstreamsDocument)),
         Reads(
             "/v1/upstreams/{service}",

@@ -3,8 +3,8 @@ using System.Net.ServerSentEvents;
 using Mesh.Administration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
+using Mesh.Identity;
 using Mesh.Primitives;
-using Microsoft.AspNetCore.Http.Features;
 
 namespace Mesh.Gateway.Events;
 
@@ -16,12 +16,6 @@ namespace Mesh.Gateway.Events;
 internal static class EventsEndpoint
 {
     internal const string Path = "/v1/events";
-    internal const string ContentType = "text/event-stream";
-
-    /// <summary>After this time without an event, a comment shows that the stream is still active.</summary>
-    internal static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
-
-    private const string RetryAfterSeconds = "5";
 
     // An older snapshot was made for others, before this stream began.
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromSeconds(2);
@@ -39,19 +33,17 @@ internal static class EventsEndpoint
         }
 
         var streams = context.RequestServices.GetRequiredService<EventStreams>();
-        if (!streams.TryEnter())
+        if (!streams.OfCluster.TryEnter())
         {
-            context.Response.Headers.RetryAfter = RetryAfterSeconds;
-            await ProblemResponse.WriteAsync(context, new GatewayFault(
-                StatusCodes.Status503ServiceUnavailable, "too-many-streams",
-                $"This node has {streams.MaxStreams} streams of events open (mesh.gateway.limits.event-streams), or stops."));
+            await streams.OfCluster.RefuseAsync(context);
             return;
         }
 
         try
         {
             using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, streams.Ending);
-            await StreamAsync(context, new EventFeed(types, context.Request.Headers["Last-Event-ID"].FirstOrDefault()), end.Token);
+            var feed = new EventFeed(types, context.Request.Headers[EventResponse.LastEventId].FirstOrDefault());
+            await StreamAsync(context, feed, end.Token);
         }
         catch (OperationCanceledException)
         {
@@ -59,18 +51,15 @@ internal static class EventsEndpoint
         }
         finally
         {
-            streams.Leave();
+            streams.OfCluster.Leave();
         }
     }
 
     private static async Task StreamAsync(HttpContext context, EventFeed feed, CancellationToken end)
     {
-        var (response, permit) = (context.Response, new StreamPermit(context));
+        var (response, permit) = (context.Response, new StreamPermit(context, new(AccessScope.Read)));
         var clock = context.RequestServices.GetRequiredService<TimeProvider>();
-        response.ContentType = ContentType;
-        response.Headers.CacheControl = "no-store";
-        response.Headers["X-Accel-Buffering"] = "no"; // otherwise nginx holds events back
-        context.Features.GetRequiredFeature<IHttpResponseBodyFeature>().DisableBuffering();
+        EventResponse.SetHeaders(context);
         await response.Body.FlushAsync(end); // opens the stream for the client, even if no event follows for a while
         var wroteAt = clock.Monotonic();
         await foreach (var snapshot in context.RequestServices.GetRequiredService<IClusterSnapshotSource>().WatchAsync(end))
@@ -85,9 +74,9 @@ internal static class EventsEndpoint
             {
                 await SseFormatter.WriteAsync(events.ToAsyncEnumerable(), response.Body, Write, end);
             }
-            else if (clock.Monotonic() - wroteAt >= Heartbeat)
+            else if (clock.Monotonic() - wroteAt >= EventResponse.Heartbeat)
             {
-                await response.Body.WriteAsync(": nothing new\n\n"u8.ToArray(), end);
+                await response.Body.WriteAsync(EventResponse.NothingNew, end);
             }
             else
             {

@@ -5,7 +5,7 @@ using Mesh.Identity;
 
 namespace Mesh.Gateway.Events;
 
-/// <summary>Whether the client of a stream may still read the state of nodes: tokens can be revoked, and JWTs expire.</summary>
+/// <summary>Whether the client of a stream still has its scope: tokens can be revoked, and JWTs expire.</summary>
 internal sealed class StreamPermit
 {
     private readonly GatewayAccess _access;
@@ -13,8 +13,9 @@ internal sealed class StreamPermit
     private readonly TimeProvider _clock;
     private readonly ImmutableArray<byte> _token;
     private readonly DateTimeOffset? _until;
+    private readonly AccessScope _scope;
 
-    internal StreamPermit(HttpContext context)
+    internal StreamPermit(HttpContext context, AccessScope scope)
     {
         var (provider, identity) = (context.RequestServices, CallerIdentity.Of(context));
         _access = provider.GetRequiredService<GatewayAccess>();
@@ -22,11 +23,12 @@ internal sealed class StreamPermit
         _clock = provider.GetRequiredService<TimeProvider>();
         _token = identity?.Token is { } token ? TokenStore.HashOf(token) : [];
         _until = identity?.Until;
+        _scope = scope;
     }
 
     /// <summary>Whether the client still has permission.</summary>
     internal bool Holds => _access.IsOpen
-        || (_until is { } until ? _clock.GetUtcNow() < until : !_token.IsEmpty && MayRead(_tokens.FindHash(_token.AsSpan())));
+        || (_until is { } until ? _clock.GetUtcNow() < until : !_token.IsEmpty && HasScope(_tokens.FindHash(_token.AsSpan())));
 
-    private static bool MayRead(Caller? caller) => caller?.Scopes.Allows(new(AccessScope.Read)) == true;
+    private bool HasScope(Caller? caller) => caller?.Scopes.Allows(_scope) == true;
 }

@@ -49,6 +49,7 @@ internal static class EmbeddedServices
         Defer<UpstreamRegistry>();
         Defer<IClusterSnapshotSource>();
         Defer<TypedServiceSet>();
+        Defer<Listeners>();
         Defer<INodeQueryClient>();
 
         void Defer<T>()

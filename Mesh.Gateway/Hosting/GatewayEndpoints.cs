@@ -114,6 +114,7 @@ internal static class GatewayEndpoints
         MapRequests(app, provider.GetRequiredService<ServiceRequests>, provider.GetRequiredService<TypedRequests>);
         StateEndpoints.Map(app, provider.GetRequiredService<IMeshState>);
         EventsEndpoint.Map(app);
+        TopicEndpoint.Map(app);
         app.MapOpenApi("/openapi/{documentName}.json").WithMetadata(GatewayPolicies.Read);
         MetricsEndpoint.Map(app);
         app.MapMeshDashboard();
@@ -123,13 +124,12 @@ internal static class GatewayEndpoints
     // Plain request delegates bind, box and serialize nothing, because payloads are only bytes.
     private static void MapRequests(IEndpointRouteBuilder app, Func<ServiceRequests> requests, Func<TypedRequests> calls)
     {
-        app.MapPost("/v1/services/{service}", (RequestDelegate)(context => requests().AnswerAsync(context)))
-            .WithMetadata(GatewayPolicies.Invoke);
-        app.MapPost("/v1/services/{service}/{key}", (RequestDelegate)(context => requests().AnswerKeyedAsync(context)))
-            .WithMetadata(GatewayPolicies.Invoke);
-        app.MapPost("/v1/services/{service}/{key}/{method}", (RequestDelegate)(context => calls().PostAsync(context)))
-            .WithMetadata(GatewayPolicies.Invoke);
-        app.MapGet("/v1/services/{service}/{key}/{method}", (RequestDelegate)(context => calls().GetAsync(context)))
-            .WithMetadata(GatewayPolicies.Invoke);
+        Map(HttpMethods.Post, "/v1/services/{service}", context => requests().AnswerAsync(context));
+        Map(HttpMethods.Post, "/v1/services/{service}/{key}", context => requests().AnswerKeyedAsync(context));
+        Map(HttpMethods.Post, "/v1/services/{service}/{key}/{method}", context => calls().PostAsync(context));
+        Map(HttpMethods.Get, "/v1/services/{service}/{key}/{method}", context => calls().GetAsync(context));
+
+        void Map(string method, string path, RequestDelegate answer) =>
+            app.MapMethods(path, [method], TopicServiceGuard.Before(answer)).WithMetadata(GatewayPolicies.Invoke);
     }
 }

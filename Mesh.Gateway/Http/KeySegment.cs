@@ -11,13 +11,17 @@ internal static class KeySegment
     /// <param name="segment">The segment, without slashes.</param>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="fault">Otherwise what is wrong with it.</param>
+    /// <param name="maxBytes">The longest key, where a route takes only shorter ones.</param>
     internal static bool TryDecode(
-        ReadOnlySpan<char> segment, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+        ReadOnlySpan<char> segment,
+        [NotNullWhen(true)] out string? key,
+        [NotNullWhen(false)] out GatewayFault? fault,
+        int maxBytes = RequestKey.MaxBytes)
     {
         key = null;
         Span<byte> bytes = stackalloc byte[RequestKey.MaxBytes];
         var length = Decode(segment, bytes, out var problem);
-        fault = problem is null ? FaultOfLength(length) : GatewayFault.Key(problem);
+        fault = problem is null ? FaultOfLength(length, maxBytes) : GatewayFault.Key(problem);
         if (fault is null && !Utf8.IsValid(bytes[..length]))
         {
             fault = GatewayFault.Key("The key's decoded bytes are not UTF-8; wanted UTF-8.");
@@ -33,10 +37,10 @@ internal static class KeySegment
     }
 
     /// <summary>Why a key can't have this many bytes of UTF-8; null when it can.</summary>
-    internal static GatewayFault? FaultOfLength(int bytes) => bytes switch
+    internal static GatewayFault? FaultOfLength(int bytes, int maxBytes = RequestKey.MaxBytes) => bytes switch
     {
-        0 => GatewayFault.Key("The key is empty; wanted 1 to 1024 bytes of UTF-8."),
-        > RequestKey.MaxBytes => GatewayFault.Key($"The key has {bytes} bytes; wanted 1 to 1024 bytes of UTF-8."),
+        0 => GatewayFault.Key($"The key is empty; wanted 1 to {maxBytes} bytes of UTF-8."),
+        _ when bytes > maxBytes => GatewayFault.Key($"The key has {bytes} bytes; wanted 1 to {maxBytes} bytes of UTF-8."),
         _ => null,
     };
 

@@ -18,12 +18,17 @@ internal static class PathKey
     /// <param name="context">The request.</param>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="fault">Otherwise what is wrong with it.</param>
-    internal static bool TryRead(HttpContext context, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+    /// <param name="maxBytes">The longest key, where a route takes only shorter ones.</param>
+    internal static bool TryRead(
+        HttpContext context,
+        [NotNullWhen(true)] out string? key,
+        [NotNullWhen(false)] out GatewayFault? fault,
+        int maxBytes = RequestKey.MaxBytes)
     {
         var value = (string)context.Request.RouteValues["key"]!;
         return value.Contains('%')
-            ? TryDecode(value, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget, out key, out fault)
-            : TryTake(value, out key, out fault);
+            ? TryDecode(value, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget, out key, out fault, maxBytes)
+            : TryTake(value, maxBytes, out key, out fault);
     }
 
     /// <summary>Decodes a route value that has a <c>%</c>. Never throws.</summary>
@@ -31,23 +36,28 @@ internal static class PathKey
     /// <param name="target">The request's target as it was sent; empty where the server has none, as in tests.</param>
     /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
     /// <param name="fault">Otherwise what is wrong with it.</param>
+    /// <param name="maxBytes">The longest key, where a route takes only shorter ones.</param>
     internal static bool TryDecode(
-        string value, string target, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+        string value,
+        string target,
+        [NotNullWhen(true)] out string? key,
+        [NotNullWhen(false)] out GatewayFault? fault,
+        int maxBytes = RequestKey.MaxBytes)
     {
         var path = target.Split('?', 2)[0];
         string[] spellings = [.. path.Split('/').Where(segment => IsRoutedAs(segment, value)).Distinct()];
         return spellings switch
         {
-            [var spelling] => KeySegment.TryDecode(spelling, out key, out fault),
+            [var spelling] => KeySegment.TryDecode(spelling, out key, out fault, maxBytes),
             [] when !MayBeText(value, path) =>
-                TryTake(value.Replace(EscapedSlash, "/", StringComparison.OrdinalIgnoreCase), out key, out fault),
+                TryTake(value.Replace(EscapedSlash, "/", StringComparison.OrdinalIgnoreCase), maxBytes, out key, out fault),
             _ => Refuse(value, out key, out fault),
         };
     }
 
-    private static bool TryTake(string value, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+    private static bool TryTake(string value, int maxBytes, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
     {
-        fault = KeySegment.FaultOfLength(Encoding.UTF8.GetByteCount(value));
+        fault = KeySegment.FaultOfLength(Encoding.UTF8.GetByteCount(value), maxBytes);
         key = fault is null ? value : null;
         return fault is null;
     }

@@ -13,17 +13,21 @@ internal static class TokenCommandLine
         var name = new Argument<string>("NAME") { Description = "Whose it is, for logs and the audit." };
         var scopes = new Option<string[]>("--scope")
         {
-            Description = $"What it is good for: {AccessScope.Wanted}; may be given more than once. Without it, what the former token is good for.",
+            Description = $"What it is good for: {AccessScope.Choices}; may be given more than once. "
+                + "Without it, what the former token is good for.",
             HelpName = "SCOPE",
         };
         scopes.CompletionSources.Add(
-            [AccessScope.Viewer, AccessScope.Operator, AccessScope.Admin, AccessScope.Read, $"{AccessScope.Invoke}:*", $"{AccessScope.Forward}:*"]);
+        [
+            AccessScope.Viewer, AccessScope.Operator, AccessScope.Admin, AccessScope.Read,
+            $"{AccessScope.Invoke}:*", $"{AccessScope.Forward}:*", $"{AccessScope.Listen}:*",
+        ]);
         var finish = new Option<bool>("--finish") { Description = "Have the newest token alone be good: the last step of replacing one." };
         var directory = LocalCommandLine.Folder();
         name.Validators.Add(result => LocalCommandLine.Check(
             result, [result.GetValue(name) ?? ""], NameRules.IsCaller, "a name; 1 to 63 letters, digits, '-', '_' and '.' are wanted"));
         scopes.Validators.Add(result => LocalCommandLine.Check(
-            result, result.GetValue(scopes), scope => AccessScope.Parse(scope) is not null, $"a scope; wanted {AccessScope.Wanted}"));
+            result, result.GetValue(scopes), scope => AccessScope.Parse(scope) is not null, $"a scope; wanted {AccessScope.Choices}"));
         var command = new Command(
             ClientWords.Token, "Makes a token, NAME.token, and what nodes need to know of it, NAME.conf; for a NAME that has one, another beside it.")
         {

@@ -8,6 +8,12 @@ namespace Mesh.Tests.Access;
 /// <summary>Tests each scope on each group of routes, on a real server.</summary>
 public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) : IClassFixture<AccessMatrixTests.ClosedGateway>
 {
+    private static readonly string[] Held =
+    [
+        "mesh.invoke:echo", "mesh.invoke:*", "mesh.forward:orders", "mesh.forward:*", "mesh.listen:orders", "mesh.listen:*",
+        "mesh.admin", "mesh.read", "mesh.operator",
+    ];
+
     private static readonly (string Scope, string Request)[] Routes =
     [
         ("mesh.invoke:echo", "POST /v1/services/echo/k"),
@@ -17,6 +23,8 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
         ("mesh.forward:orders", "DELETE /http/orders/a/b"),
         ("mesh.forward:orders", "GET http://orders.mesh/v1/members"),
         ("mesh.forward:prices", "GET http://PRICES.mesh/"),
+        ("mesh.listen:orders", "GET /v1/events/orders/k?after=none"),
+        ("mesh.listen:echo", "GET /v1/events/echo/k?after=none"),
         ("mesh.admin", "PUT /v1/upstreams/orders"),
         ("mesh.admin", "DELETE /v1/upstreams/orders"),
         ("mesh.admin", "PUT /v1/upstreams/orders/instances/a"),
@@ -35,11 +43,10 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
     {
         get
         {
-            string[] held = ["mesh.invoke:echo", "mesh.invoke:*", "mesh.forward:orders", "mesh.forward:*", "mesh.admin", "mesh.read", "mesh.operator"];
             var data = new TheoryData<string, string, string, bool>();
             foreach (var (scope, request) in Routes)
             {
-                foreach (var one in held)
+                foreach (var one in Held)
                 {
                     data.Add(one, request, scope, one == scope || one == $"{scope.Split(':')[0]}:*");
                 }
@@ -141,8 +148,7 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
 
         public async Task InitializeAsync()
         {
-            string[] scopes = ["mesh.invoke:echo", "mesh.invoke:*", "mesh.forward:orders", "mesh.forward:*", "mesh.admin", "mesh.read", "mesh.operator"];
-            var hocon = string.Join('\n', scopes.Select((scope, number) =>
+            var hocon = string.Join('\n', Held.Select((scope, number) =>
                 $"mesh.access.tokens.c{number} {{ hashes = [\"{AccessToken.HashOf(TokenOf(scope))}\"], scopes = [\"{scope}\"] }}"));
             Host = await GatewayHost.StartAsync(hocon: hocon);
         }

@@ -35,6 +35,8 @@ public sealed class JwtTests : IAsyncLifetime
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", _provider.Sign(["mesh.invoke:x", "mesh.read"]));
         await AnswersAsync(HttpStatusCode.Forbidden, "/v1/members", _provider.Sign(["mesh.invoke:* mesh.admin"]), "The caller app has no scope mesh.read");
         await AnswersAsync(HttpStatusCode.Forbidden, "/http/orders", _provider.Sign(["mesh.forward:prices"]), "mesh.forward:orders");
+        await AnswersAsync(HttpStatusCode.Forbidden, "/v1/events/orders/k", _provider.Sign(["mesh.listen:prices"]), "mesh.listen:orders");
+        await AnswersAsync(HttpStatusCode.BadRequest, "/v1/events/orders/k?after=x", _provider.Sign(["mesh.listen:orders"]), "after is");
         await AnswersAsync(HttpStatusCode.Forbidden, "/v1/members", _provider.Sign(MayRead, claim: "scp"));
     }
 

@@ -32,7 +32,7 @@ public sealed partial record TokenFolder(string Directory)
 
         if (scopes.IsEmpty && formerScopes.IsEmpty)
         {
-            throw new InvalidOperationException($"{name} has no scopes; --scope must say at least one of {AccessScope.Wanted}");
+            throw new InvalidOperationException($"{name} has no scopes; --scope must say at least one of {AccessScope.Choices}");
         }
 
         var token = AccessToken.New();

@@ -68,7 +68,7 @@ internal static class TokenReader
         var texts = settings.Has(path) ? settings.List(path) : [];
         if (texts.IsEmpty)
         {
-            settings.Fault(path, "empty", $"a list of {AccessScope.Wanted}");
+            settings.Fault(path, "empty", $"a list of {AccessScope.Choices}");
         }
 
         var scopes = new List<AccessScope>();
@@ -80,7 +80,7 @@ internal static class TokenReader
             }
             else
             {
-                settings.Fault($"{path}[{index}]", Setting.Show(text), AccessScope.Wanted);
+                settings.Fault($"{path}[{index}]", Setting.Show(text), AccessScope.Choices);
             }
         }
 

@@ -1,0 +1,37 @@
+using System.Reflection;
+using Mesh.TypedServices;
+
+namespace Mesh.Gateway.Documentation;
+
+/// <summary>Finds the topics whose types a node knows. What a service publishes shows only in its code, so not all are found.</summary>
+internal static class KnownTopics
+{
+    /// <summary>
+    /// Returns, by their names, the topics that methods take, and those that types name in the assemblies of contracts and services.
+    /// </summary>
+    internal static IEnumerable<Topic> Of(TypedServiceSet services)
+    {
+        var contracts = services.Contracts;
+        var taken = contracts.SelectMany(contract => contract.Methods).Select(method => method.On?.Topic);
+        var named = contracts
+            .SelectMany(contract => new[] { contract.Type.Assembly, services.Of(contract.Type).Class.Type.Assembly })
+            .Distinct()
+            .SelectMany(TypesOf)
+            .Where(type => !type.ContainsGenericParameters && type.IsDefined(typeof(MeshTopicAttribute), inherit: false))
+            .OrderBy(type => type.FullName, StringComparer.Ordinal)
+            .Select(type => Topic.Read(type, services.Json).Topic);
+        return taken.Concat(named).OfType<Topic>().DistinctBy(topic => topic.Name).OrderBy(topic => topic.Name, StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<Type> TypesOf(Assembly assembly)
+    {
+        try
+        {
+            return assembly.GetTypes();
+        }
+        catch (ReflectionTypeLoadException some)
+        {
+            return some.Types.OfType<Type>(); // the others need an assembly that is not deployed
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using Mesh.Configuration;
+using Mesh.Gateway.Access;
+using Mesh.Gateway.Http;
+using Mesh.TypedServices;
+
+namespace Mesh.Gateway.Events;
+
+/// <summary><c>GET /v1/events/TOPIC/KEY</c>: admits a listener, and answers when it listens.</summary>
+/// <remarks>The headers wait for the topic's key: a client that has them gets what is published from then on.</remarks>
+internal static class TopicEndpoint
+{
+    internal const string Path = EventsEndpoint.Path + "/{topic}/{key}";
+
+    /// <summary>The parameter of the query with the number of the last event that the client has.</summary>
+    internal const string After = "after";
+
+    private const string RetryAfterSeconds = "1";
+
+    internal static void Map(IEndpointRouteBuilder app) => app.MapGet(Path, (RequestDelegate)AnswerAsync)
+        .WithMetadata(GatewayPolicies.Listen, LongLivedRequest.Instance);
+
+    private static async Task AnswerAsync(HttpContext context)
+    {
+        var provider = context.RequestServices;
+        if (!TopicRequest.TryRead(context, provider.GetRequiredService<RequestLimits>().MaxDeadline, out var request, out var fault))
+        {
+            await ProblemResponse.WriteAsync(context, fault);
+            return;
+        }
+
+        var streams = provider.GetRequiredService<EventStreams>();
+        if (!streams.OfTopics.TryEnter())
+        {
+            await streams.OfTopics.RefuseAsync(context);
+            return;
+        }
+
+        try
+        {
+            await ListenAsync(context, request, streams.Ending);
+        }
+        catch (Exception end) when (end is OperationCanceledException or MeshException)
+        {
+            // The client has disconnected or is cut off, or this node stops or has too many listeners.
+            if (!context.Response.HasStarted && !context.RequestAborted.IsCancellationRequested)
+            {
+                await (end is MeshException refusal
+                    ? RefuseAsync(context, refusal.Code, refusal.Message)
+                    : RefuseAsync(context, "node-stopped", "This node stops; wanted another gateway."));
+            }
+        }
+        finally
+        {
+            streams.OfTopics.Leave();
+        }
+    }
+
+    private static async Task ListenAsync(HttpContext context, TopicRequest request, CancellationToken stopping)
+    {
+        var clock = context.RequestServices.GetRequiredService<TimeProvider>();
+        using var listener = context.RequestServices.GetRequiredService<Listeners>().Add(request.Key, request.After);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, stopping, listener.Ended);
+        long position;
+        try
+        {
+            position = await listener.BeganAsync(end.Token).WaitAsync(request.Deadline, clock, CancellationToken.None);
+        }
+        catch (TimeoutException)
+        {
+            await end.CancelAsync(); // otherwise the wait would fail later, unobserved
+            await RefuseAsync(
+                context,
+                "topic-unavailable",
+                $"The key of {request.Key.Topic} has not answered within {(long)request.Deadline.TotalMilliseconds} ms"
+                + (listener.Trouble is { } trouble ? $": {trouble}" : "."));
+            return;
+        }
+
+        await new TopicStream(context, listener, clock).RunAsync(request.After ?? position, end.Token);
+    }
+
+    private static Task RefuseAsync(HttpContext context, string reason, string detail)
+    {
+        context.Response.Headers.RetryAfter = RetryAfterSeconds;
+        return ProblemResponse.WriteAsync(context, new GatewayFault(StatusCodes.Status503ServiceUnavailable, reason, detail));
+    }
+}

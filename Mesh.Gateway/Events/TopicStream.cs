@@ -1,0 +1,112 @@
+using System.Buffers;
+using System.Globalization;
+using System.IO.Pipelines;
+using Mesh.Identity;
+using Mesh.TypedServices;
+
+namespace Mesh.Gateway.Events;
+
+/// <summary>Writes what a listener gets as server-sent events.</summary>
+/// <param name="context">The request.</param>
+/// <param name="listener">A listener that has begun.</param>
+/// <param name="clock">Measures the time without events.</param>
+internal sealed class TopicStream(HttpContext context, TopicListener listener, TimeProvider clock)
+{
+    /// <summary>The server copies what it is given, however slowly the client reads: so it gets this much and one event at a time.</summary>
+    private const int PieceBytes = 32 * 1_024;
+
+    private const int MaxDigits = 20;
+
+    private readonly PipeWriter _body = context.Response.BodyWriter;
+    private readonly StreamPermit _permit = new(context, new(AccessScope.Listen, listener.Key.Topic));
+
+    /// <summary>Writes until the client has gone, or has lost its scope.</summary>
+    /// <param name="position">The number that the events come after.</param>
+    /// <param name="end">Ends the stream, also a write that waits for the client.</param>
+    /// <exception cref="OperationCanceledException">It has been ended.</exception>
+    /// <exception cref="MeshException">The listener has ended.</exception>
+    internal async Task RunAsync(long position, CancellationToken end)
+    {
+        EventResponse.SetHeaders(context);
+        await context.Response.StartAsync(CancellationToken.None);
+
+        // An event, and not an id alone, which scripts never see: a page needs the number to go on at another gateway.
+        _body.Write("retry: 1000\nevent: listening\nid: "u8);
+        Write(position);
+        _body.Write("\ndata: {\"after\":"u8);
+        Write(position);
+        _body.Write("}\n\n"u8);
+        while (await FlushAsync(end))
+        {
+            var events = await ReadAsync(end);
+            if (!_permit.Holds)
+            {
+                return;
+            }
+
+            if (events.Length == 0)
+            {
+                _body.Write(EventResponse.NothingNew.Span);
+            }
+
+            var unflushed = 0;
+            foreach (var live in events)
+            {
+                if (unflushed >= PieceBytes)
+                {
+                    unflushed = 0;
+                    if (!await FlushAsync(end))
+                    {
+                        return;
+                    }
+                }
+
+                Write(live);
+                unflushed += live.Bytes;
+            }
+        }
+    }
+
+    /// <summary>Returns the next events; none when it is time for a heartbeat.</summary>
+    private async ValueTask<LiveEvent[]> ReadAsync(CancellationToken end)
+    {
+        using var quiet = new CancellationTokenSource(EventResponse.Heartbeat, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(end, quiet.Token);
+        try
+        {
+            return await listener.ReadAsync(either.Token);
+        }
+        catch (OperationCanceledException) when (!end.IsCancellationRequested)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Sends what is written; false if the client has disconnected.</summary>
+    private async ValueTask<bool> FlushAsync(CancellationToken end) => !(await _body.FlushAsync(end)).IsCompleted;
+
+    private void Write(LiveEvent live)
+    {
+        _body.Write("id: "u8);
+        Write(live.Number);
+
+        // A line break would end the field. In JSON it is only white space, and clients join the lines by one.
+        var json = live.Value.Span;
+        foreach (var range in json.SplitAny("\r\n"u8))
+        {
+            if (json[range] is { IsEmpty: false } line)
+            {
+                _body.Write("\ndata: "u8);
+                _body.Write(line);
+            }
+        }
+
+        _body.Write("\n\n"u8);
+    }
+
+    private void Write(long number)
+    {
+        _ = number.TryFormat(_body.GetSpan(MaxDigits), out var length, default, CultureInfo.InvariantCulture);
+        _body.Advance(length);
+    }
+}

@@ -45,6 +45,22 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task EachOrderIsCountedOnceWhileANodeCrashes()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.Get<ICart>("anna").Add("tea", 2);
+        await cluster.Get<ICart>("ben").Add("cup", 1);
+
+        await cluster.Get<ICart>("anna").CheckOut();
+        await cluster.KillOwnerOf<ISales>(OrderPlaced.Key);
+        await cluster.Get<ICart>("anna").CheckOut(); // an empty cart is no order
+        await cluster.Get<ICart>("ben").CheckOut();
+        await cluster.Pass(TimeSpan.FromMinutes(1)); // what the crashed node has left is delivered by another
+
+        Assert.Equal(new Sales { Orders = 2, Cents = 1_600 }, await cluster.Get<ISales>(OrderPlaced.Key).Show());
+    }
+
+    [Fact]
     public async Task TheEleventhRequestInTenSecondsWaits()
     {
         await using var cluster = await StartAsync();
@@ -80,7 +96,11 @@ public sealed class ShopTests(ITestOutputHelper output)
     private Task<MeshTestCluster> StartAsync() => MeshTestCluster.StartAsync(
         nodes: 3,
         _clock,
-        mesh => mesh.AddService<ICart, CartService>().AddService<IRateLimiter, RateLimiterService>().AddService<IPrices, PriceService>(),
+        mesh => mesh
+            .AddService<ICart, CartService>()
+            .AddService<IRateLimiter, RateLimiterService>()
+            .AddService<ISales, SalesService>()
+            .AddService<IPrices, PriceService>(),
         new()
         {
             Services = services => services.AddSingleton<IPriceStore>(_store).AddHybridCache(),

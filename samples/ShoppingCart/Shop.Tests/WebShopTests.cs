@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.ServerSentEvents;
 using Microsoft.AspNetCore.Mvc.Testing;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,6 +21,21 @@ public sealed class WebShopTests(WebApplicationFactory<Program> shop) : IClassFi
         Assert.Equal(HttpStatusCode.OK, added.StatusCode);
         Assert.Contains("\"tea\"", await client.GetStringAsync("/carts/anna"), StringComparison.Ordinal);
         Assert.Contains("\"tea\"", await client.GetStringAsync("/mesh/v1/services/cart/anna/show"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task WhoListensSeesAnOrder()
+    {
+        using var client = shop.CreateClient();
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        await using var stream = await client.GetStreamAsync("/mesh/v1/events/orders/shop", patience.Token);
+
+        using var added = await client.PostAsJsonAsync("/carts/ben/items", new { sku = "cup", count = 1 });
+        using var ordered = await client.PostAsync("/carts/ben/checkout", null);
+
+        var order = await SseParser.Create(stream).EnumerateAsync(patience.Token).FirstAsync(item => item.EventType == "message");
+        Assert.Equal("""{"customer":"ben","cart":{"lines":{"cup":{"count":1,"cents":700}},"cents":700}}""", order.Data);
+        Assert.Contains("orders.js", await client.GetStringAsync("/"), StringComparison.Ordinal);
     }
 
     [Fact]

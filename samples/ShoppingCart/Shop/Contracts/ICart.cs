@@ -12,7 +12,7 @@ public interface ICart
 
     ValueTask<Cart> Add(string sku, int count, CancellationToken cancellation = default);
 
-    /// <summary>Empties the cart, and returns what was in it.</summary>
+    /// <summary>Orders what is in the cart, empties it, and returns what was in it.</summary>
     ValueTask<Cart> CheckOut(CancellationToken cancellation = default);
 }
 

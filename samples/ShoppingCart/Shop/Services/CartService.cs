@@ -3,7 +3,7 @@ using Mesh;
 namespace Shop;
 
 /// <summary>State for each customer: requests of one customer run one after the other, those of others beside them.</summary>
-public sealed class CartService(IState<Cart> state, IMesh mesh) : ICart
+public sealed class CartService(IState<Cart> state, IMesh mesh, IEvents events, MeshKey customer) : ICart
 {
     public ValueTask<Cart> Show(CancellationToken cancellation) => new(state.Value);
 
@@ -25,6 +25,11 @@ public sealed class CartService(IState<Cart> state, IMesh mesh) : ICart
     {
         var cart = state.Value;
         state.Clear();
+        if (!cart.Lines.IsEmpty)
+        {
+            events.Publish(OrderPlaced.Key, new OrderPlaced(customer.Value, cart)); // leaves with the emptied cart, or not at all
+        }
+
         return new(cart);
     }
 }

@@ -1,0 +1,42 @@
+// Shows orders as they come. When the connection is lost, it goes on at the next gateway, after the last order that it has.
+const maxShown = 100;
+const status = document.getElementById("status");
+const orders = document.getElementById("orders");
+const gateways = [...new Set([location.origin, ...await (await fetch("gateways")).json()])];
+let last; // the number of the last event
+
+function listen(turn) {
+  const gateway = gateways[turn % gateways.length];
+  const events = new EventSource(`${gateway}/mesh/v1/events/orders/shop${last === undefined ? "" : `?after=${last}`}`);
+  events.addEventListener("listening", event => {
+    last = Number(event.lastEventId);
+    status.textContent = `Live through ${gateway}`;
+  });
+  events.onmessage = event => {
+    const number = Number(event.lastEventId);
+    if (number > last + 1) {
+      show(`Orders that were missed: ${number - last - 1}`);
+    }
+
+    last = number;
+    const { customer, cart } = JSON.parse(event.data);
+    const articles = Object.entries(cart.lines).map(([sku, line]) => `${line.count} ${sku}`).join(", ");
+    show(`${number}. ${customer}: ${articles} for ${(cart.cents / 100).toFixed(2)}`);
+  };
+
+  // By itself an EventSource would try the same gateway again, and never again after a 503.
+  events.onerror = () => {
+    events.close();
+    status.textContent = "Connecting…";
+    setTimeout(listen, 1000, turn + 1);
+  };
+}
+
+function show(text) {
+  const item = document.createElement("li");
+  item.textContent = text; // never innerHTML: customers choose their names
+  orders.prepend(item);
+  orders.children[maxShown]?.remove();
+}
+
+listen(0);

@@ -16,7 +16,12 @@ switch (args)
         await LiveNodesScenario.RunAsync(browser, report);
         report.Tell();
         return report.ExitCode;
+    case ["shop", var project]:
+        var ofShop = new Report();
+        await LiveOrdersScenario.RunAsync(browser, ofShop, Path.GetFullPath(project));
+        ofShop.Tell();
+        return ofShop.ExitCode;
     default:
-        Console.Error.WriteLine("usage: run | screenshots FOLDER");
+        Console.Error.WriteLine("usage: run | screenshots FOLDER | shop PROJECT-FOLDER");
         return 64;
 }

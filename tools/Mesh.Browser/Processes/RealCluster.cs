@@ -4,7 +4,7 @@ using Mesh.Faults.Processes;
 
 namespace Mesh.Browser.Processes;
 
-/// <summary>Three nodes in processes of their own, with a light load.</summary>
+/// <summary>Three nodes in processes of their own.</summary>
 internal sealed class RealCluster : IAsyncDisposable
 {
     private static readonly TimeSpan StartPatience = TimeSpan.FromSeconds(60);
@@ -14,32 +14,46 @@ internal sealed class RealCluster : IAsyncDisposable
     private readonly CancellationTokenSource _stopping = new();
     private readonly HttpClient _http = new() { Timeout = TimeSpan.FromSeconds(2) };
     private readonly string _folder = Directory.CreateTempSubdirectory("mesh-browser").FullName;
+    private readonly NodeProgram _program;
     private Task _load = Task.CompletedTask;
 
-    private RealCluster()
+    private RealCluster(Func<ImmutableArray<NodeAddress>, NodeProgram> program)
     {
         var addresses = Enumerable.Range(1, 3).Select(new LoopbackNetwork().AddressOf).ToImmutableArray();
+        _program = program(addresses);
         var setup = new NodeSetup(_folder, string.Join(',', addresses.Select(address => address.Seed)), "");
-        Nodes = [.. addresses.Select((address, index) => new RealNode($"node{index + 1}", address, setup))];
+        Nodes = [.. addresses.Select((address, index) => new RealNode($"node{index + 1}", address, setup, _program))];
     }
 
     internal ImmutableArray<RealNode> Nodes { get; }
 
+    /// <summary>Starts <c>Mesh.Node</c>, with a light load.</summary>
     internal static async Task<RealCluster> StartAsync()
     {
-        var cluster = new RealCluster();
+        var cluster = await StartAsync(_ => NodeProgram.Node);
+        cluster._load = cluster.SendAsync();
+        return cluster;
+    }
+
+    /// <summary>Starts a program, which may depend on the addresses of all nodes.</summary>
+    internal static async Task<RealCluster> StartAsync(Func<ImmutableArray<NodeAddress>, NodeProgram> program)
+    {
+        var cluster = new RealCluster(program);
         foreach (var node in cluster.Nodes)
         {
             node.Start();
         }
 
-        foreach (var node in cluster.Nodes)
+        try
         {
-            await cluster.ReadyAsync(node);
+            await Task.WhenAll(cluster.Nodes.Select(cluster.ReadyAsync));
+            return cluster;
         }
-
-        cluster._load = cluster.SendAsync();
-        return cluster;
+        catch (OperationCanceledException)
+        {
+            await cluster.DisposeAsync(); // or the processes would outlive the run
+            throw;
+        }
     }
 
     /// <summary>Completes when a node accepts requests.</summary>
@@ -70,7 +84,7 @@ internal sealed class RealCluster : IAsyncDisposable
     {
         try
         {
-            using var answer = await _http.GetAsync(new Uri(node.Gateway, "/health/ready"));
+            using var answer = await _http.GetAsync(new Uri(node.Gateway, _program.ReadyPath));
             return answer.IsSuccessStatusCode;
         }
         catch (Exception fault) when (fault is HttpRequestException or TaskCanceledException)

@@ -5,7 +5,7 @@ using Mesh.Faults.Processes;
 namespace Mesh.Browser.Processes;
 
 /// <summary>A node in a process of its own, with its default settings.</summary>
-internal sealed class RealNode(string name, NodeAddress address, NodeSetup setup) : IAsyncDisposable
+internal sealed class RealNode(string name, NodeAddress address, NodeSetup setup, NodeProgram program) : IAsyncDisposable
 {
     private ChildProcess? _process;
 
@@ -15,7 +15,7 @@ internal sealed class RealNode(string name, NodeAddress address, NodeSetup setup
 
     internal void Start()
     {
-        var start = new ProcessStartInfo("dotnet", [Path.Combine(AppContext.BaseDirectory, "Mesh.Node.dll")]) { WorkingDirectory = setup.Folder };
+        var start = new ProcessStartInfo("dotnet", program.ArgumentsOf(address)) { WorkingDirectory = setup.Folder };
         setup.Apply(start.Environment, name, address, "");
         start.Environment["MESH_GATEWAY_ANONYMOUS"] = "auto"; // the default, which the setup of the fault suite changes
         _process = ChildProcess.Start(start, Path.Combine(setup.Folder, $"{name}.log"));

@@ -12,7 +12,7 @@ namespace Mesh.Gateway.Events;
 /// <param name="clock">Measures the time without events.</param>
 internal sealed class TopicStream(HttpContext context, TopicListener listener, TimeProvider clock)
 {
-    /// <summary>The server copies what it is given, however slowly the client reads: so it gets this much and one event at a time.</summary>
+    /// <summary>The server copies what it is given, however slowly the client reads: so at most this and one event wait there.</summary>
     private const int PieceBytes = 32 * 1_024;
 
     private const int MaxDigits = 20;

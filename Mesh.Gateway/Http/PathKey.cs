@@ -55,7 +55,8 @@ internal static class PathKey
         };
     }
 
-    private static bool TryTake(string value, int maxBytes, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
+    private static bool TryTake(
+        string value, int maxBytes, [NotNullWhen(true)] out string? key, [NotNullWhen(false)] out GatewayFault? fault)
     {
         fault = KeySegment.FaultOfLength(Encoding.UTF8.GetByteCount(value), maxBytes);
         key = fault is null ? value : null;

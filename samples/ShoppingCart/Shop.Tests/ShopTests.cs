@@ -55,9 +55,15 @@ public sealed class ShopTests(ITestOutputHelper output)
         await cluster.KillOwnerOf<ISales>(OrderPlaced.Key);
         await cluster.Get<ICart>("anna").CheckOut(); // an empty cart is no order
         await cluster.Get<ICart>("ben").CheckOut();
-        await cluster.Pass(TimeSpan.FromMinutes(1)); // what the crashed node has left is delivered by another
 
-        Assert.Equal(new Sales { Orders = 2, Cents = 1_600 }, await cluster.Get<ISales>(OrderPlaced.Key).Show());
+        var sales = cluster.Get<ISales>(OrderPlaced.Key);
+        for (var second = 0; second < 120 && (await sales.Show()).Cents < 1_600; second++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1)); // other nodes look for what the crashed one has not delivered
+            await cluster.Settle();
+        }
+
+        Assert.Equal(new Sales { Orders = 2, Cents = 1_600 }, await sales.Show());
     }
 
     [Fact]

@@ -21,7 +21,8 @@ internal sealed class TopicClient(string address) : IDisposable
         $"mesh.access.tokens.c{number} {{ hashes = [\"{AccessToken.HashOf(token.Value)}\"], scopes = [\"{token.Key}\"] }}"));
 
     /// <summary>Sends "METHOD target" as it is written, and returns when the headers are there.</summary>
-    public async Task<HttpResponseMessage> SendAsync(string request, string? scope = AllTopics, string? lastEventId = null, int waitMs = 30_000)
+    public async Task<HttpResponseMessage> SendAsync(
+        string request, string? scope = AllTopics, string? lastEventId = null, int waitMs = 30_000)
     {
         var (method, target) = (request.Split(' ')[0], request.Split(' ')[1]);
         using var message = new HttpRequestMessage(

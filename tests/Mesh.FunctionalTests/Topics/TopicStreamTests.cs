@@ -143,8 +143,8 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
         {
             foreach (var scope in new[] { "mesh.invoke:*", "mesh.invoke:mesh-topics" })
             {
-                Assert.StartsWith(
-                    "404 unknown-service: \"mesh-topics\" runs topics", await gateway.ProblemAsync(request, scope), StringComparison.Ordinal);
+                var problem = await gateway.ProblemAsync(request, scope);
+                Assert.StartsWith("404 unknown-service: \"mesh-topics\" runs topics", problem, StringComparison.Ordinal);
             }
         }
     }
@@ -164,9 +164,11 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
 
         var path = $"/v1/events/{topic}/{{key}}";
         var listen = knows["paths"]![path]!["get"]!;
-        Assert.Equal($"#/components/schemas/{type}", $"{listen["responses"]!["200"]!["content"]!["text/event-stream"]!["schema"]!["$ref"]}");
+        var schema = listen["responses"]!["200"]!["content"]!["text/event-stream"]!["schema"]!;
+        Assert.Equal($"#/components/schemas/{type}", $"{schema["$ref"]}");
         Assert.Equal(member, Assert.Single(knows["components"]!["schemas"]![type]!["properties"]!.AsObject()).Key);
-        Assert.Equal(["key", "after", "Last-Event-ID", "Mesh-Deadline-Ms"], listen["parameters"]!.AsArray().Select(one => $"{one!["name"]}"));
+        Assert.Equal(
+            ["key", "after", "Last-Event-ID", "Mesh-Deadline-Ms"], listen["parameters"]!.AsArray().Select(one => $"{one!["name"]}"));
         Assert.Contains($"mesh.listen:{topic}", $"{listen["description"]}", StringComparison.Ordinal);
         Assert.Null(routes["paths"]![path]);
         Assert.NotNull(routes["paths"]!["/v1/events/{topic}/{key}"]);

@@ -67,10 +67,8 @@ internal sealed class LiveOrdersScenario(RealCluster cluster, IPage page, HttpCl
         });
         await report.CheckAsync("the subscriber has counted each order once", async () =>
         {
-            var counted = 0;
-            await UntilAsync(
-                async () => (counted = (await GetAsync(third, "services/sales/shop/show")).GetProperty("orders").GetInt32()) >= _ordered.Count,
-                $"fewer than {_ordered.Count} orders are counted");
+            await UntilAsync(async () => await CountedAsync(third) >= _ordered.Count, $"fewer than {_ordered.Count} orders are counted");
+            var counted = await CountedAsync(third);
             CheckFailedException.ThrowUnless(counted == _ordered.Count, $"{counted} of {_ordered.Count} orders are counted");
             return $"{counted} orders";
         });
@@ -131,6 +129,9 @@ internal sealed class LiveOrdersScenario(RealCluster cluster, IPage page, HttpCl
             "the nodes don't agree on the topic's key");
         return cluster.Nodes.Single(node => node.Name == named[0]);
     }
+
+    private async Task<int> CountedAsync(RealNode node) =>
+        (await GetAsync(node, "services/sales/shop/show")).GetProperty("orders").GetInt32();
 
     private async Task<JsonElement> GetAsync(RealNode node, string path)
     {

@@ -43,3 +43,9 @@ const address: components["schemas"]["Address"] | null | undefined = saved.data?
 print("large number", { data: saved.data && BigInt(saved.data.number).toString() });
 // @ts-expect-error: a person has a name
 const unnamed: components["schemas"]["PersonInput"] = {};
+
+// The events of a topic have their type: this one is named by a [MeshTopic] beside the contracts.
+type Draft = paths["/v1/events/drafts/{key}"]["get"]["responses"][200]["content"]["text/event-stream"];
+const draft: Draft = { json: "[]" };
+// @ts-expect-error: a draft has no other members
+const other: Draft = { json: "[]", text: "" };

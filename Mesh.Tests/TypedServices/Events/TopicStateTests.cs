@@ -22,7 +22,8 @@ public sealed class TopicStateTests
             for (TopicKey? at = _topic; at is { } key;)
             {
                 var page = _pages.GetValueOrDefault(key, new());
-                (_pages[key], var digit) = subscribes ? page.Subscribe(subscriber, key.Page.Length) : page.Unsubscribe(subscriber, key.Page.Length);
+                (_pages[key], var digit) =
+                    subscribes ? page.Subscribe(subscriber, key.Page.Length) : page.Unsubscribe(subscriber, key.Page.Length);
                 at = digit is { } next ? key.Next(next) : null;
             }
         }
@@ -40,7 +41,7 @@ public sealed class TopicStateTests
         var state = JsonSerializer.Deserialize<TopicState>(Stored, ContractJson.Options)!;
 
         Assert.Equal(Stored, JsonSerializer.Serialize(state, ContractJson.Options));
-        Assert.Equal("DIGITS", string.Join(' ', Enumerable.Range(0, 4).Select(depth => state.Subscribe("reader/ben", depth).PassTo)));
+        Assert.Equal("7 14 2 12", string.Join(' ', Enumerable.Range(0, 4).Select(depth => state.Subscribe("reader/ben", depth).PassTo)));
     }
 
     [Theory]

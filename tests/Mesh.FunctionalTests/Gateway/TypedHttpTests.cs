@@ -4,7 +4,6 @@ using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json;
 using Mesh.FunctionalTests.Hosting;
-using Mesh.Tests.Support;
 using Mesh.Tests.Support.People;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;

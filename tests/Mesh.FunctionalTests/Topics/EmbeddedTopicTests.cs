@@ -1,6 +1,7 @@
 using System.Net;
 using Mesh.Administration;
 using Mesh.FunctionalTests.Gateway;
+using Mesh.FunctionalTests.Hosting;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -75,7 +76,7 @@ public sealed class EmbeddedTopicTests : IDisposable
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.AddMesh(mesh => services(mesh
-            .Set("mesh.node.port", $"{Ports.Free()}").Set("mesh.node.data-port", "0").Set("petabridge.cmd.port", "0")
+            .ForTest()
             .Set("mesh.state.directory", _directory).Set("mesh.drain.announce", "0ms")
             .AddHoconFile(tokens)));
         var app = builder.Build();

@@ -113,7 +113,7 @@ public sealed class FormatTests
     [Fact]
     public void EachMechanismHasAStoryThatMissesIt()
     {
-        Assert.Equal(SafeguardNames.All, SafeguardProof.All.Select(proof => proof.Safeguard));
+        Assert.Equal(SafeguardNames.All, SafeguardProof.All.Select(proof => proof.Safeguard).Distinct());
         Assert.All(SafeguardProof.All, proof => Assert.Single(ScenarioCatalog.Find([proof.Row])));
     }
 

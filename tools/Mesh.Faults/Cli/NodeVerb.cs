@@ -40,6 +40,7 @@ internal static class NodeVerb
             AddServices = mesh =>
             {
                 OrderBuild.AddTo(mesh);
+                NewsServices.AddTo(mesh);
                 mesh.AddService<IVault, Vault>();
                 if (Environment.GetEnvironmentVariable(NodeSetup.PostgresVariable) is { Length: > 0 })
                 {

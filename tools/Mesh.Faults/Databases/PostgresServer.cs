@@ -127,6 +127,16 @@ internal sealed class PostgresServer(string output) : IAsyncDisposable
         }
     }
 
+    /// <summary>Returns the text that a query asks for.</summary>
+    internal async Task<string> ReadTextAsync(string sql)
+    {
+        var command = _source!.CreateCommand(sql);
+        await using (command.ConfigureAwait(false))
+        {
+            return (string)(await command.ExecuteScalarAsync().ConfigureAwait(false))!;
+        }
+    }
+
     /// <summary>Runs a statement that may take minutes.</summary>
     internal async Task FillAsync(string sql)
     {

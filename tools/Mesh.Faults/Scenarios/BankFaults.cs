@@ -13,9 +13,9 @@ namespace Mesh.Faults.Scenarios;
 /// <param name="cluster">The nodes.</param>
 /// <param name="database">The database.</param>
 /// <param name="relays">The way of each node to it.</param>
-/// <param name="book">The accounts.</param>
+/// <param name="book">The accounts; null if there are none, and no late commits are caused.</param>
 internal sealed class BankFaults(
-    ScenarioContext context, Cluster cluster, PostgresServer database, ImmutableArray<DatabaseRelay> relays, BankBook book)
+    ScenarioContext context, Cluster cluster, PostgresServer database, ImmutableArray<DatabaseRelay> relays, BankBook? book)
 {
     private const double RemovedAfter = 16;
     private const double BackWithin = 90;
@@ -28,12 +28,24 @@ internal sealed class BankFaults(
     private readonly ConcurrentDictionary<FaultyNode, bool> _held = new(); // nodes that must stay down for a while
     private readonly List<BankFault> _done = [];
 
-    /// <summary>The faults that it has caused.</summary>
-    internal IReadOnlyList<BankFault> Done => _done;
+    /// <summary>A text in the commits after which connections are cut.</summary>
+    internal string CutAfter { get; init; } = ReminderMessage;
 
-    /// <summary>Causes faults until the time is up, each kind at least once.</summary>
+    /// <summary>Runs right before each fault.</summary>
+    internal Func<Task> BeforeEach { get; init; } = () => Task.CompletedTask;
+
+    /// <summary>Causes faults until the time is up, each kind at least once, and promises that the cluster recovers from each.</summary>
+    internal async Task RunAndPromiseAsync(IReadOnlyCollection<BankFaultKind> kinds, TimeSpan lasts)
+    {
+        var isWhole = await RunAsync(kinds, lasts);
+        context.Promise(
+            $"seed {context.Seed}, and one cluster again after each fault",
+            isWhole,
+            string.Join(", ", _done.CountBy(fault => fault.Kind).Select(kind => $"{kind.Value} {kind.Key}")));
+    }
+
     /// <returns>Whether all nodes were one cluster again each time.</returns>
-    internal async Task<bool> RunAsync(IReadOnlyCollection<BankFaultKind> kinds, TimeSpan lasts)
+    private async Task<bool> RunAsync(IReadOnlyCollection<BankFaultKind> kinds, TimeSpan lasts)
     {
         context.Supervise(cluster, _held.ContainsKey);
         var until = Monotonic.Now + lasts.Nanoseconds();
@@ -47,6 +59,7 @@ internal sealed class BankFaults(
             }
 
             _done.Add(fault);
+            await BeforeEach();
             await CauseAsync(fault, cluster[fault.Node], relays[fault.Node - 1]);
             await context.DelayAsync(fault.Rest);
         }
@@ -73,7 +86,7 @@ internal sealed class BankFaults(
                 break;
             case BankFaultKind.LateCommits:
                 _held[node] = true;
-                await LateCommits.CauseAsync(context, cluster, node, relay, book, $"late-{_done.Count}");
+                await LateCommits.CauseAsync(context, cluster, node, relay, book!, $"late-{_done.Count}");
                 _held.TryRemove(node, out _);
                 break;
             case BankFaultKind.Freeze:
@@ -97,7 +110,7 @@ internal sealed class BankFaults(
                 relay.Release();
                 break;
             case BankFaultKind.CutConnections:
-                await Task.WhenAll(relays.Select(one => one.CutAfterAsync(ReminderMessage))).WaitAsync(context.Patience);
+                await Task.WhenAll(relays.Select(one => one.CutAfterAsync(CutAfter))).WaitAsync(context.Patience);
                 break;
             case BankFaultKind.DatabaseRestart or BankFaultKind.DatabaseCrash:
                 await database.RestartAsync(isCrash: fault.Kind == BankFaultKind.DatabaseCrash);

@@ -24,7 +24,6 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
     private const int Payers = 40;
     private const int Readers = 10;
     private const int SettlesWithin = 60;
-    private const string Parked = "select count(*) from mesh_message where parked and due is null";
     private const string Waiting = "select count(*) from mesh_message where service = 'account'";
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
@@ -52,7 +51,7 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
         await Task.WhenAll(payers.EndAsync(), readers.EndAsync());
         var perSecond = (book.Requests - before) / Monotonic.Duration(Monotonic.Now - began).TotalSeconds;
 
-        var settled = await SettleAsync();
+        var settled = await Mailboxes.SettleAsync(context, ask, Waiting, SettlesWithin);
         var accounts = await book.ShowAllAsync();
         await watch.EndAsync();
         PromiseMoney(watch, accounts.Sum(one => one.Value.Account.Cents + (one.Value.Account.OnTheWay(one.Key) * Account.ReminderCents)));
@@ -63,31 +62,13 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
         context.Promise(Shown, book.Old.Count == 0, book.Old.Count == 0 ? "so" : Some(book.Old));
         PromiseAnswers(caller, book);
         context.Promise("no message waits at the end", SettlesWithin, settled);
-        var parked = await ask(Parked);
-        context.Promise("0 messages parked", parked == 0, $"{parked}");
+        await Mailboxes.PromiseNoneParkedAsync(context, ask);
 
         context.ReportFigure("transfers", string.Create(CultureInfo.InvariantCulture,
             $"{book.Payments.Count(payment => payment.Number > 0)}, and {book.Payments.Count(payment => payment.Number == 0)} refused; {perSecond:0} requests/s"));
         context.ReportFigure("longest wait of a caller", book.LongestWait);
         context.ReportFigure("reminders", string.Create(CultureInfo.InvariantCulture,
             $"{accounts.Values.Sum(one => one.Account.Reminders)}, the latest {accounts.Values.Max(one => one.Account.LatestReminder).TotalSeconds:0.0} s late"));
-    }
-
-    /// <summary>Waits until all messages have taken effect.</summary>
-    private async Task<TimeSpan?> SettleAsync()
-    {
-        var began = Monotonic.Now;
-        while (await ask(Waiting) != 0)
-        {
-            if (Monotonic.Duration(Monotonic.Now - began).TotalSeconds > SettlesWithin)
-            {
-                return null;
-            }
-
-            await context.DelayAsync(0.1);
-        }
-
-        return Monotonic.Duration(Monotonic.Now - began);
     }
 
     private void PromiseMoney(MoneyWatch watch, long atTheEnd)

@@ -26,14 +26,7 @@ internal static class BankScenarios
             [.. Enumerable.Range(0, Nodes).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];
         var cluster = await context.StartAsync(Nodes, setUp: (setup, number) => setup.WithStore(relays[number - 1].ConnectionString));
         var load = new BankLoad(context, cluster, database.AskAsync) { RemindEvery = context.FullOrShort(20, 10) };
-        await load.RunAsync(async book =>
-        {
-            var faults = new BankFaults(context, cluster, database, relays, book);
-            var isWhole = await faults.RunAsync(context.IsShort ? InShort : [.. Enum.GetValues<BankFaultKind>()], lasts);
-            context.Promise(
-                $"seed {context.Seed}, and one cluster again after each fault",
-                isWhole,
-                string.Join(", ", faults.Done.CountBy(fault => fault.Kind).Select(kind => $"{kind.Value} {kind.Key}")));
-        });
+        await load.RunAsync(book => new BankFaults(context, cluster, database, relays, book)
+            .RunAndPromiseAsync(context.IsShort ? InShort : [.. Enum.GetValues<BankFaultKind>()], lasts));
     }
 }

@@ -18,10 +18,12 @@ internal sealed record SafeguardProof(string Safeguard, string Row, string Promi
         new("ids", "48b", BankLoad.InOrder),
         new("lease", "13c", "the woken node starts no strict work"),
         new("order", "45", BankLoad.InOrder),
+        new("order", "51", NewsLoad.InOrder),
         new("release", "43", Figures.OnTwoNodes),
         new("replies", "45", BankLoad.Once),
         new("suspicion", "13b", "0 failed"),
         new("transaction", "45", BankLoad.InOrder),
+        new("transaction", "51", NewsLoad.Once),
         new("version", "45", BankLoad.InOrder),
     ];
 

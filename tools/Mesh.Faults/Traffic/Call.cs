@@ -16,5 +16,8 @@ internal sealed record Call(string Service, string Key, string Method, object Ar
     /// <summary>What its caller waits for before it makes the call again; null for a short pause.</summary>
     internal Task? RepeatAfter { get; init; }
 
+    /// <summary>When its caller gives up, who then does not make the call again; null for one who waits, and does.</summary>
+    internal TimeSpan? GiveUpAfter { get; init; }
+
     internal string Path => $"/v1/services/{Service}/{Key}/{Method}";
 }

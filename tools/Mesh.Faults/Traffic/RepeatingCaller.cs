@@ -48,6 +48,11 @@ internal sealed class RepeatingCaller : IDisposable
                 return new(answer.Json, answer.Code, answer.Node, new(began, Monotonic.Now));
             }
 
+            if (call.GiveUpAfter is not null)
+            {
+                break;
+            }
+
             await (call.RepeatAfter ?? Task.Delay(Pause)).ConfigureAwait(false);
         }
 
@@ -69,7 +74,7 @@ internal sealed class RepeatingCaller : IDisposable
             request.Headers.Add("Mesh-Request-Id", call.Id);
         }
 
-        using var leaving = new CancellationTokenSource();
+        using var leaving = new CancellationTokenSource(call.GiveUpAfter ?? Timeout.InfiniteTimeSpan);
         try
         {
             var sending = _http.SendAsync(request, leaving.Token);

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using Mesh.Faults.Databases;
+using Mesh.Faults.Processes;
+using Mesh.Faults.Services;
+
+namespace Mesh.Faults.Scenarios;
+
+/// <summary>Events that go to a thousand subscribing keys, through an upgrade and the faults of the bank.</summary>
+internal static class NewsScenarios
+{
+    private const int Nodes = 3;
+    private const double JoinsWithin = 60;
+    private const string WithoutEvents = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797"; // 0.11.0
+
+    /// <summary>In the commit of each subscriber.</summary>
+    private const string Intake = "\"outOfTurn\":";
+
+    /// <summary>Late commits are made of transfers.</summary>
+    private static readonly ImmutableArray<BankFaultKind> InFull = [.. Enum.GetValues<BankFaultKind>().Except([BankFaultKind.LateCommits])];
+
+    private static readonly ImmutableArray<BankFaultKind> InShort =
+        [BankFaultKind.KillBeforeAnswers, BankFaultKind.Freeze, BankFaultKind.CutConnections, BankFaultKind.DatabaseCrash];
+
+    internal static Scenario[] All { get; } =
+    [
+        new("51", "events to 1,000 keys: an upgrade, and faults", Tier.Night, Needs.Postgres, BreakAsync),
+    ];
+
+    /// <summary>The short form begins with this version, so that it needs no other build.</summary>
+    private static async Task BreakAsync(ScenarioContext context)
+    {
+        var first = context.IsShort ? SelfProcess.Assembly : await OtherBuild.OfCommitAsync(WithoutEvents);
+        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        await database.StartAsync();
+        ImmutableArray<DatabaseRelay> relays =
+            [.. Enumerable.Range(0, Nodes).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];
+        var cluster = await context.StartAsync(Nodes, setUp: (setup, number) =>
+            (setup with { Assembly = first, Variables = setup.Variables.Add(NewsServices.Variable, "on") })
+                .WithStore(relays[number - 1].ConnectionString));
+
+        // Keys subscribe as soon as one node has their service, through the gateways of both versions.
+        var former = new Queue<FaultyNode>(context.IsShort ? [] : cluster.Nodes);
+        if (former.TryDequeue(out var pioneer))
+        {
+            await UpgradeAsync(cluster, pioneer);
+        }
+
+        await new NewsLoad(context, cluster, database).RunAsync(async publish =>
+        {
+            foreach (var node in former)
+            {
+                await publish();
+                context.Promise($"{node.Name} goes from 0.11.0 to this version under load", JoinsWithin, await UpgradeAsync(cluster, node));
+            }
+
+            var faults = new BankFaults(context, cluster, database, relays, book: null) { BeforeEach = publish, CutAfter = Intake };
+            await faults.RunAndPromiseAsync(context.IsShort ? InShort : InFull, context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0)));
+        });
+    }
+
+    /// <summary>Replaces a node by this version, and returns how long that took from its start until all were one cluster.</summary>
+    /// <exception cref="InvalidOperationException">It does not end, or does not join.</exception>
+    private static async Task<TimeSpan> UpgradeAsync(Cluster cluster, FaultyNode node)
+    {
+        node.Terminate();
+        if (!await node.EndsWithinAsync(TimeSpan.FromSeconds(30)))
+        {
+            throw new InvalidOperationException($"{node.Name} does not end when it is asked to.");
+        }
+
+        node.Assembly = SelfProcess.Assembly;
+        await node.StartAsync();
+        return await cluster.AgreeWithinAsync(JoinsWithin, cluster.Nodes)
+            ?? throw new InvalidOperationException($"{node.Name} does not join with this version: {cluster.Seen}");
+    }
+}

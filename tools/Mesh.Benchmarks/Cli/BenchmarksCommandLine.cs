@@ -27,6 +27,7 @@ internal static class BenchmarksCommandLine
         StartupVerb.Command,
         IdleVerb.Command,
         KeysVerb.Command,
+        EventsVerb.Command,
         GoalsVerb.Command,
         NodeVerb.Command,
         ScaleVerb.NodesCommand,

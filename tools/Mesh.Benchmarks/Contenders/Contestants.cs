@@ -66,10 +66,18 @@ internal static class Contestants
     /// <summary>The same over HTTP.</summary>
     internal static ImmutableArray<IContender> GatewayWithTelemetry { get; } = [GatewayContender.Alone, GatewayContender.Observed];
 
+    /// <summary>Keys that subscribe to events, without a store and with one.</summary>
+    internal static ImmutableArray<IContender> WithSubscribers { get; } = [MeshContender.Events, MeshContender.StoredEvents];
+
+    /// <summary>Programs that listen to events, which nobody stores.</summary>
+    internal static ImmutableArray<IContender> WithListeners { get; } =
+        [MeshContender.Events, OrleansContender.Streams, OrleansContender.BatchedStreams];
+
     private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.TypedAsMessagePack, .. Stored];
 
     private static IEnumerable<IContender> Known =>
-        All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry);
+        All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)
+            .Union(WithSubscribers).Union(WithListeners);
 
     /// <exception cref="ArgumentException">There is no contender of this name. The message lists those that exist.</exception>
     internal static IContender Find(string name) =>

@@ -153,6 +153,23 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add));
 
+    /// <summary>Events without a store.</summary>
+    internal static MeshContender Events { get; } = new(
+        "mesh-events",
+        "without a store; keys of a service publish by IEvents, keys subscribe by request, and programs listen by IMesh",
+        MeshEventNode.AddServices,
+        (host, place) => new MeshEventNode(host, place, isStored: false));
+
+    /// <summary>The same with events and the state of subscribers in PostgreSQL.</summary>
+    internal static MeshContender StoredEvents { get; } = new(
+        "mesh-stored-events",
+        "the same with PostgreSQL",
+        MeshEventNode.AddServices,
+        (host, place) => new MeshEventNode(host, place, isStored: true))
+    {
+        IsStored = true,
+    };
+
     /// <summary>The handler, called through the routing actor.</summary>
     internal static MeshContender Asking { get; } = new(
         "mesh-ask",

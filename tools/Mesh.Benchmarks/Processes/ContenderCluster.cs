@@ -58,6 +58,11 @@ internal sealed class ContenderCluster : IAsyncDisposable
         return _caller;
     }
 
+    /// <summary>Sends a command to all nodes at the same time, and returns their answers.</summary>
+    /// <exception cref="NodeFailedException">A node failed, ended, or did not answer in time.</exception>
+    internal Task<TAnswer[]> AskAllAsync<TAnswer>(NodeCommand command, TimeSpan patience)
+        where TAnswer : NodeAnswer => Task.WhenAll(Nodes.Select(node => node.AskAsync<TAnswer>(command, patience)));
+
     public async ValueTask DisposeAsync()
     {
         var processes = _caller is null ? Nodes : Nodes.Add(_caller);

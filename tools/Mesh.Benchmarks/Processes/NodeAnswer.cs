@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Mesh.Benchmarks.ClosedLoop;
+using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Keys;
 
@@ -13,6 +14,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(OpenLoopFigures), "open-loop")]
 [JsonDerivedType(typeof(CompiledMethods), "compiled")]
 [JsonDerivedType(typeof(HeapSize), "heap")]
+[JsonDerivedType(typeof(EventCount), "events")]
 internal abstract record NodeAnswer;
 
 /// <summary>All nodes see each other. Sent once, without a command.</summary>

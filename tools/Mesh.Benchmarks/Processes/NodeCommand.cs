@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Keys;
 
@@ -13,6 +14,12 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
 [JsonDerivedType(typeof(ActivateKeys), "activate-keys")]
 [JsonDerivedType(typeof(MeasureHeap), "measure-heap")]
+[JsonDerivedType(typeof(AddListeners), "add-listeners")]
+[JsonDerivedType(typeof(SubscribeKeys), "subscribe-keys")]
+[JsonDerivedType(typeof(PublishEvents), "publish-events")]
+[JsonDerivedType(typeof(CountEvents), "count-events")]
+[JsonDerivedType(typeof(AwaitEmptyMailboxes), "await-empty-mailboxes")]
+[JsonDerivedType(typeof(CheckSubscribers), "check-subscribers")]
 internal abstract record NodeCommand
 {
     /// <summary>Carries out the command in the node's process.</summary>

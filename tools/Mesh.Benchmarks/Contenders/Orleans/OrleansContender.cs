@@ -62,13 +62,24 @@ internal sealed class OrleansContender : IContender
         IsStored = true,
     };
 
+    /// <summary>Memory streams with their default settings.</summary>
+    internal static OrleansContender Streams { get; } = WithStreams("orleans-streams", "as in its quick start", MemoryStreams.Add);
+
+    /// <summary>Memory streams that are set up for throughput.</summary>
+    internal static OrleansContender BatchedStreams { get; } = WithStreams(
+        "orleans-streams-batched",
+        $"BatchContainerBatchSize {MemoryStreams.BatchSize:N0}, GetQueueMsgsTimerPeriod {MemoryStreams.PullMilliseconds} ms",
+        MemoryStreams.AddBatched);
+
     /// <inheritdoc/>
     public string Name { get; }
 
     /// <inheritdoc/>
-    public string Description { get; }
+    public string Description { get; private init; }
 
     private bool IsStored { get; init; }
+
+    private Action<ISiloBuilder>? AddStreams { get; init; }
 
     /// <inheritdoc/>
     public IDisposable? Prepare(ContenderPlace place) => IsStored ? new ClusterDatabase(place, GrainStorage.Tables) : null;
@@ -92,6 +103,14 @@ internal sealed class OrleansContender : IContender
         return _node(host, place);
     }
 
+    private static OrleansContender WithStreams(string name, string how, Action<ISiloBuilder> add) =>
+        new(name, string.Empty, (host, place) => new OrleansEventNode(host, Echo._node(host, place)))
+        {
+            Description = $"Orleans {Versions.Of<SiloMessagingOptions>()}, memory streams, {how}; the clients of the silos publish, "
+                + "and listen by IAsyncBatchObserver; [Immutable] events",
+            AddStreams = add,
+        };
+
     private void Configure(ISiloBuilder silo, ContenderPlace place)
     {
         silo.UseLocalhostClustering(
@@ -101,6 +120,7 @@ internal sealed class OrleansContender : IContender
             Cluster,
             Cluster);
         silo.Configure<SiloMessagingOptions>(options => options.ResponseTimeout = place.Timeout);
+        AddStreams?.Invoke(silo);
         if (IsStored)
         {
             GrainStorage.Add(silo, ClusterDatabase.ConnectionTo(place));

@@ -1,0 +1,69 @@
+using System.CommandLine;
+using System.Globalization;
+using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Events;
+using Mesh.Benchmarks.Processes;
+using Mesh.Benchmarks.Reports;
+
+namespace Mesh.Benchmarks.Cli;
+
+/// <summary><c>events</c>: how fast events reach keys that subscribe, and listeners.</summary>
+internal static class EventsVerb
+{
+    private static readonly Option<int> Many = Options.Number("--many", "How many keys get one event, and how many events one key.", 10_000);
+    private static readonly Option<string> Listeners = Options.List("--listeners", "The numbers of listeners.", "1,100,1000");
+    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each is measured.", 5);
+    private static readonly Option<double> Seconds = Options.Seconds("--seconds", "About how long a round of listeners takes.", 1);
+    private static readonly Option<double> WarmUp = Options.Seconds("--warm-up", "How long each cluster is warmed up at most.", 30);
+    private static readonly Option<bool> Quick = Options.Flag("--quick", "One round with few keys and listeners: does it run?");
+    private static readonly Option<FileInfo?> Document = Options.Document();
+
+    internal static Command Command { get; } = Create();
+
+    private static async Task<Findings> RunAsync(EventsPlan plan, CancellationToken cancellation)
+    {
+        var (subscribers, faults) = (new List<SubscriberFigures>(), new List<string>());
+        var listeners = new ListenerFigures([], []);
+        foreach (var contender in Contestants.WithSubscribers)
+        {
+            await TryAsync(async () => subscribers.Add(await new SubscribersRun(plan, Console.Error).MeasureAsync(contender, cancellation)));
+        }
+
+        await TryAsync(async () => listeners = await new ListenersRun(plan, Console.Error).MeasureAsync(Contestants.WithListeners, cancellation));
+        return EventsReport.Of(plan, subscribers, listeners, faults);
+
+        async Task TryAsync(Func<Task> measure)
+        {
+            try
+            {
+                await measure();
+            }
+            catch (NodeFailedException fault)
+            {
+                faults.Add(fault.Message);
+                Console.Error.WriteLine(fault.Message);
+            }
+        }
+    }
+
+    private static Command Create()
+    {
+        Listeners.Validators.Add(Options.All("--listeners", count => int.TryParse(count, out var number) && number > 0, "numbers from 1 on"));
+        var command = new Command("events", "Events to keys that subscribe, with PostgreSQL and without; to listeners, beside Orleans.")
+        {
+            Many, Listeners, Rounds, Seconds, WarmUp, Quick, Document,
+        };
+        command.SetAction(async (result, cancellation) =>
+            Report.Write(await RunAsync(PlanOf(result), cancellation), result.GetValue(Document)));
+        return command;
+    }
+
+    private static EventsPlan PlanOf(ParseResult result) => result.GetValue(Quick)
+        ? new(Many: 300, Listeners: [1, 10], Rounds: 1, Seconds: 0.2, WarmUp: TimeSpan.Zero)
+        : new(
+            result.GetValue(Many),
+            [.. result.GetValue(Listeners)!.Split(',').Select(count => int.Parse(count, CultureInfo.InvariantCulture)).Distinct()],
+            result.GetValue(Rounds),
+            result.GetValue(Seconds),
+            TimeSpan.FromSeconds(result.GetValue(WarmUp)));
+}

@@ -31,10 +31,11 @@ internal sealed class MeshContender : IContender
         Action<MeshBuilder> services,
         Func<IHost, ContenderPlace, MeshContenderNode> node,
         string settings = "",
-        bool tls = false)
+        bool tls = false,
+        bool hasCallerOutside = true)
     {
         Name = name;
-        Description = $"Mesh {Version()}, {what}; as shipped; the caller outside is a member without services";
+        Description = $"Mesh {Version()}, {what}; as shipped{(hasCallerOutside ? "; the caller outside is a member without services" : "")}";
         _services = services;
         _settings = settings;
         _node = node;
@@ -158,14 +159,16 @@ internal sealed class MeshContender : IContender
         "mesh-events",
         "without a store; keys of a service publish by IEvents, keys subscribe by request, and programs listen by IMesh",
         MeshEventNode.AddServices,
-        (host, place) => new MeshEventNode(host, place, isStored: false));
+        (host, place) => new MeshEventNode(host, place, isStored: false),
+        hasCallerOutside: false);
 
     /// <summary>The same with events and the state of subscribers in PostgreSQL.</summary>
     internal static MeshContender StoredEvents { get; } = new(
         "mesh-stored-events",
         "the same with PostgreSQL",
         MeshEventNode.AddServices,
-        (host, place) => new MeshEventNode(host, place, isStored: true))
+        (host, place) => new MeshEventNode(host, place, isStored: true),
+        hasCallerOutside: false)
     {
         IsStored = true,
     };

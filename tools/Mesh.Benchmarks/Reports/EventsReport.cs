@@ -9,6 +9,24 @@ internal static class EventsReport
 {
     private const double Megabyte = 1e6;
 
+    private static readonly string[] Guarantees =
+    [
+        "## What differs",
+        "",
+        "| | listeners of Mesh | memory streams of Orleans |",
+        "|---|---|---|",
+        "| who publishes | a key of a service, with its change: one call more for each event | any client or grain, into the queue |",
+        "| a listener that fails | gets each event at most once, and sees a gap in their numbers | is called again, for up to a minute |",
+        "| a slow listener | is cut off, and told so | is waited for, as long as the cache has its events |",
+        "| a subscription | ends with its enumeration | is stored until it is removed |",
+        "| what travels | each event once to each node | a call for each listener, with one event or a batch |",
+        "| a node is lost | the events in its memory are lost for listeners | the events in its queues are lost |",
+        "",
+        "Orleans means its memory streams for development and tests. Its broadcast channel is not measured: it reaches one grain of each",
+        "type, and no program that listens.",
+        "",
+    ];
+
     internal static Findings Of(
         EventsPlan plan, IReadOnlyList<SubscriberFigures> subscribers, ListenerFigures listeners, IReadOnlyList<string> faults) => new(
         [
@@ -24,6 +42,7 @@ internal static class EventsReport
             "",
             .. Subscribers(subscribers),
             .. Listeners(plan, listeners),
+            .. Guarantees,
             .. Report.Faults(faults),
         ],
         [],

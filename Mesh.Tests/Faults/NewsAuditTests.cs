@@ -61,5 +61,6 @@ public sealed class NewsAuditTests
         return [.. NewsAudit.Violations(calls, ["ben"], stored).Select(violation => violation.Invariant).Distinct()];
     }
 
-    private static NewsReader ReaderOf(MeshEvent<NewsItem>[] items) => items.Aggregate(new NewsReader(), (reader, item) => reader.With(item));
+    private static NewsReader ReaderOf(MeshEvent<NewsItem>[] items) =>
+        items.Aggregate(new NewsReader(), (reader, item) => reader.With(item));
 }

@@ -10,7 +10,7 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary><c>events</c>: how fast events reach keys that subscribe, and listeners.</summary>
 internal static class EventsVerb
 {
-    private static readonly Option<int> Many = Options.Number("--many", "How many keys get one event, and how many events one key.", 10_000);
+    private static readonly Option<int> Many = Options.Number("--many", "The keys for one event, and the events for one key.", 10_000);
     private static readonly Option<string> Listeners = Options.List("--listeners", "The numbers of listeners.", "1,100,1000");
     private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each is measured.", 5);
     private static readonly Option<double> Seconds = Options.Seconds("--seconds", "About how long a round of listeners takes.", 1);
@@ -24,12 +24,13 @@ internal static class EventsVerb
     {
         var (subscribers, faults) = (new List<SubscriberFigures>(), new List<string>());
         var listeners = new ListenerFigures([], []);
+        var (toKeys, toListeners) = (new SubscribersRun(plan, Console.Error), new ListenersRun(plan, Console.Error));
         foreach (var contender in Contestants.WithSubscribers)
         {
-            await TryAsync(async () => subscribers.Add(await new SubscribersRun(plan, Console.Error).MeasureAsync(contender, cancellation)));
+            await TryAsync(async () => subscribers.Add(await toKeys.MeasureAsync(contender, cancellation)));
         }
 
-        await TryAsync(async () => listeners = await new ListenersRun(plan, Console.Error).MeasureAsync(Contestants.WithListeners, cancellation));
+        await TryAsync(async () => listeners = await toListeners.MeasureAsync(Contestants.WithListeners, cancellation));
         return EventsReport.Of(plan, subscribers, listeners, faults);
 
         async Task TryAsync(Func<Task> measure)
@@ -48,7 +49,7 @@ internal static class EventsVerb
 
     private static Command Create()
     {
-        Listeners.Validators.Add(Options.All("--listeners", count => int.TryParse(count, out var number) && number > 0, "numbers from 1 on"));
+        Listeners.Validators.Add(Options.All("--listeners", text => int.TryParse(text, out var count) && count > 0, "numbers from 1 on"));
         var command = new Command("events", "Events to keys that subscribe, with PostgreSQL and without; to listeners, beside Orleans.")
         {
             Many, Listeners, Rounds, Seconds, WarmUp, Quick, Document,

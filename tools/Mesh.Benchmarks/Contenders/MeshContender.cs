@@ -35,7 +35,8 @@ internal sealed class MeshContender : IContender
         bool hasCallerOutside = true)
     {
         Name = name;
-        Description = $"Mesh {Version()}, {what}; as shipped{(hasCallerOutside ? "; the caller outside is a member without services" : "")}";
+        Description = $"Mesh {Version()}, {what}; as shipped"
+            + (hasCallerOutside ? "; the caller outside is a member without services" : string.Empty);
         _services = services;
         _settings = settings;
         _node = node;

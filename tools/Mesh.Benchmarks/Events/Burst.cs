@@ -22,7 +22,8 @@ internal sealed record Burst(int Events, double Seconds, long Missed, int CutOff
 
     /// <summary>Lets the first node publish, and waits for the events in all nodes.</summary>
     /// <exception cref="NodeFailedException">A node has failed, or an event was not accepted.</exception>
-    internal static async Task<Burst> RunAsync(ContenderCluster cluster, PublishEvents publish, int receivers, CancellationToken cancellation)
+    internal static async Task<Burst> RunAsync(
+        ContenderCluster cluster, PublishEvents publish, int receivers, CancellationToken cancellation)
     {
         var (before, wanted) = (await CountAsync(cluster), (long)publish.Count * receivers);
         var watch = Stopwatch.StartNew();

@@ -13,7 +13,7 @@ namespace Mesh.Benchmarks.Events;
 /// <param name="WarmUp">How long each cluster is warmed up, unless its compiler is quiet sooner.</param>
 internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int Rounds, double Seconds, TimeSpan WarmUp)
 {
-    /// <summary>Repeats a load until the compiler is quiet or the time is up, and returns how many methods its last pass compiled.</summary>
+    /// <summary>Repeats a load until the compiler is quiet or the time is up. Returns how many methods its last pass compiled.</summary>
     internal async Task<long> WarmUpAsync(ContenderCluster cluster, Func<Task> pass)
     {
         var watch = Stopwatch.StartNew();

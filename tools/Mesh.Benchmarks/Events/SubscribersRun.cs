@@ -80,4 +80,5 @@ internal sealed record FanOutSample(FanOut Load, double Seconds, long BytesBefor
 /// <param name="GrownBytes">Live objects of all nodes after the last round, less those before the first subscription.</param>
 /// <param name="Events">How many events were published, with those of the warm-up.</param>
 /// <param name="Compiled">The methods that the last pass of the warm-up compiled.</param>
-internal sealed record SubscriberFigures(string Contender, ImmutableArray<FanOutSample> Samples, long GrownBytes, int Events, long Compiled);
+internal sealed record SubscriberFigures(
+    string Contender, ImmutableArray<FanOutSample> Samples, long GrownBytes, int Events, long Compiled);

@@ -52,8 +52,8 @@ internal static class EventsReport
     [
         "## Keys that subscribe",
         "",
-        "From the first call until each event has changed the state of each key, and with a store until that is stored. The keys are active.",
-        "At the end each is asked whether it has all events, once. Memory is resident, and that of the largest node.",
+        "From the first call until each event has changed the state of each key, and with a store until that is stored.",
+        "The keys are active. At the end each is asked how many events it has. Memory is resident, and that of the largest node.",
         "",
         .. Report.Head("contender", "events", "keys", "seconds [least-most]", "MB before", "peak MB"),
         .. found.SelectMany(one => one.Samples.GroupBy(sample => sample.Load), (one, rounds) => Report.Row(
@@ -65,7 +65,8 @@ internal static class EventsReport
             $"{Spread.Of(rounds.Select(round => round.PeakBytes / Megabyte)).Median:N0}")),
         "",
         .. found.Select(one => $"- {one.Contender}: with all subscribers, and after {one.Events:N0} events, the nodes together have"
-            + $" {one.GrownBytes / Megabyte:N0} MB of live objects more than before; the warm-up's last pass compiled {one.Compiled:N0} methods"),
+            + $" {one.GrownBytes / Megabyte:N0} MB of live objects more than before;"
+            + $" the warm-up's last pass compiled {one.Compiled:N0} methods"),
         "",
     ];
 

@@ -48,7 +48,8 @@ internal sealed class NewsBook(RepeatingCaller caller)
 
     /// <summary>Completes when no call can publish any more.</summary>
     /// <exception cref="InvalidOperationException">A publisher does not answer.</exception>
-    internal Task CloseAsync() => CallAllAsync(Newsrooms.Select(key => new Call("newsroom", key, "close", new { }) { Id = $"close-{key}" }));
+    internal Task CloseAsync() =>
+        CallAllAsync(Newsrooms.Select(key => new Call("newsroom", key, "close", new { }) { Id = $"close-{key}" }));
 
     private Task CallAllAsync(IEnumerable<Call> calls) => Parallel.ForEachAsync(
         calls.Select((call, turn) => call with { Turn = turn }),

@@ -5,7 +5,7 @@ using Mesh.Faults.Traffic;
 
 namespace Mesh.Faults.Scenarios;
 
-/// <summary>Callers who publish events while something happens. Afterwards it compares what they were told with what subscribers have.</summary>
+/// <summary>Callers who publish events while something happens. Then it compares their answers with what subscribers have.</summary>
 /// <param name="context">The run.</param>
 /// <param name="cluster">The nodes.</param>
 /// <param name="database">Their database.</param>
@@ -58,7 +58,7 @@ internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, Postgre
         if (settled is null)
         {
             // An event that still waits is not lost, and must not count as proof that a safeguard is needed.
-            context.ReportFigure("messages that wait", $"{await database.AskAsync(Waiting)}, {await database.AskAsync(Begun)} of them begun");
+            context.ReportFigure("waiting", $"{await database.AskAsync(Waiting)}, {await database.AskAsync(Begun)} of them begun");
         }
         else
         {

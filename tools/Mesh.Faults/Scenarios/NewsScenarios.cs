@@ -29,6 +29,7 @@ internal static class NewsScenarios
     /// <summary>The short form begins with this version, so that it needs no other build.</summary>
     private static async Task BreakAsync(ScenarioContext context)
     {
+        var lasts = context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0));
         var first = context.IsShort ? SelfProcess.Assembly : await OtherBuild.OfCommitAsync(WithoutEvents);
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
@@ -54,7 +55,7 @@ internal static class NewsScenarios
             }
 
             var faults = new BankFaults(context, cluster, database, relays, book: null) { BeforeEach = publish, CutAfter = Intake };
-            await faults.RunAndPromiseAsync(context.IsShort ? InShort : InFull, context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0)));
+            await faults.RunAndPromiseAsync(context.IsShort ? InShort : InFull, lasts);
         });
     }
 

@@ -35,7 +35,7 @@ internal sealed record NewsReader
         new() { Channels = Channels.SetItem(item.Key, Channels.GetValueOrDefault(item.Key, new()).With(item.Number, item.Value)) };
 }
 
-/// <summary>What has come from one key of a topic. It does not grow with the number of events, but shows if one is missing or came twice.</summary>
+/// <summary>What has come from one key of a topic. It does not grow with the events, but shows if one is missing or came twice.</summary>
 internal sealed record NewsIntake
 {
     public long Count { get; init; }

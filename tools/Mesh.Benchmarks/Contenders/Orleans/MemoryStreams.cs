@@ -6,7 +6,7 @@ using Orleans.Streams;
 
 namespace Mesh.Benchmarks.Contenders.Orleans;
 
-/// <summary>The memory streams of Orleans. Its broadcast channel reaches only one grain of each type, and no program that listens.</summary>
+/// <summary>The memory streams of Orleans. Its broadcast channel reaches one grain of each type, and no program that listens.</summary>
 internal static class MemoryStreams
 {
     internal const string Provider = "events";
@@ -16,7 +16,7 @@ internal static class MemoryStreams
     /// <summary>As in the quick start of its documentation.</summary>
     internal static void Add(ISiloBuilder silo) => AddSubscriptions(silo.AddMemoryStreams(Provider));
 
-    /// <summary>With the settings for throughput: a listener gets many events by one call, and an empty queue is asked again sooner.</summary>
+    /// <summary>For throughput: a listener gets many events by one call, and an empty queue is asked again sooner.</summary>
     internal static void AddBatched(ISiloBuilder silo) => AddSubscriptions(silo.AddMemoryStreams(Provider, streams =>
     {
         streams.ConfigureStreamPubSub(StreamPubSubType.ExplicitGrainBasedOnly);

@@ -11,7 +11,9 @@ namespace Mesh.Benchmarks.Contenders.Orleans;
 /// <param name="silo">The same, as it answers probes and ends.</param>
 internal sealed class OrleansEventNode(IHost host, IContenderNode silo) : IEventNode
 {
-    private readonly IStreamProvider _provider = host.Services.GetRequiredService<IClusterClient>().GetStreamProvider(MemoryStreams.Provider);
+    private readonly IStreamProvider _provider =
+        host.Services.GetRequiredService<IClusterClient>().GetStreamProvider(MemoryStreams.Provider);
+
     private readonly ConcurrentDictionary<string, IAsyncStream<StoredOrder>> _streams = new();
 
     /// <inheritdoc/>

@@ -34,13 +34,14 @@ internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, Postgre
         var book = new NewsBook(caller);
         await book.SubscribeAsync();
 
-        var callers = context.DisposeAtEnd(new ClosedLoop(Callers, Pause, async (random, call) =>
+        // Ends before the caller that it uses, also if a fault throws.
+        await using var callers = new ClosedLoop(Callers, Pause, async (random, call) =>
         {
             if (await database.AskAsync(Waiting) is not > MostWaiting)
             {
                 await book.PublishAsync(random, call);
             }
-        }));
+        });
         callers.Start(context.Seed);
         var (chance, bursts) = (new Random(context.Seed), 0);
         await disturb(async () =>

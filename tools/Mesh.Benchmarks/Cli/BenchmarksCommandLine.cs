@@ -28,6 +28,7 @@ internal static class BenchmarksCommandLine
         IdleVerb.Command,
         KeysVerb.Command,
         ProxyVerb.Command,
+        EventsVerb.Command,
         GoalsVerb.Command,
         NodeVerb.Command,
         ScaleVerb.NodesCommand,

@@ -31,10 +31,12 @@ internal sealed class MeshContender : IContender
         Action<MeshBuilder> services,
         Func<IHost, ContenderPlace, MeshContenderNode> node,
         string settings = "",
-        bool tls = false)
+        bool tls = false,
+        bool hasCallerOutside = true)
     {
         Name = name;
-        Description = $"Mesh {Version()}, {what}; as shipped; the caller outside is a member without services";
+        Description = $"Mesh {Version()}, {what}; as shipped"
+            + (hasCallerOutside ? "; the caller outside is a member without services" : string.Empty);
         _services = services;
         _settings = settings;
         _node = node;
@@ -152,6 +154,25 @@ internal sealed class MeshContender : IContender
         "the same without a store",
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add));
+
+    /// <summary>Events without a store.</summary>
+    internal static MeshContender Events { get; } = new(
+        "mesh-events",
+        "without a store; keys of a service publish by IEvents, keys subscribe by request, and programs listen by IMesh",
+        MeshEventNode.AddServices,
+        (host, place) => new MeshEventNode(host, place, isStored: false),
+        hasCallerOutside: false);
+
+    /// <summary>The same with events and the state of subscribers in PostgreSQL.</summary>
+    internal static MeshContender StoredEvents { get; } = new(
+        "mesh-stored-events",
+        "the same with PostgreSQL",
+        MeshEventNode.AddServices,
+        (host, place) => new MeshEventNode(host, place, isStored: true),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+    };
 
     /// <summary>The handler, called through the routing actor.</summary>
     internal static MeshContender Asking { get; } = new(

@@ -201,9 +201,10 @@ internal sealed class StateStore : IAsyncDisposable
         giveUp);
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
+    /// <remarks>It goes before other reads: a commit waits for it, and after a fault thousands of keys read at once.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<int> CountMailAsync(DurableKey key, int most, CancellationToken giveUp) =>
-        WaitAsync(() => _database.CountMailAsync(key, most), giveUp);
+        WaitAsync(() => _database.CountMailAsync(key, most), isUrgent: true, giveUp);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>

@@ -16,7 +16,7 @@ internal sealed record SubscribeKeys(string Key, int Count) : NodeCommand
     }
 }
 
-/// <summary>Completes when the database has no message left: all that subscribers have changed is stored.</summary>
+/// <summary>Completes when no message is left in the database, or without one in the memory of this node.</summary>
 internal sealed record AwaitEmptyMailboxes : NodeCommand
 {
     internal override async Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation)

@@ -4,6 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Processes;
+using Mesh.TypedServices;
 
 namespace Mesh.Benchmarks.Events;
 
@@ -21,6 +22,12 @@ internal sealed class SubscribersRun(EventsPlan plan, TextWriter progress)
         foreach (var load in loads)
         {
             await AskAsync(cluster, new SubscribeKeys(load.Key, load.Keys), cancellation);
+        }
+
+        // Without a store an event can overtake a subscription that waits in another node. Each pass brings them one page further.
+        for (var depth = 0; depth <= TopicState.MaxDepth; depth++)
+        {
+            await cluster.AskAllAsync<NodeHasFinished>(new AwaitEmptyMailboxes(), Burst.Patience);
         }
 
         var compiled = await plan.WarmUpAsync(cluster, PassAsync);

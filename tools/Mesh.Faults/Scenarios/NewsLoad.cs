@@ -11,10 +11,10 @@ namespace Mesh.Faults.Scenarios;
 /// <param name="database">Their database.</param>
 internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, PostgresServer database)
 {
-    /// <summary>The promises that safeguards of stored state keep.</summary>
-    internal const string Once = "each acknowledged event takes effect once in each subscriber, others in all or in none";
+    /// <summary>The promise that the order of mailboxes keeps.</summary>
     internal const string InOrder = "in order for each topic's key, and for each publisher";
 
+    private const string Once = "each acknowledged event takes effect once in each subscriber, others in all or in none";
     private const int Callers = 3;
     private const int SettlesWithin = 60;
     private const string Waiting = "select count(*) from mesh_message";
@@ -58,7 +58,7 @@ internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, Postgre
         var violations = NewsAudit.Violations(book.Publications, NewsBook.Readers, stored).ToImmutableArray();
         if (settled is null)
         {
-            // An event that still waits is not lost, and must not count as proof that a safeguard is needed.
+            // An event that still waits is not lost, so nothing can be said about that.
             context.ReportFigure("waiting", $"{await database.AskAsync(Waiting)}, {await database.AskAsync(Begun)} of them begun");
         }
         else

@@ -23,7 +23,6 @@ internal sealed record SafeguardProof(string Safeguard, string Row, string Promi
         new("replies", "45", BankLoad.Once),
         new("suspicion", "13b", "0 failed"),
         new("transaction", "45", BankLoad.InOrder),
-        new("transaction", "51", NewsLoad.Once),
         new("version", "45", BankLoad.InOrder),
     ];
 

@@ -29,7 +29,21 @@ internal sealed class OrleansEventNode(IHost host, IContenderNode silo) : IEvent
     public Task ListenAsync(string key) => StreamOf(key).SubscribeAsync(new Listener(Tally));
 
     /// <inheritdoc/>
-    public ValueTask PublishAsync(string key, int publisher) => new(StreamOf(key).OnNextAsync(StoredOrder.Sample));
+    public async ValueTask PublishAsync(string key, int publisher)
+    {
+        while (true)
+        {
+            try
+            {
+                await StreamOf(key).OnNextAsync(StoredOrder.Sample);
+                return;
+            }
+            catch (InvalidOperationException full) when (full.Message.StartsWith("Can not enqueue", StringComparison.Ordinal))
+            {
+                await Task.Delay(Burst.Look); // the queue holds 16,384 events, and has no other way to slow a publisher down
+            }
+        }
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => silo.DisposeAsync();

@@ -45,6 +45,28 @@ public sealed class ShopTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task EachOrderIsCountedOnceWhileANodeCrashes()
+    {
+        await using var cluster = await StartAsync();
+        await cluster.Get<ICart>("anna").Add("tea", 2);
+        await cluster.Get<ICart>("ben").Add("cup", 1);
+
+        await cluster.Get<ICart>("anna").CheckOut();
+        await cluster.KillOwnerOf<ISales>(OrderPlaced.Key);
+        await cluster.Get<ICart>("anna").CheckOut(); // an empty cart is no order
+        await cluster.Get<ICart>("ben").CheckOut();
+
+        var sales = cluster.Get<ISales>(OrderPlaced.Key);
+        for (var second = 0; second < 120 && (await sales.Show()).Cents < 1_600; second++)
+        {
+            _clock.Advance(TimeSpan.FromSeconds(1)); // other nodes look for what the crashed one has not delivered
+            await cluster.Settle();
+        }
+
+        Assert.Equal(new Sales { Orders = 2, Cents = 1_600 }, await sales.Show());
+    }
+
+    [Fact]
     public async Task TheEleventhRequestInTenSecondsWaits()
     {
         await using var cluster = await StartAsync();
@@ -80,7 +102,11 @@ public sealed class ShopTests(ITestOutputHelper output)
     private Task<MeshTestCluster> StartAsync() => MeshTestCluster.StartAsync(
         nodes: 3,
         _clock,
-        mesh => mesh.AddService<ICart, CartService>().AddService<IRateLimiter, RateLimiterService>().AddService<IPrices, PriceService>(),
+        mesh => mesh
+            .AddService<ICart, CartService>()
+            .AddService<IRateLimiter, RateLimiterService>()
+            .AddService<ISales, SalesService>()
+            .AddService<IPrices, PriceService>(),
         new()
         {
             Services = services => services.AddSingleton<IPriceStore>(_store).AddHybridCache(),

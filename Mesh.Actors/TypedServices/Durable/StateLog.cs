@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about stored state: 2300 to 2399 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about stored state: 2300 to 2329 of <c>docs/logs.md</c>.</summary>
 internal static partial class StateLog
 {
     [LoggerMessage(2300, LogLevel.Information, "The state of typed services is in {Store}")]

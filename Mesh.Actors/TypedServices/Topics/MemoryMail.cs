@@ -171,7 +171,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private void LogDropped(OutgoingMessage message, int tries, string why) =>
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
-            .MessageDropped(message.To.Service, message.Method, message.To.Key, tries, why);
+            .EventDropped(message.To.Service, message.Method, message.To.Key, tries, why);
 
     /// <summary>Returns null when the node stops.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id)

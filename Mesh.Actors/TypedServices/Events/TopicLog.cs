@@ -2,8 +2,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about topics: 2330 to 2339 of <c>docs/logs.md</c>.</summary>
-internal static partial class EventLog
+/// <summary>Log events about topics: 2330 to 2399 of <c>docs/logs.md</c>.</summary>
+internal static partial class TopicLog
 {
     [LoggerMessage(
         2330,
@@ -12,8 +12,8 @@ internal static partial class EventLog
         + "join. Set mesh.state.postgres if events must take effect")]
     public static partial void EventsInMemory(this ILogger log);
 
-    [LoggerMessage(2331, LogLevel.Error, "A message for {Method} of '{Service}' to '{Key}' is dropped after {Tries} tries: {Why}")]
-    public static partial void MessageDropped(this ILogger log, string service, string method, string key, int tries, string why);
+    [LoggerMessage(2331, LogLevel.Error, "An event for {Method} of '{Service}' to '{Key}' is dropped after {Tries} tries: {Why}")]
+    public static partial void EventDropped(this ILogger log, string service, string method, string key, int tries, string why);
 
     [LoggerMessage(2332, LogLevel.Warning, "Listeners of '{Topic}' wait for their topic: {Why}")]
     public static partial void ListenersWait(this ILogger log, string topic, string why);

@@ -7,7 +7,7 @@ namespace Mesh.Tests.Hosting;
 
 public sealed class PortCheckTests
 {
-    private readonly FakeTimeProvider _clock = new();
+    private readonly SkippingClock _clock = new();
     private readonly List<string> _said = [];
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class PortCheckTests
 
         Assert.True(PortCheck.MayPass([.. await WaitAsync(() => [Held])]));
 
-        Assert.InRange(_clock.GetElapsedTime(began), PortCheck.MaxWait, PortCheck.MaxWait + TimeSpan.FromMinutes(5));
+        Assert.InRange(_clock.GetElapsedTime(began), PortCheck.MaxWait, PortCheck.MaxWait + TimeSpan.FromSeconds(1));
     }
 
     [Fact]
@@ -60,15 +60,17 @@ public sealed class PortCheckTests
 
     private static ListeningPort Port(EndPoint endpoint) => new("host", "127.0.0.1", "port", ((IPEndPoint)endpoint).Port);
 
-    private async Task<IEnumerable<PortFault>> WaitAsync(Func<System.Collections.Immutable.ImmutableArray<PortFault>> find)
-    {
-        var waiting = PortCheck.WaitAsync(find, _clock, _said.Add);
-        while (!waiting.IsCompleted)
-        {
-            _clock.Advance(TimeSpan.FromMilliseconds(250));
-            await Task.Yield();
-        }
+    private async Task<IEnumerable<PortFault>> WaitAsync(Func<System.Collections.Immutable.ImmutableArray<PortFault>> find) =>
+        await PortCheck.WaitAsync(find, _clock, _said.Add);
 
-        return await waiting;
+    /// <summary>Skips each wait as it begins. A loop that moves the clock would run ahead of a waiter that gets no processor.</summary>
+    private sealed class SkippingClock : FakeTimeProvider
+    {
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            Advance(dueTime);
+            return timer;
+        }
     }
 }

@@ -4,7 +4,7 @@ namespace Mesh.Tests.Support;
 internal static class BusyMachine
 {
     /// <summary>
-    /// Longer limits for requests, connections and probes; a test of such a limit sets its own. No slow start: whoever took more than 10 s
+    /// Longer limits for requests, connections and probes; a test of such a limit sets its own. No slow start: a node that took over 10 s
     /// to join would not get all of its keys.
     /// </summary>
     public const string Limits = """

@@ -105,7 +105,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         return node;
     }
 
-    /// <summary>Waits until it has printed a text. Lines arrive after what they tell of.</summary>
+    /// <summary>Waits until it has printed a text. Log lines arrive later than the effects that they report.</summary>
     public Task SaysAsync(string text) => Eventually.Async(
         () => Output.Contains(text, StringComparison.Ordinal), () => $"no \"{text}\" in: {Output}", TimeSpan.FromMinutes(1));
 

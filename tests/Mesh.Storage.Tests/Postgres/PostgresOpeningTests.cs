@@ -158,7 +158,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
             () => StateStore.OpenAsync(new PostgresDatabase(connectionString), options, giveUp.Token));
     }
 
-    /// <summary>A clock that tells when a pause begins.</summary>
+    /// <summary>A clock that signals the start of each pause.</summary>
     private sealed class PauseListener(Action paused) : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)

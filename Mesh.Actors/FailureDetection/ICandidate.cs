@@ -11,16 +11,14 @@ internal interface ICandidate
     /// <summary>Whether routes avoid it.</summary>
     bool IsSuspect { get; }
 
-    /// <summary>Whether routes to keyed actors avoid it too: it has no connection, or phi crossed its threshold.</summary>
+    /// <summary>Whether it is strongly suspect: no connection, or phi at its threshold. Routes to keyed actors avoid only these.</summary>
     bool IsSilent { get; }
 
     /// <summary>Whether it is leaving, and should get new work only if no other candidate can take it.</summary>
     bool IsDraining => false;
 
-    /// <summary>
-    /// Whether it is suspect only for a short silence, which this node may have caused itself. It doesn't cause long ones.
-    /// </summary>
-    bool IsInDoubt => IsSuspect && !IsSilent;
+    /// <summary>Whether a pause of this node could explain the suspicion, so that routes ignore it when they fail open.</summary>
+    bool IsWeaklySuspect => IsSuspect && !IsSilent;
 
     /// <summary>This node's suspicion of it, with the evidence.</summary>
     Suspicion Suspicion { get; }

@@ -49,7 +49,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         var self = Self;
         Timers.StartPeriodicTimer("alarms", PollAlarms.Instance, AlarmInterval);
         var services = Context.ActorOf(
-            Props.Create(() => new ServicesActor(_runtime.Services, _runtime.KeysOf, () => _runtime.View)), "services");
+            Props.Create(() => new ServicesActor(_runtime.Services, _runtime.HandlerFactoryOf, () => _runtime.View)), "services");
         _router = Context.ActorOf(
             Props.Create(() => new RouterActor(
                 _runtime.Router, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),

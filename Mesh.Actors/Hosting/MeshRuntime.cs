@@ -210,10 +210,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Props.CreateBy(ActorStates.ProducerOf(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
 
     /// <summary>Creates what makes the keys of a service.</summary>
-    public IKeyFactory KeysOf(ServiceDefinition service) =>
+    public IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service) =>
         service.Type == typeof(TopicService) ? new TopicService(Store!, service.IsDurable)
         : service.Type!.IsAssignableTo(typeof(IKeyedService)) ? StatefulKeys.Of(service, _provider)
-        : ActorStates.KeysOf(service, PropsOf(service), _provider);
+        : ActorStates.HandlerFactoryOf(service, PropsOf(service), _provider);
 
     public void Dispose()
     {

@@ -4,7 +4,7 @@ namespace Mesh.Services;
 
 /// <summary>Gives each key of a service an actor: <c>/user/mesh/services/NAME/KEY</c>.</summary>
 /// <param name="props">The props of the actors.</param>
-internal class ActorKeys(Props props) : IKeyFactory
+internal class ActorKeys(Props props) : IKeyHandlerFactory
 {
     /// <inheritdoc/>
     public virtual IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent) =>

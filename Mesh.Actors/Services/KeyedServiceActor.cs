@@ -11,11 +11,11 @@ namespace Mesh.Services;
 internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 {
     private readonly KeyedHost _host;
-    private readonly IKeyFactory _factory;
+    private readonly IKeyHandlerFactory _factory;
     private readonly List<TaskCompletionSource> _drained = []; // completed when no key is left
     private int _keys; // the host's activations: counting them takes all of their locks
 
-    public KeyedServiceActor(KeyedHost host, IKeyFactory factory)
+    public KeyedServiceActor(KeyedHost host, IKeyHandlerFactory factory)
     {
         _host = host;
         _factory = factory;

@@ -8,21 +8,21 @@ namespace Mesh.Services;
 internal sealed class ServicesActor : UntypedActor
 {
     private readonly ServiceHosts _hosts;
-    private readonly Func<ServiceDefinition, IKeyFactory> _keysOf;
+    private readonly Func<ServiceDefinition, IKeyHandlerFactory> _factoryOf;
     private readonly Func<MeshView> _view;
     private readonly List<IActorRef> _strict = []; // they depend on the ring
 
     /// <param name="hosts">The services that this node offers.</param>
-    /// <param name="keysOf">Returns the key factory of a service.</param>
+    /// <param name="factoryOf">Returns the factory of a service's key handlers.</param>
     /// <param name="view">Returns this node's current view of the cluster.</param>
-    public ServicesActor(ServiceHosts hosts, Func<ServiceDefinition, IKeyFactory> keysOf, Func<MeshView> view) =>
-        (_hosts, _keysOf, _view) = (hosts, keysOf, view);
+    public ServicesActor(ServiceHosts hosts, Func<ServiceDefinition, IKeyHandlerFactory> factoryOf, Func<MeshView> view) =>
+        (_hosts, _factoryOf, _view) = (hosts, factoryOf, view);
 
     protected override void PreStart()
     {
         foreach (var host in _hosts.All.OfType<KeyedHost>())
         {
-            var factory = _keysOf(host.Definition);
+            var factory = _factoryOf(host.Definition);
             var child = Context.ActorOf(Props.Create(() => new KeyedServiceActor(host, factory)), host.Definition.Name);
             if (host.Definition.IsStrict)
             {

@@ -41,7 +41,7 @@ internal sealed class InstanceProber(InstanceTransport transport, MeshOptions op
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException or InvalidOperationException or UriFormatException)
         {
-            return new(ProbeOutcome.Refused, clock.GetElapsedTime(began), fault.Message.TrimEnd('.'));
+            return new(ProbeOutcome.ConnectionFailed, clock.GetElapsedTime(began), fault.Message.TrimEnd('.'));
         }
     }
 

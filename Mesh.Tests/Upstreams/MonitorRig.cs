@@ -24,7 +24,7 @@ internal sealed class MonitorRig
 
     public static ProbeResult Bad { get; } = new(ProbeOutcome.Failed, TimeSpan.FromMilliseconds(2), "status 500");
 
-    public static ProbeResult Refused { get; } = new(ProbeOutcome.Refused, TimeSpan.FromMilliseconds(1), "refused");
+    public static ProbeResult Refused { get; } = new(ProbeOutcome.ConnectionFailed, TimeSpan.FromMilliseconds(1), "refused");
 
     public InstanceMonitor Monitor { get; }
 

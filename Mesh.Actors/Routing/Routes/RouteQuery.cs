@@ -44,7 +44,7 @@ internal readonly ref struct RouteQuery(
     public bool Avoids(int member) => Snapshot is [var snapshot]
         ? CandidateSnapshot.Has(snapshot.Barred, member) || (CandidateSnapshot.Has(snapshot.Doubted, member) && !FailsOpen)
         : Peers[member].IsDraining
-            || (IsSuspect(member) && !(FailsOpen && Peers[member].IsInDoubt))
+            || (IsSuspect(member) && !(FailsOpen && Peers[member].IsWeaklySuspect))
             || (IsEjected(member) && !FailsOpen);
 
     /// <summary>Whether the member is in its slow start, and the key is not in the share that it already gets.</summary>
@@ -87,9 +87,9 @@ internal readonly ref struct RouteQuery(
         for (var member = 0; member < Peers.Length; member++)
         {
             var isSuspect = IsSuspect(member);
-            var isInDoubt = isSuspect && Peers[member].IsInDoubt;
-            snapshot.Barred |= CandidateSnapshot.Bit(Peers[member].IsDraining || (isSuspect && !isInDoubt), member);
-            snapshot.Doubted |= CandidateSnapshot.Bit(isInDoubt || IsEjected(member), member);
+            var isWeak = isSuspect && Peers[member].IsWeaklySuspect;
+            snapshot.Barred |= CandidateSnapshot.Bit(Peers[member].IsDraining || (isSuspect && !isWeak), member);
+            snapshot.Doubted |= CandidateSnapshot.Bit(isWeak || IsEjected(member), member);
             snapshot.Full |= CandidateSnapshot.Bit(bounded && !HasRoom(member), member);
         }
 
@@ -118,7 +118,7 @@ internal readonly ref struct RouteQuery(
 
     private bool IsDoubted(int member) => Snapshot is [var snapshot]
         ? CandidateSnapshot.Has(snapshot.Doubted, member)
-        : IsEjected(member) || (IsSuspect(member) && Peers[member].IsInDoubt);
+        : IsEjected(member) || (IsSuspect(member) && Peers[member].IsWeaklySuspect);
 
     private bool IsSuspect(int member) =>
         Conditions.AvoidsSuspects && (keepsState ? Peers[member].IsSilent : Peers[member].IsSuspect);

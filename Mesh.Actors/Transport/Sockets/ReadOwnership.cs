@@ -11,14 +11,14 @@ internal struct ReadOwnership
     public const int None = -1;
 
     private const int Wanted = 1; // a read is pending
-    private const int Held = 2; // a thread waits for them, or works on the last ones
+    private const int Held = 2; // a thread owns the connection: it waits for bytes, or processes them
     private const int Working = 4;
     private const int One = 8;
 
     private int _state; // these flags, and the turn above them
 
     /// <summary>Asks for the next bytes.</summary>
-    /// <returns>The turn of the thread that must be started; <see cref="None"/> if there is one.</returns>
+    /// <returns>The turn of the thread that must be started; <see cref="None"/> if a thread owns the connection already.</returns>
     public int Want()
     {
         while (true)

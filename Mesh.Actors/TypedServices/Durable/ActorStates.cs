@@ -32,9 +32,9 @@ internal static class ActorStates
     /// <param name="service">The service.</param>
     /// <param name="props">The props of its actors.</param>
     /// <param name="provider">Has the node's store.</param>
-    public static IKeyFactory KeysOf(ServiceDefinition service, Props props, IServiceProvider provider) =>
+    public static IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service, Props props, IServiceProvider provider) =>
         TypeOf(service.Type!) is { } state
-        ? (IKeyFactory)Activator.CreateInstance(
+        ? (IKeyHandlerFactory)Activator.CreateInstance(
             typeof(Keys<>).MakeGenericType(state), props, provider.GetRequiredService<NodeStore>(), service.IsDurable)!
         : new ActorKeys(props);
 

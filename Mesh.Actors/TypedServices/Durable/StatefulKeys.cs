@@ -12,11 +12,12 @@ internal static class StatefulKeys
     /// <summary>Returns the key factory of a service.</summary>
     /// <param name="service">The service.</param>
     /// <param name="provider">Has the typed services of this node, and its store.</param>
-    public static IKeyFactory Of(ServiceDefinition service, IServiceProvider provider) => (IKeyFactory)Activator.CreateInstance(
-        typeof(Keys<>).MakeGenericType(DurableServices.StateOf(service)!),
-        provider.GetRequiredService<TypedServiceSet>().Find(service.Name),
-        provider.GetRequiredService<NodeStore>(),
-        service.IsDurable)!;
+    public static IKeyHandlerFactory Of(ServiceDefinition service, IServiceProvider provider) =>
+        (IKeyHandlerFactory)Activator.CreateInstance(
+            typeof(Keys<>).MakeGenericType(DurableServices.StateOf(service)!),
+            provider.GetRequiredService<TypedServiceSet>().Find(service.Name),
+            provider.GetRequiredService<NodeStore>(),
+            service.IsDurable)!;
 
     /// <summary>Makes the handler of a key with state.</summary>
     /// <param name="requests">Runs its requests with the state.</param>
@@ -32,7 +33,7 @@ internal static class StatefulKeys
                 ? new MemoryOutboxHandler<TState>(requests, store, new DurableKey(served.Service, activation.Key))
             : new MemoryKeyHandler<TState>(requests, store.Json);
 
-    private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyFactory
+    private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyHandlerFactory
         where TState : class, new()
     {
         public IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent) =>

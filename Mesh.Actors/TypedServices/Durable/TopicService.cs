@@ -4,7 +4,7 @@ using Mesh.Services;
 namespace Mesh.TypedServices;
 
 /// <summary>Hosts topics: each of their keys is a key of this service, with state and a mailbox as any other.</summary>
-internal sealed class TopicService(NodeStore store, bool isDurable) : IKeyedService, IKeyFactory
+internal sealed class TopicService(NodeStore store, bool isDurable) : IKeyedService, IKeyHandlerFactory
 {
     /// <inheritdoc/>
     public IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent) =>

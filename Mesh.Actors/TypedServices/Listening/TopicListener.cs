@@ -3,19 +3,20 @@ using Mesh.Primitives;
 
 namespace Mesh.TypedServices;
 
-/// <summary>One listener of a topic's key. One thread at a time reads; any may end it.</summary>
+/// <summary>One listener of a topic and key, whose events this node polls from the topic's actor, on whatever node that is.</summary>
+/// <remarks>One thread at a time reads; any may end it.</remarks>
 /// <param name="listeners">Brings the events.</param>
 /// <param name="key">The topic's key.</param>
 /// <param name="after">The number of the last event that the listener has; null for the events from now on.</param>
 /// <param name="unread">Counts what all listeners of the node have not read.</param>
 internal sealed class TopicListener(Listeners listeners, TopicKey key, long? after, UnreadEvents unread) : IDisposable
 {
-    private readonly Channel<UnreadEvents.Batch> _pages = Channel.CreateUnbounded<UnreadEvents.Batch>(); // TryAdd bounds it
+    private readonly Channel<UnreadEvents.Batch> _batches = Channel.CreateUnbounded<UnreadEvents.Batch>(); // TryAdd bounds it
     private readonly TaskCompletionSource<long> _began = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _ended = new();
     private volatile Exception? _why;
     private long? _replayed = after; // null once it has caught up with the node
-    private long _has = after ?? 0; // it may be ahead of the node
+    private long _skipThrough = after ?? 0; // a listener that resumes may have events that this node has yet to get
     private long _bytes;
 
     public TopicKey Key => key;
@@ -23,10 +24,10 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     /// <summary>Cancelled when it is cut off, or its node stops: a reader that is stuck elsewhere learns of it.</summary>
     public CancellationToken Ended => _ended.Token;
 
-    /// <summary>Says why the topic's key does not answer; null if nothing is known.</summary>
+    /// <summary>Says why the topic's actor does not answer; null if nothing is known.</summary>
     public string? Trouble => listeners.TroubleOf(key);
 
-    /// <summary>Completes when the topic's key has answered, with the number of its last event: all later ones come here.</summary>
+    /// <summary>Completes when the topic's actor has answered, with the number of its last event: all later ones come here.</summary>
     /// <exception cref="MeshException">It has ended.</exception>
     public async Task<long> BeganAsync(CancellationToken cancellation)
     {
@@ -34,7 +35,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         return _why is { } why ? throw why : position;
     }
 
-    /// <summary>Returns the next events, at least one. It waits as long as it takes, also while the topic's key is away.</summary>
+    /// <summary>Returns the next events, at least one. It waits as long as it takes, also for an unreachable topic.</summary>
     /// <exception cref="MeshException">It has ended.</exception>
     public async ValueTask<LiveEvent[]> ReadAsync(CancellationToken cancellation)
     {
@@ -53,19 +54,19 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     /// <summary>Called before the first events, with the number that they come after.</summary>
     public void Begin(long position) => _began.TrySetResult(position);
 
-    /// <summary>Adds events; false if it has not read too many before.</summary>
-    public bool TryAdd(UnreadEvents.Batch page)
+    /// <summary>Adds events; false if the listener's backlog is full.</summary>
+    public bool TryAdd(UnreadEvents.Batch batch)
     {
         if (!unread.HasRoom(Volatile.Read(ref _bytes)))
         {
             return false;
         }
 
-        page.Hold();
-        Interlocked.Add(ref _bytes, page.Bytes);
-        if (!_pages.Writer.TryWrite(page))
+        batch.Hold();
+        Interlocked.Add(ref _bytes, batch.Bytes);
+        if (!_batches.Writer.TryWrite(batch))
         {
-            Release(page);
+            Release(batch);
         }
 
         return true;
@@ -80,11 +81,11 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
             return;
         }
 
-        _pages.Writer.Complete();
+        _batches.Writer.Complete();
         _began.TrySetResult(0);
-        while (_pages.Reader.TryRead(out var page))
+        while (_batches.Reader.TryRead(out var batch))
         {
-            Release(page);
+            Release(batch);
         }
 
         WorkPool.Cancel(_ended);
@@ -92,10 +93,10 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
 
     public void Dispose() => End(new ObjectDisposedException(nameof(TopicListener)));
 
-    private void Release(UnreadEvents.Batch page)
+    private void Release(UnreadEvents.Batch batch)
     {
-        Interlocked.Add(ref _bytes, -page.Bytes);
-        page.Release();
+        Interlocked.Add(ref _bytes, -batch.Bytes);
+        batch.Release();
     }
 
     /// <summary>Fetches events from before the listener began, as far as their key still has them.</summary>
@@ -112,7 +113,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         try
         {
             var page = await listeners.AskAsync(key, TopicMessage.Replay, new() { Number = replayed }, either.Token).ConfigureAwait(false);
-            _has = page.From; // less than it said if numbers have begun again
+            _skipThrough = page.From; // lower than requested if the topic's numbering has restarted
             _replayed = page.Events.Length > 0 && page.Last < position ? page.Last : null;
             return Array.FindAll(page.Events, live => live.Number <= position);
         }
@@ -124,25 +125,26 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
 
     private async ValueTask<LiveEvent[]> TakeAsync(CancellationToken cancellation)
     {
-        if (!await _pages.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) || !_pages.Reader.TryRead(out var page))
+        if (!await _batches.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) || !_batches.Reader.TryRead(out var batch))
         {
             throw _why!;
         }
 
-        Release(page);
+        Release(batch);
         if (_why is { } why)
         {
-            throw why; // pages before this one may be gone
+            throw why; // batches before this one may be gone
         }
 
-        var (has, position) = (_has, await _began.Task.ConfigureAwait(false));
-        if (has <= position)
+        var (skipThrough, position) = (_skipThrough, await _began.Task.ConfigureAwait(false));
+        if (skipThrough <= position)
         {
-            return page.Events;
+            return batch.Events;
         }
 
-        var events = Array.FindAll(page.Events, live => live.Number > has || live.Number <= position);
-        _has = events.Length > 0 ? 0 : has;
+        // Skips what the listener has. A number at or below the start means that numbering has restarted, so that event is new.
+        var events = Array.FindAll(batch.Events, live => live.Number > skipThrough || live.Number <= position);
+        _skipThrough = events.Length > 0 ? 0 : skipThrough;
         return events;
     }
 }

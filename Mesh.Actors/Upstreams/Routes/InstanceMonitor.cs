@@ -162,7 +162,7 @@ internal sealed class InstanceMonitor
     /// <summary>Records that a request could not be sent, because the instance accepted no connection.</summary>
     public void ConnectionRefused(TimeSpan now)
     {
-        NotAnswered(now, ProbeOutcome.Refused);
+        NotAnswered(now, ProbeOutcome.ConnectionFailed);
         _lastPassed = false;
         _isKnown = true;
     }
@@ -193,7 +193,7 @@ internal sealed class InstanceMonitor
 
     private void NotAnswered(TimeSpan now, ProbeOutcome end)
     {
-        if (end == ProbeOutcome.Refused && _peer.IsConnected)
+        if (end == ProbeOutcome.ConnectionFailed && _peer.IsConnected)
         {
             _peer.ConnectionLost(now);
         }
@@ -216,7 +216,7 @@ internal enum ProbeOutcome
     Failed,
 
     /// <summary>No connection, or it was lost.</summary>
-    Refused,
+    ConnectionFailed,
 
     /// <summary>No answer in time.</summary>
     TimedOut,

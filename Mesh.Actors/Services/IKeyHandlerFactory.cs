@@ -3,7 +3,7 @@ using Akka.Actor;
 namespace Mesh.Services;
 
 /// <summary>Creates the request handlers of a service's keys.</summary>
-internal interface IKeyFactory
+internal interface IKeyHandlerFactory
 {
     /// <summary>Creates the handler of a key that is activated on this node.</summary>
     /// <param name="activation">The key.</param>

@@ -36,8 +36,10 @@ internal sealed class InstanceProber(InstanceTransport transport, MeshOptions op
         }
         catch (OperationCanceledException)
         {
-            return new(ProbeOutcome.TimedOut, clock.GetElapsedTime(began), string.Create(
-                CultureInfo.InvariantCulture, $"no answer within {check.Timeout.TotalMilliseconds:0} ms"));
+            var found = timeout.IsCancellationRequested
+                ? string.Create(CultureInfo.InvariantCulture, $"no answer within {check.Timeout.TotalMilliseconds:0} ms")
+                : "no connection within the connect timeout"; // the handler's own, which may be shorter
+            return new(ProbeOutcome.TimedOut, clock.GetElapsedTime(began), found);
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException or InvalidOperationException or UriFormatException)
         {

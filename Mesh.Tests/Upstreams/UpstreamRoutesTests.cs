@@ -55,6 +55,37 @@ public sealed class UpstreamRoutesTests
     }
 
     [Theory]
+    [InlineData("refuse connections", "de")]
+    [InlineData("fail their check", "de")]
+    [InlineData("are suspect to most probers", "de")]
+    [InlineData("are silent to this node alone", "abcde")]
+    public void MostInstancesAreAvoidedUnlessThisNodeMayBeTheCause(string three, string chosen)
+    {
+        var routes = Build(Builder(), [.. "abcde".Select(id => Instance($"{id}"))]);
+        AllHealthy(routes);
+        foreach (var candidate in routes.All.Candidates.Take(3))
+        {
+            for (var tick = 0; tick < 100 && !candidate.IsSuspect; tick++)
+            {
+                _clock.Advance(TimeSpan.FromMilliseconds(100));
+                candidate.IsProber = true;
+                if (candidate.Evaluate(_clock.GetElapsedTime(0), 1, isDoubted: three == "are suspect to most probers").IsProbeDue)
+                {
+                    candidate.ProbeSent(chance: 0);
+                    if (three != "are silent to this node alone")
+                    {
+                        candidate.ProbeEnded(three == "refuse connections" ? MonitorRig.Refused : MonitorRig.Bad);
+                    }
+                }
+            }
+
+            Assert.True(candidate.IsSuspect);
+        }
+
+        Assert.Equal(chosen, string.Concat(Enumerable.Range(0, 1_000).Select(key => Owner(routes, $"{key}")).Distinct().Order()));
+    }
+
+    [Theory]
     [InlineData(null)]
     [InlineData("a key")]
     public void ABackupIsUsedOnceAllBetterOnesFail(string? key)

@@ -18,6 +18,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
     private int _inFlight;
     private bool _isDoubted; // by a majority of its probers
     private volatile bool _isSuspect;
+    private volatile bool _isWeaklySuspect;
 
     public InstanceCandidate(UpstreamInstance instance, HealthCheck check, DetectionOptions detection, TimeProvider clock)
     {
@@ -34,6 +35,9 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
 
     /// <summary>Always false: instances are interchangeable, so silence is no stronger reason to avoid one.</summary>
     public bool IsSilent => false;
+
+    /// <summary>Only an unanswered probe may be this node's own fault, and only while the other probers don't agree.</summary>
+    public bool IsWeaklySuspect => _isWeaklySuspect;
 
     public int InFlight => Volatile.Read(ref _inFlight);
 
@@ -159,7 +163,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
             _monitor.Doubt = doubt;
             Volatile.Write(ref _isDoubted, isDoubted);
             var own = OwnSuspicionAt(now);
-            Publish(own.IsSuspect || isDoubted);
+            Publish(own);
             var isProbeDue = _monitor.ProbeDue(now, InFlight > 0);
             if (isProbeDue)
             {
@@ -210,10 +214,12 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
 
     private Suspicion OwnSuspicionAt(TimeSpan now) => _monitor.IsKnown || _monitor.IsProber ? _monitor.Judge(now) : default;
 
-    private void Publish(TimeSpan now) => Publish(SuspicionAt(now).IsSuspect);
+    private void Publish(TimeSpan now) => Publish(OwnSuspicionAt(now));
 
-    private void Publish(bool isSuspect)
+    private void Publish(Suspicion own)
     {
+        var isSuspect = own.IsSuspect || _isDoubted;
+        _isWeaklySuspect = !_isDoubted && own is { IsSuspect: true, Cause: SuspicionCause.PingUnanswered };
         if (isSuspect == _isSuspect)
         {
             return;

@@ -23,6 +23,7 @@ internal static class UpgradeScenarios
         ["0.9.0"] = "974192abfcfb855c92c737eaff7434f99d2d990b",
         ["0.10.0"] = "6be350febbc2885fa8856489003e2c6e73a9b407",
         ["0.11.0"] = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797",
+        ["1.0.0"] = "f8fcd60f6ffc698dd7ce52df7b48f718abb002c7",
     };
 
     internal static Scenario[] All { get; } =
@@ -31,6 +32,7 @@ internal static class UpgradeScenarios
         OfBank("23f", WithTables2),
         OfBank("23i", "0.10.0"),
         OfBank("23j", "0.11.0"),
+        OfBank("23q", "1.0.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

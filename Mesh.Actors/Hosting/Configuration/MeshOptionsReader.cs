@@ -164,6 +164,7 @@ public static class MeshOptionsReader
     {
         FullMesh = settings.Number("mesh.links.full-mesh", 1, 4_096),
         IdleAfter = settings.Duration("mesh.links.idle-after", TimeSpan.FromSeconds(1), TimeSpan.FromHours(1)),
+        BusyPoll = settings.FlagOr("auto", "mesh.links.busy-poll"),
     };
 
     private static DetectionOptions Detection(SettingsReader settings) => new(

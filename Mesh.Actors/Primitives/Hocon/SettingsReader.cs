@@ -122,11 +122,11 @@ internal sealed class SettingsReader(Config config, Config reference)
             : string.Empty) ?? least);
 
     /// <summary>Reads <c>on</c> or <c>off</c>.</summary>
-    internal bool Flag(string path, string? orElse = null) => Parse<bool?>(
-        path,
-        "on or off",
-        text => text.ToLowerInvariant() switch { "on" or "true" or "yes" => true, "off" or "false" or "no" => false, _ => null },
-        orElse) ?? false;
+    internal bool Flag(string path, string? orElse = null) => Parse(path, "on or off", OnOrOff, orElse) ?? false;
+
+    /// <summary>Reads <c>on</c> or <c>off</c>; null for the word.</summary>
+    internal bool? FlagOr(string word, string path) =>
+        word.Equals(Find(path)?.Text, StringComparison.OrdinalIgnoreCase) ? null : Parse(path, $"{word}, on or off", OnOrOff);
 
     /// <summary>Reads one of the given words.</summary>
     internal string Choice(string path, ImmutableArray<string> words, string? orElse = null) =>
@@ -197,6 +197,9 @@ internal sealed class SettingsReader(Config config, Config reference)
     }
 
     private Setting? Find(string path) => _given.GetValueOrDefault(path) ?? _defaults.GetValueOrDefault(path);
+
+    private static bool? OnOrOff(string text) =>
+        text.ToLowerInvariant() switch { "on" or "true" or "yes" => true, "off" or "false" or "no" => false, _ => null };
 
     private static int? Whole(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : null;

@@ -29,7 +29,7 @@ internal sealed class DataPlane : IRefusingPort
         RefusalLog = new RefusalLog(node.ThrottledLog);
         Limiter = new ConnectionLimiter(
             options.Links.MaxConnections, Math.Min(options.Links.MaxConnections, ConnectionLimiter.MaxUnidentified));
-        Threads = new ReaderThreads(2 * options.Links.FullMesh);
+        Threads = new ReaderThreads(2 * options.Links.FullMesh, options.Links.BusyPoll ?? BusyPollDefault.OfThisProcess());
         Batches = new BlockedBatchMonitor(node.RequestClock);
         Disputes = new CertificateDisputes(node.Clock, (2 * options.Links.ReconnectMax) + options.Links.HelloTimeout);
     }

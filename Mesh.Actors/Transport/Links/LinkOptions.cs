@@ -18,4 +18,7 @@ public sealed record LinkOptions(
 
     /// <summary>Beyond that: how long a link that only requests needed stays active when idle.</summary>
     public required TimeSpan IdleAfter { get; init; }
+
+    /// <summary>Whether threads poll busy connections before they block; null lets the node decide by its processors.</summary>
+    public bool? BusyPoll { get; init; }
 }

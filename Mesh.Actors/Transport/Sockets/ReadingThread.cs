@@ -1,10 +1,16 @@
 using System.Net.Sockets;
+using Mesh.Primitives;
 
 namespace Mesh.Transport;
 
 /// <summary>Reads one connection on a thread of its own, until the thread loses its turn.</summary>
-internal sealed class ReadingThread(ReadingTurn turn) : IThreadPoolWorkItem
+internal sealed class ReadingThread(ReadingTurn turn, ReaderThreads threads) : IThreadPoolWorkItem
 {
+    private readonly BusyPoll _poll = new();
+
+    /// <summary>Not the node's clock: a test may hold that still, and polling would never end.</summary>
+    private static TimeSpan Now => TimeProvider.System.Monotonic();
+
     public void Execute()
     {
         do
@@ -24,11 +30,42 @@ internal sealed class ReadingThread(ReadingTurn turn) : IThreadPoolWorkItem
     {
         try
         {
-            SocketWait.Until(turn.Reader.Socket, SelectMode.SelectRead);
+            var began = Now;
+            if (!_poll.IsWorthwhile || !threads.TryBeginPolling())
+            {
+                SocketWait.Until(turn.Reader.Socket, SelectMode.SelectRead);
+                _poll.NoteBlocked(Now - began);
+            }
+            else if (!PollForBytes(began))
+            {
+                SocketWait.Until(turn.Reader.Socket, SelectMode.SelectRead);
+            }
         }
         catch (Exception closed) when (closed is SocketException or ObjectDisposedException)
         {
             // the next receive reports the error
+        }
+    }
+
+    private bool PollForBytes(TimeSpan last)
+    {
+        try
+        {
+            while (true)
+            {
+                var (hasBytes, now) = (turn.Reader.Socket.Poll(0, SelectMode.SelectRead), Now);
+                if (!_poll.NotePolled(now - last, hasBytes))
+                {
+                    return hasBytes;
+                }
+
+                last = now;
+                Thread.Yield(); // the thread that will send the bytes may need this processor
+            }
+        }
+        finally
+        {
+            threads.EndPolling();
         }
     }
 }

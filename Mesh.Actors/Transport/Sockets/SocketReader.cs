@@ -97,7 +97,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     {
         if (HasThread)
         {
-            LinkThreads.Run(new ReadingThread(turn));
+            LinkThreads.Run(new ReadingThread(turn, _threads!));
         }
         else if (_threads is null)
         {

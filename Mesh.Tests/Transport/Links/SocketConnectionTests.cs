@@ -10,7 +10,7 @@ public sealed class SocketConnectionTests : IAsyncLifetime
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
-    private readonly ReaderThreads _threads = new(2);
+    private readonly ReaderThreads _threads = new(2, mayPoll: true);
     private IConnectionListener _listener = null!;
     private SocketConnection _dialled = null!;
     private SocketConnection _accepted = null!;
@@ -51,6 +51,24 @@ public sealed class SocketConnectionTests : IAsyncLifetime
         }
 
         Assert.Equal(sent, await received.WaitAsync(Patience));
+    }
+
+    [Fact]
+    public async Task PollingThreadsPassEachMessageAndEndWithTheirConnection()
+    {
+        _accepted.UseThread(_threads);
+        for (var round = 0; round < 2_000; round++)
+        {
+            var (from, to) = round % 2 == 0 ? (_dialled, _accepted) : (_accepted, _dialled);
+            var received = ReadAsync(to.Input, 1);
+            await from.Output.WriteAsync(new[] { (byte)round });
+            Assert.Equal([(byte)round], await received.WaitAsync(Patience));
+        }
+
+        var end = _accepted.Input.ReadAsync().AsTask();
+        await _dialled.DisposeAsync();
+
+        Assert.True((await end.WaitAsync(Patience)).IsCompleted);
     }
 
     [Fact]

@@ -1,0 +1,107 @@
+using Mesh.Tests.Support;
+using Mesh.Transport;
+
+namespace Mesh.Tests.Transport;
+
+public sealed class BusyPollTests
+{
+    private const int Waits = 20_000;
+
+    private static readonly TimeSpan Idle = TimeSpan.FromMicroseconds(2); // a poll on a processor that nobody else wants
+    private static readonly TimeSpan Soon = TimeSpan.FromMicroseconds(30);
+    private static readonly TimeSpan TimeSlice = TimeSpan.FromMilliseconds(3);
+
+    private readonly BusyPoll _poll = new();
+
+    [Theory]
+    [InlineData(30, 0.99, 1)]
+    [InlineData(1_000, 0, 0.01)]
+    [InlineData(500_000, 0, 0.001)] // pings alone
+    public void AThreadPollsOnlyWhileMessagesFollowClosely(int meanMicroseconds, double leastShare, double mostShare)
+    {
+        var random = new Random(7);
+
+        var polled = PolledWaits(() => TimeSpan.FromMicroseconds(-meanMicroseconds * Math.Log(1 - random.NextDouble())), Idle);
+
+        Assert.InRange((double)polled / Waits, leastShare, mostShare);
+    }
+
+    [Theory]
+    [InlineData(2, 100)] // its budget
+    [InlineData(300, 5)] // a long wait
+    public void PollingEndsWhenNoBytesCome(int microsecondsEach, int polls) =>
+        Assert.Equal(polls, Enumerable.Range(1, 1_000).First(_ => !_poll.NotePolled(TimeSpan.FromMicroseconds(microsecondsEach), false)));
+
+    [Fact]
+    public void ShortWorkOfOtherThreadsIsNoReasonToStop() =>
+        Assert.Equal(Waits - 1, PolledWaits(() => TimeSpan.FromMicroseconds(600), TimeSpan.FromMicroseconds(100)));
+
+    [Fact]
+    public void OneLongWaitIsNoReasonToStop()
+    {
+        _poll.NoteBlocked(Soon);
+        _poll.NotePolled(TimeSlice, hasBytes: true);
+
+        Assert.True(_poll.IsWorthwhile);
+    }
+
+    [Fact]
+    public void BesideABusyProgramItHardlyTriesUntilTheProcessorIsFree()
+    {
+        Assert.InRange(PolledWaits(() => Soon, TimeSlice), 1, 3 + (Waits / 8_192));
+        Assert.InRange(PolledWaits(() => Soon, Idle), Waits - 8_192, Waits);
+    }
+
+    [Fact]
+    public void TwoThreadsOfANodePollAtMost()
+    {
+        var threads = new ReaderThreads(32, mayPoll: true);
+
+        Assert.Equal([true, true, false], [threads.TryBeginPolling(), threads.TryBeginPolling(), threads.TryBeginPolling()]);
+        threads.EndPolling();
+        Assert.True(threads.TryBeginPolling());
+        Assert.False(new ReaderThreads(32, mayPoll: false).TryBeginPolling());
+    }
+
+    [Theory]
+    [InlineData(2, 0b11UL, true)]
+    [InlineData(2, 0b1010_0000UL, true)] // pinned to two of its own
+    [InlineData(96, ulong.MaxValue, true)]
+    [InlineData(2, 0xFFUL, false)] // a quota of two among eight
+    [InlineData(1, 0b1UL, false)]
+    public void ItIsOnWithSeveralProcessorsAndNoQuota(int processors, ulong affinity, bool isOn) =>
+        Assert.Equal(isOn, BusyPollDefault.Of(processors, affinity));
+
+    [Theory]
+    [InlineData("auto", null)]
+    [InlineData("on", true)]
+    [InlineData("Off", false)]
+    public void TheSettingDecidesBeforeTheMachine(string setting, bool? isOn) =>
+        Assert.Equal(isOn, TestOptions.Of($"mesh.links.busy-poll = {setting}").Links.BusyPoll);
+
+    /// <summary>Counts the waits that begin with polling.</summary>
+    /// <param name="nextBytes">When the bytes of a wait come.</param>
+    /// <param name="eachPoll">How long it takes to yield and poll.</param>
+    private int PolledWaits(Func<TimeSpan> nextBytes, TimeSpan eachPoll)
+    {
+        var polled = 0;
+        for (var wait = 0; wait < Waits; wait++)
+        {
+            var left = nextBytes();
+            if (!_poll.IsWorthwhile)
+            {
+                _poll.NoteBlocked(left);
+                continue;
+            }
+
+            polled++;
+            do
+            {
+                left -= eachPoll;
+            }
+            while (_poll.NotePolled(eachPoll, hasBytes: left <= TimeSpan.Zero));
+        }
+
+        return polled;
+    }
+}

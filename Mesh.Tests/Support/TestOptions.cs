@@ -6,7 +6,11 @@ namespace Mesh.Tests.Support;
 /// <summary>The options of a node, from the shipped defaults and a test's settings.</summary>
 internal static class TestOptions
 {
-    public static MeshOptions Of(string hocon = "")
+    private static readonly Lazy<MeshOptions> Defaults = new(() => Read("")); // read once: thousands of tests and simulated nodes ask
+
+    public static MeshOptions Of(string hocon = "") => hocon is "" ? Defaults.Value : Read(hocon);
+
+    private static MeshOptions Read(string hocon)
     {
         var (options, faults) = MeshOptionsReader.Read(ConfigurationFactory.ParseString(
             $$"""

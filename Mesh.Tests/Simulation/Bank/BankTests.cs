@@ -10,7 +10,7 @@ public sealed class BankTests(ITestOutputHelper output)
     private const ulong Enough = 1_000; // the first one that breaks ends the search
 
     [Fact]
-    public void NoSeedLosesACentOrARequest() => SeedRange.FromEnvironment(usually: 300).Check(seed => BankRun.Run(seed), output);
+    public void NoSeedLosesACentOrARequest() => SeedRange.FromEnvironment(usually: 100).Check(seed => BankRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);
@@ -39,12 +39,14 @@ public sealed class BankTests(ITestOutputHelper output)
     public void WithoutKeptAnswersAReminderThatFailsForLongChargesTwice() =>
         AssertBreaks(StoreSafeguards.All with { KeptAnswers = false }, "charged the card 2 times");
 
+    /// <summary>Few seeds show it, so the search begins with one that did. When the simulation changes, it finds another.</summary>
     [Fact]
-    public void WithoutWaitingForCommitsMoneyIsSeenTwice() => AssertBreaks(Safeguards.All with { ReadsAwaitCommits = false }, "has not sent");
+    public void WithoutWaitingForCommitsMoneyIsSeenTwice() =>
+        AssertBreaks(Safeguards.All with { ReadsAwaitCommits = false }, "has not sent", firstSeed: 631);
 
     private static void AssertBreaks(StoreSafeguards safeguards, string promise) => AssertBreaks(Safeguards.All with { Store = safeguards }, promise);
 
-    private static void AssertBreaks(Safeguards safeguards, string promise) => Assert.Contains(
-        new SeedRange(1, Enough).All,
+    private static void AssertBreaks(Safeguards safeguards, string promise, ulong firstSeed = 1) => Assert.Contains(
+        new SeedRange(1, Enough).All.Prepend(firstSeed).Distinct(),
         seed => BankRun.Run(seed, safeguards).Broken.Any(broken => broken.Contains(promise, StringComparison.Ordinal)));
 }

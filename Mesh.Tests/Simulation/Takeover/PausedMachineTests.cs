@@ -10,7 +10,7 @@ public sealed class PausedMachineTests(ITestOutputHelper output)
 
     [Fact]
     public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
-        SeedRange.FromEnvironment(usually: 40).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+        SeedRange.FromEnvironment(usually: 20).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() =>

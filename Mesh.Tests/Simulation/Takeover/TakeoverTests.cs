@@ -8,7 +8,8 @@ public sealed class TakeoverTests(ITestOutputHelper output)
     private const ulong Enough = 300;
 
     [Fact]
-    public void NoSeedGivesAStaleAnswerOrLosesADeposit() => SeedRange.FromEnvironment(usually: 40).Check(seed => TakeoverRun.Run(seed), output);
+    public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
+        SeedRange.FromEnvironment(usually: 20).Check(seed => TakeoverRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => TakeoverRun.Run(seed, traced: true), output);

@@ -19,6 +19,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
     private readonly TemporaryFile _settings = new("mesh.drain.announce = 0ms");
     private readonly Stopwatch _watch = Stopwatch.StartNew();
     private readonly int[] _answers = new int[Callers];
+    private volatile bool _isStarting;
 
     public Task InitializeAsync() => Task.CompletedTask;
 
@@ -125,6 +126,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
     /// <summary>Starts those of these nodes that do not run, and completes when they are ready.</summary>
     private async Task StartAsync(params int[] nodes)
     {
+        _isStarting = true;
         await Eventually.Async(
             async () =>
             {
@@ -145,6 +147,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
             },
             () => string.Join('\n', nodes.Select(node => _nodes[node]?.Output)),
             Patience);
+        _isStarting = false;
     }
 
     private async Task RunsAsync(int node)
@@ -189,7 +192,14 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
             }
 
             Interlocked.Increment(ref _answers[caller]);
-            await Task.Delay(5, CancellationToken.None);
+
+            // While nodes start, the full load would take the processors from them. It is back within 5 ms of their being ready.
+            var pauses = 0;
+            do
+            {
+                await Task.Delay(5, CancellationToken.None);
+            }
+            while (_isStarting && ++pauses < 20);
         }
     }
 

@@ -1,10 +1,10 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.FailureDetection;
 using Mesh.Membership;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Hosting;
 
@@ -109,17 +109,7 @@ public sealed class ReadinessPolicyTests
     private static Readiness Judge(ImmutableArray<MeshMember> members, ImmutableArray<PeerState> peers, LeaseState lease) =>
         ReadinessPolicy.Judge(new MeshView(1, members[0], members, null, FrozenDictionary<string, ServiceView>.Empty), peers, lease);
 
-    private static MeshMember Voter(string name) => new(
-        name,
-        new UniqueAddress(new Address("akka.tcp", "mesh", name, 4053), 1),
-        MemberStatus.Up,
-        Reachable: true,
-        [],
-        [],
-        Weight: 1,
-        DataPort: 4054,
-        Voter: true,
-        "1.0.0");
+    private static MeshMember Voter(string name) => Members.Of(name) with { Voter = true };
 
     private static PeerState Peer(string name, Suspicion suspicion) => new(name, true, suspicion, 0, null, Long);
 }

@@ -1,9 +1,9 @@
 using System.Collections.Frozen;
-using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
@@ -128,17 +128,8 @@ public sealed class LeaseGrantorTests
         null,
         FrozenDictionary<string, ServiceView>.Empty);
 
-    internal static MeshMember Member(NodeIdentity node, MemberStatus status, bool reachable = true) => new(
-        node.Name,
-        new UniqueAddress(new Address("akka.tcp", "mesh", node.Name, 4053), node.Incarnation),
-        status,
-        reachable,
-        Roles: [],
-        Services: [],
-        Weight: 1,
-        DataPort: 4054,
-        Voter: true,
-        AppVersion: "1.0.0");
+    internal static MeshMember Member(NodeIdentity node, MemberStatus status, bool reachable = true) =>
+        Members.Of(node.Name, node.Incarnation, reachable) with { Status = status, Voter = true };
 
     private static TimeSpan At(double seconds) => TimeSpan.FromSeconds(seconds);
 }

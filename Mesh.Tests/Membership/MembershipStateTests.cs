@@ -1,6 +1,6 @@
-using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Membership;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
@@ -141,15 +141,5 @@ public sealed class MembershipStateTests
 
     private static MembershipState State() => MembershipState.Of(Member("self", 0).Node, Points);
 
-    private static MeshMember Member(string name, int incarnation) => new(
-        name,
-        new UniqueAddress(new Address("akka.tcp", "mesh", name, 4053), incarnation),
-        MemberStatus.Up,
-        Reachable: true,
-        Roles: [],
-        Services: ["s"],
-        Weight: 1,
-        DataPort: 4054,
-        Voter: true,
-        AppVersion: "1.0.0");
+    private static MeshMember Member(string name, int incarnation) => Members.Of(name, incarnation) with { Services = ["s"], Voter = true };
 }

@@ -1,16 +1,10 @@
-using System.Collections.Frozen;
 using Mesh.Contracts;
-using Mesh.FailureDetection;
-using Mesh.Membership;
-using Mesh.Routing;
 
 namespace Mesh.Tests.Routing;
 
 /// <summary>Which requests are retried, and what their callers get when this does not help.</summary>
 public sealed class RetryTests
 {
-    private const long Taken = 1_000;
-
     private static readonly AttemptReply Threw = AttemptReply.Failed(Reason.HandlerThrew, "the handler threw");
 
     private readonly RoutingRig _rig = new();
@@ -149,52 +143,6 @@ public sealed class RetryTests
         Assert.Single(_rig.Peers[1].Sent);
     }
 
-    [Fact]
-    public async Task ARequestThatTookTwoConnectionsIsSentToNoThird()
-    {
-        var sent = _rig.Send(idempotent: true, id: "poison");
-        _rig.Router.OnConnectionLost(_rig.Preferred[0], Taken, "reset");
-        _rig.Router.OnConnectionLost(_rig.Preferred[1], Taken, "reset");
-
-        var result = await sent;
-        Assert.Equal((Outcome.Unknown, Reason.ConnectionLost, 2), (result.Outcome, result.Reason, result.Attempts));
-        Assert.Contains("sent to no other node", result.Detail, StringComparison.Ordinal);
-        Assert.Empty(_rig.Preferred[2].Sent);
-
-        var again = await _rig.Send(idempotent: true, id: "poison");
-        Assert.Equal((Outcome.Rejected, Reason.Poisonous, 0), (again.Outcome, again.Reason, again.Attempts));
-        _ = _rig.Send(idempotent: true, id: "another");
-        Assert.Equal(1, _rig.Preferred[0].InFlight);
-    }
-
-    [Fact]
-    public async Task TheCallersOwnTriesCountToo()
-    {
-        for (var i = 0; i < 2; i++)
-        {
-            var sent = _rig.Send(id: "poison");
-            _rig.Preferred[i].IsSuspect = true;
-            _rig.Router.OnConnectionLost(_rig.Preferred[i], Taken, "reset");
-            Assert.Equal(Outcome.Unknown, (await sent).Outcome);
-        }
-
-        Assert.Equal(Reason.Poisonous, (await _rig.Send(id: "poison")).Reason);
-        _rig.Clock.Advance(TimeSpan.FromSeconds(60));
-        Assert.False(_rig.Send(id: "poison").IsCompleted);
-    }
-
-    [Fact]
-    public async Task ARequestThatNeverReachedALostConnectionIsNoPoison()
-    {
-        _rig.Preferred[0].OutboxEnd = _rig.Preferred[1].OutboxEnd = Taken + 1;
-        var sent = _rig.Send(id: "fine");
-        _rig.Router.OnConnectionLost(_rig.Preferred[0], Taken, "reset");
-        _rig.Router.OnConnectionLost(_rig.Preferred[1], Taken, "reset");
-        _rig.Reply(_rig.Preferred[2], AttemptReply.Replied(default));
-
-        Assert.Equal((Outcome.Replied, 3), ((await sent).Outcome, (await sent).Attempts));
-    }
-
     [Theory]
     [InlineData("")]
     [InlineData("a b")]
@@ -227,8 +175,7 @@ public sealed class RetryTests
                 await cancellation.CancelAsync();
                 break;
             default:
-                _rig.Preferred[0].IsSuspect = true;
-                _rig.Router.RerouteFrom(_rig.Preferred[0]);
+                _rig.Suspect(_rig.Preferred[0]);
                 break;
         }
 
@@ -240,92 +187,10 @@ public sealed class RetryTests
     public void AnAnswerOrALostConnectionCancelsNothing()
     {
         _ = _rig.Send(idempotent: true);
-        _rig.Router.OnConnectionLost(_rig.Preferred[0], Taken, "reset");
+        _rig.Router.OnConnectionLost(_rig.Preferred[0], RoutingRig.Taken, "reset");
         _rig.Reply(_rig.Preferred[1], AttemptReply.Replied(default));
 
         Assert.All(_rig.Peers, peer => Assert.Empty(peer.Cancelled));
-    }
-
-    /// <summary>
-    /// A node that ends because of a request is silent first. Its connection is lost only when the process has ended.
-    /// </summary>
-    [Fact]
-    public async Task ARequestThatLostOneConnectionDoesNotLeaveASuspect()
-    {
-        var sent = _rig.Send(idempotent: true, id: "once");
-        _rig.Router.OnConnectionLost(_rig.Preferred[0], Taken, "reset");
-        Suspect(_rig.Preferred[1]);
-        Assert.Empty(_rig.Preferred[2].Sent);
-
-        _rig.Router.OnConnectionLost(_rig.Preferred[1], Taken, "reset");
-        Assert.Equal(Outcome.Unknown, (await sent).Outcome);
-        Assert.Empty(_rig.Preferred[2].Sent);
-    }
-
-    [Fact]
-    public async Task ASuspectThatWasLeftAndThenLostCountsAsALoss()
-    {
-        var sent = _rig.Send(idempotent: true, id: "once");
-        Suspect(_rig.Preferred[0]);
-        Assert.Single(_rig.Preferred[1].Sent);
-
-        _rig.Preferred[0].Cause = SuspicionCause.ConnectionLost;
-        Suspect(_rig.Preferred[1]);
-        Assert.Empty(_rig.Preferred[2].Sent);
-
-        _rig.Router.OnConnectionLost(_rig.Preferred[1], Taken, "reset");
-        Assert.Equal(Outcome.Unknown, (await sent).Outcome);
-        Assert.Equal(Reason.Poisonous, (await _rig.Send(idempotent: true, id: "once")).Reason);
-        Assert.Empty(_rig.Preferred[2].Sent);
-    }
-
-    /// <summary>The caller tries again, after the first attempt ended in another way than by a second lost connection.</summary>
-    [Fact]
-    public async Task WhatARequestLostBeforeCountsForTheNextOfItsId()
-    {
-        var first = _rig.Send(idempotent: true, id: "again");
-        _rig.Preferred[0].IsSuspect = true;
-        _rig.Router.OnConnectionLost(_rig.Preferred[0], Taken, "reset");
-        _rig.Reply(_rig.Preferred[1], AttemptReply.Rejected(Reason.Overloaded, "full"));
-        Assert.Equal(Outcome.Unknown, (await first).Outcome);
-
-        var second = _rig.Send(idempotent: true, id: "again");
-        _rig.Router.OnConnectionLost(_rig.Preferred[1], Taken, "reset");
-        Assert.Equal(Outcome.Unknown, (await second).Outcome);
-        Assert.Empty(_rig.Preferred[2].Sent);
-    }
-
-    [Fact]
-    public void ASuspectThatLeftTheRingIsLeftToo()
-    {
-        var gone = new FakePeer("gone");
-        var routes = RoutingRig.RoutesOver([gone, .. _rig.Peers], _rig.Routes.Definition);
-        _rig.Router.Routes = new RouteTable(
-            new Dictionary<string, ServiceRoutes> { ["s"] = routes }.ToFrozenDictionary(), IsInCluster: true);
-        var key = Enumerable.Range(0, 1_000).Select(i => $"k-{i}").First(key => routes.Peers[routes.Ring.OwnerAt(Ring.PositionOf(key))] == gone);
-        _ = _rig.Router.SendAsync("s", key, default, new() { Idempotent = true }, CancellationToken.None).AsTask();
-        Assert.Single(gone.Sent);
-
-        _rig.TakeRoutes();
-        Suspect(gone);
-
-        Assert.Single(_rig.Peers, peer => peer.Sent.Length == 1);
-    }
-
-    [Fact]
-    public void FrozenNodesAreLeftOneAfterTheOther()
-    {
-        _ = _rig.Send(idempotent: true);
-        Suspect(_rig.Preferred[0]);
-        Suspect(_rig.Preferred[1]);
-
-        Assert.Single(_rig.Preferred[2].Sent);
-    }
-
-    private void Suspect(FakePeer peer)
-    {
-        peer.IsSuspect = true;
-        _rig.Router.RerouteFrom(peer);
     }
 
     private static Mesh.Transport.SendResult SendResult(bool full) =>

@@ -1,6 +1,4 @@
 using System.Collections.Frozen;
-using Akka.Actor;
-using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
@@ -16,19 +14,13 @@ internal sealed class RoutingRig
 {
     public const string Key = "a key";
 
+    /// <summary>How much of its outbox a connection had taken when it was lost.</summary>
+    public const long Taken = 1_000;
+
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(1);
 
-    private static MeshMember Member(params string[] prefixes) => new(
-        "node1",
-        new UniqueAddress(new Address("akka.tcp", "mesh", "node1", 4053), 1),
-        MemberStatus.Up,
-        Reachable: true,
-        [.. prefixes.Select(prefix => prefix + "s")],
-        ["s"],
-        Weight: 1,
-        DataPort: 4054,
-        Voter: true,
-        "1.0.0");
+    private static MeshMember Member(params string[] prefixes) =>
+        Members.Of("node1") with { Roles = [.. prefixes.Select(prefix => prefix + "s")], Services = ["s"], Voter = true };
 
     public RoutingRig(
         int peers = 3, string hocon = "", bool keyed = false, bool strict = false, bool durable = false)
@@ -88,6 +80,13 @@ internal sealed class RoutingRig
         .AsTask();
 
     public void Reply(FakePeer peer, in AttemptReply answer) => Router.Reply(peer.LastId, answer);
+
+    /// <summary>Makes a peer suspect, and tells the router.</summary>
+    public void Suspect(FakePeer peer)
+    {
+        peer.IsSuspect = true;
+        Router.RerouteFrom(peer);
+    }
 
     /// <summary>Moves the clock, and lets the router check its requests.</summary>
     public void Pass(int milliseconds)

@@ -7,8 +7,6 @@ namespace Mesh.Tests.Routing;
 /// <summary>Requests under strict affinity: the owner answers them, or they wait here for it.</summary>
 public sealed class StrictRoutingTests
 {
-    private const long Taken = 1_000;
-
     private readonly RoutingRig _rig = new(keyed: true, strict: true);
 
     private FakePeer Owner => _rig.Preferred[0];
@@ -89,7 +87,7 @@ public sealed class StrictRoutingTests
         var once = _rig.Send();
         var twice = _rig.Send(idempotent: true);
         Owner.IsSuspect = true;
-        _rig.Router.OnConnectionLost(Owner, Taken, "reset");
+        _rig.Router.OnConnectionLost(Owner, RoutingRig.Taken, "reset");
         Assert.Equal((Outcome.Unknown, Reason.ConnectionLost, 1), EndOf(await once));
 
         Owner.IsSuspect = false;
@@ -107,7 +105,7 @@ public sealed class StrictRoutingTests
     {
         var sent = _rig.Send(idempotent: true);
         Owner.IsSuspect = true;
-        _rig.Router.OnConnectionLost(Owner, Taken, "reset");
+        _rig.Router.OnConnectionLost(Owner, RoutingRig.Taken, "reset");
         _rig.PassDeadline();
 
         Assert.Equal((Outcome.Unknown, Reason.DeadlineExceeded, 1), EndOf(await sent));

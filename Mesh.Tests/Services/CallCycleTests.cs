@@ -1,12 +1,10 @@
 using System.Text;
 using Akka.Actor;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging.Abstractions;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
@@ -14,30 +12,24 @@ namespace Mesh.Tests.Services;
 /// Calls of keyed actors that wait for each other. A request lists the services and keys to call, each from the one before and
 /// awaited there, unless it says <c>leave</c>.
 /// </summary>
-public sealed class CallCycleTests : ActorTest
+public sealed class CallCycleTests : KeyedActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly ReplyCollector _answers = new();
-    private readonly FakeTimeProvider _clock = new();
-    private readonly RunningRequests _running;
     private readonly Dictionary<string, ServiceHost> _hosts = [];
     private ulong _id;
 
     public CallCycleTests()
     {
-        _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
         foreach (var service in new[] { "cart", "stock" })
         {
-            var host = new KeyedHost(DefinitionOf(service), maxPayloadBytes: 1_000, _clock, _running);
-            var keys = new ActorKeys(Props.Create(() => new Key(this)));
-            Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-            WaitUntil(() => host.Owner is not null);
+            var host = new KeyedHost(DefinitionOf(service), maxPayloadBytes: 1_000, Clock, Running);
+            Start(host, Props.Create(() => new Key(this)));
             _hosts[service] = host;
         }
 
         _hosts["prices"] = new HandlerHost(
-            DefinitionOf("prices"), new Handler(this), maxPayloadBytes: 1_000, _clock, NullLogger.Instance, _running);
+            DefinitionOf("prices"), new Handler(this), maxPayloadBytes: 1_000, Clock, NullLogger.Instance, Running);
     }
 
     [Theory]
@@ -64,7 +56,7 @@ public sealed class CallCycleTests : ActorTest
     [Fact]
     public async Task ACallThatItsActorDoesNotWaitForRunsAfterwards()
     {
-        Assert.Equal("left", Text(await _answers.AnswerTo(Send("cart/a leave cart/a"))));
+        Assert.Equal("left", Text(await Answers.AnswerTo(Send("cart/a leave cart/a"))));
         Assert.Equal("end", Text(await AnswerTo(_id)));
     }
 
@@ -72,43 +64,36 @@ public sealed class CallCycleTests : ActorTest
     public async Task ACallOfAnotherOriginWaitsForItsTurn()
     {
         var first = Send("cart/a wait");
-        await Eventually.Async(() => _running.Count == 1, () => "it does not wait", Patience);
+        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", Patience);
         var second = Send("stock/b cart/a");
         await Eventually.Async(() => _hosts["cart"].Pending == 2, () => "the second does not wait", Patience);
         for (var i = 0; i < 4; i++)
         {
-            _hosts["cart"].Sweep(_clock.Monotonic());
+            _hosts["cart"].Sweep(Clock.Monotonic());
         }
 
-        Assert.False(_answers.IsAnswered(second));
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(Answers.IsAnswered(second));
+        Clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal("end", Text(await AnswerTo(first)));
         Assert.Equal("end", Text(await AnswerTo(second)));
     }
 
     private static string Text(AttemptReply answer) => Encoding.UTF8.GetString(answer.Payload.Span);
 
-    private static ServiceDefinition DefinitionOf(string service) => TestOptions.Of().ServiceDefaults with
-    {
-        Name = service,
-        Affinity = Affinity.Preferred,
-        PassivateAfter = TimeSpan.FromHours(1),
-    };
-
     /// <summary>Looks for waiting requests until this one is answered, at one moment.</summary>
     private async Task<AttemptReply> AnswerTo(ulong id)
     {
-        while (!_answers.IsAnswered(id))
+        while (!Answers.IsAnswered(id))
         {
             foreach (var host in _hosts.Values)
             {
-                host.Sweep(_clock.Monotonic());
+                host.Sweep(Clock.Monotonic());
             }
 
             await Task.Delay(1);
         }
 
-        return await _answers.AnswerTo(id);
+        return await Answers.AnswerTo(id);
     }
 
     private ulong Send(string calls)
@@ -117,7 +102,7 @@ public sealed class CallCycleTests : ActorTest
         var (service, key) = first.Split('/') is [var name, var of] ? (name, of) : throw new ArgumentException(first);
         var id = Interlocked.Increment(ref _id);
         _hosts[service].Accept(
-            new IncomingRequest(id, _answers, service, key, Encoding.UTF8.GetBytes(rest), _clock.Monotonic() + TimeSpan.FromSeconds(5))
+            new IncomingRequest(id, Answers, service, key, Encoding.UTF8.GetBytes(rest), Clock.Monotonic() + TimeSpan.FromSeconds(5))
             {
                 Chain = CallChain.Current,
             });
@@ -135,12 +120,12 @@ public sealed class CallCycleTests : ActorTest
 
         if (calls == "wait")
         {
-            await Task.Delay(TimeSpan.FromSeconds(1), _clock);
+            await Task.Delay(TimeSpan.FromSeconds(1), Clock);
         }
         else if (calls.Length > 0)
         {
             await Task.Yield(); // what the handler sends later belongs to its call, too
-            var answer = await _answers.AnswerTo(Send(calls));
+            var answer = await Answers.AnswerTo(Send(calls));
             return Reply.With(
                 answer.Outcome == Outcome.Replied ? answer.Payload : Encoding.UTF8.GetBytes($"{answer.Reason}: {answer.Detail}"));
         }

@@ -6,7 +6,6 @@ namespace Mesh.Tests.Services;
 public sealed class DirectExecutorTests()
     : ActorTest($"{DirectExecutorConfigurator.Dispatcher}.executor = \"Mesh.Services.DirectExecutorConfigurator, Mesh.Actors\"")
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly AsyncLocal<string?> Ambient = new();
 
     [Fact]

@@ -5,18 +5,14 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Tests.Support;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
 /// <summary>Cancelling a request of a keyed actor affects no other request: the actor and its state stay.</summary>
-public sealed class KeyedCancellationTests : ActorTest
+public sealed class KeyedCancellationTests : KeyedActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly ReplyCollector _answers = new();
-    private readonly FakeTimeProvider _clock = new();
-    private readonly RunningRequests _running;
     private readonly KeyedHost _host;
     private readonly ServiceHosts _hosts;
     private readonly Gate _gate = new();
@@ -24,16 +20,9 @@ public sealed class KeyedCancellationTests : ActorTest
 
     public KeyedCancellationTests()
     {
-        _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
-        _host = new KeyedHost(
-            TestOptions.Of().ServiceDefaults with { Name = "s", Affinity = Affinity.Preferred, PassivateAfter = TimeSpan.FromHours(1) },
-            maxPayloadBytes: 1_000,
-            _clock,
-            _running);
-        _hosts = new ServiceHosts([_host], _running, new Deduplicator(_clock, new DedupOptions(TimeSpan.FromMinutes(1), 1 << 20), _running));
-        var keys = new ActorKeys(Props.Create(() => new Counter(_gate)));
-        Sys.ActorOf(Props.Create(() => new KeyedServiceActor(_host, keys)));
-        WaitUntil(() => _host.Owner is not null);
+        _host = new KeyedHost(DefinitionOf("s"), maxPayloadBytes: 1_000, Clock, Running);
+        _hosts = new ServiceHosts([_host], Running, new Deduplicator(Clock, new DedupOptions(TimeSpan.FromMinutes(1), 1 << 20), Running));
+        Start(_host, Props.Create(() => new Counter(_gate)));
     }
 
     [Theory]
@@ -44,10 +33,10 @@ public sealed class KeyedCancellationTests : ActorTest
     {
         await CountAsync(1);
         var id = await BeginAsync(how, seconds: 1);
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        _hosts.Sweep(_clock.Monotonic());
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        _hosts.Sweep(Clock.Monotonic());
 
-        Assert.Equal(told, (await _answers.AnswerTo(id)).Reason);
+        Assert.Equal(told, (await Answers.AnswerTo(id)).Reason);
         await CountAsync(2);
     }
 
@@ -59,9 +48,9 @@ public sealed class KeyedCancellationTests : ActorTest
     {
         await CountAsync(1);
         var id = await BeginAsync(how);
-        _hosts.Cancel(_answers, id);
+        _hosts.Cancel(Answers, id);
 
-        await _answers.AnswerTo(id);
+        await Answers.AnswerTo(id);
         await CountAsync(2);
     }
 
@@ -69,9 +58,9 @@ public sealed class KeyedCancellationTests : ActorTest
     public async Task SoDoesOneThatGoesBeforeTheHandlersFirstAwait()
     {
         await CountAsync(1);
-        _gate.OnBegin = () => _hosts.Cancel(_answers, _id);
+        _gate.OnBegin = () => _hosts.Cancel(Answers, _id);
 
-        Assert.Equal(Reason.Cancelled, (await _answers.AnswerTo(await BeginAsync("wait"))).Reason);
+        Assert.Equal(Reason.Cancelled, (await Answers.AnswerTo(await BeginAsync("wait"))).Reason);
         await CountAsync(2);
     }
 
@@ -81,12 +70,12 @@ public sealed class KeyedCancellationTests : ActorTest
         await CountAsync(1);
         var first = await BeginAsync("wait", requestId: "an id");
         var second = Send("wait", requestId: "an id");
-        _hosts.Cancel(_answers, first);
-        Assert.Equal(1, _running.Count);
-        Assert.False(_answers.IsAnswered(second));
-        _hosts.Cancel(_answers, second);
+        _hosts.Cancel(Answers, first);
+        Assert.Equal(1, Running.Count);
+        Assert.False(Answers.IsAnswered(second));
+        _hosts.Cancel(Answers, second);
 
-        Assert.Equal(Reason.Cancelled, (await _answers.AnswerTo(second)).Reason);
+        Assert.Equal(Reason.Cancelled, (await Answers.AnswerTo(second)).Reason);
         await CountAsync(2);
     }
 
@@ -97,7 +86,7 @@ public sealed class KeyedCancellationTests : ActorTest
         var id = await BeginAsync("wait, and throw another");
         _gate.Fail();
 
-        Assert.Equal(Reason.HandlerThrew, (await _answers.AnswerTo(id)).Reason);
+        Assert.Equal(Reason.HandlerThrew, (await Answers.AnswerTo(id)).Reason);
         await CountAsync(1);
     }
 
@@ -108,12 +97,12 @@ public sealed class KeyedCancellationTests : ActorTest
         var id = await BeginAsync("count");
         var drained = _host.DrainAsync(CancellationToken.None);
 
-        Assert.Equal(Reason.Draining, (await _answers.AnswerTo(id)).Reason);
+        Assert.Equal(Reason.Draining, (await Answers.AnswerTo(id)).Reason);
         await drained.WaitAsync(Patience);
     }
 
     private async Task CountAsync(byte count) =>
-        Assert.Equal(count, (await _answers.AnswerTo(Send("count"))).Payload.Span[0]);
+        Assert.Equal(count, (await Answers.AnswerTo(Send("count"))).Payload.Span[0]);
 
     /// <summary>Completes when the actor runs the request, and it can be cancelled.</summary>
     private async Task<ulong> BeginAsync(string what, int seconds = 9, string? requestId = null)
@@ -121,7 +110,7 @@ public sealed class KeyedCancellationTests : ActorTest
         var began = _gate.Began;
         var id = Send(what, seconds, requestId);
         await Eventually.Async(
-            () => _gate.Began > began && (_running.Count == 1 || _gate.ActivationWaits || _answers.IsAnswered(id)),
+            () => _gate.Began > began && (Running.Count == 1 || _gate.ActivationWaits || Answers.IsAnswered(id)),
             () => "it did not begin",
             Patience);
         return id;
@@ -131,7 +120,7 @@ public sealed class KeyedCancellationTests : ActorTest
     {
         var id = ++_id;
         _hosts.Accept(new IncomingRequest(
-            id, _answers, "s", "key", Encoding.UTF8.GetBytes(what), _clock.Monotonic() + TimeSpan.FromSeconds(seconds))
+            id, Answers, "s", "key", Encoding.UTF8.GetBytes(what), Clock.Monotonic() + TimeSpan.FromSeconds(seconds))
         { RequestId = requestId });
         return id;
     }

@@ -7,8 +7,6 @@ namespace Mesh.Tests.Services;
 
 public sealed class KeyedMessageQueueTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public void ItIsAQueue() => Gen.Bool.Array[0, 300].Seeded().Sample(steps =>
     {

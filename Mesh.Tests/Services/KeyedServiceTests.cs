@@ -1,22 +1,15 @@
 using Akka.Actor;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Tests.Support;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
-public sealed class KeyedServiceTests : ActorTest
+public sealed class KeyedServiceTests : KeyedActorTest
 {
-    private readonly ReplyCollector _answers = new();
-    private readonly FakeTimeProvider _clock = new();
-    private readonly RunningRequests _running;
     private readonly List<string> _made = [];
     private ulong _id;
-
-    public KeyedServiceTests() => _running = new RunningRequests(_clock, TimeSpan.FromSeconds(30));
 
     [Fact]
     public async Task EachKeyHasOneActorThatKeepsItsState()
@@ -66,7 +59,7 @@ public sealed class KeyedServiceTests : ActorTest
         await Ask(host, "a", "count");
         await IdleAsync(host);
 
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        Clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", TimeSpan.FromSeconds(20));
 
         Assert.Equal(1, (await Ask(host, "a", "count")).Payload.Span[0]);
@@ -93,7 +86,7 @@ public sealed class KeyedServiceTests : ActorTest
 
         state.IsEmpty = true;
         await IdleAsync(host);
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        Clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", TimeSpan.FromSeconds(20));
         Assert.Equal(Outcome.Replied, (await Ask(host, "c", "count")).Outcome);
     }
@@ -107,7 +100,7 @@ public sealed class KeyedServiceTests : ActorTest
         {
             await Ask(host, key, "count");
             await IdleAsync(host);
-            _clock.Advance(TimeSpan.FromSeconds(1));
+            Clock.Advance(TimeSpan.FromSeconds(1));
         }
 
         host.Activations["content"].Handler = new StubKey(host.Activations["content"].Handler, new StubState { IsEmpty = false });
@@ -117,7 +110,7 @@ public sealed class KeyedServiceTests : ActorTest
         Assert.Equal(Reason.Overloaded, (await Ask(host, "one more", "count")).Reason);
 
         await IdleAsync(host);
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        Clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal(Outcome.Replied, (await Ask(host, "one more", "count")).Outcome);
         Assert.Equal(["content", "next", "one more"], host.Activations.Keys.Order(StringComparer.Ordinal));
     }
@@ -132,14 +125,14 @@ public sealed class KeyedServiceTests : ActorTest
             var random = new Random(caller);
             while (_made.Count < 300 || Volatile.Read(ref requests) < 3_000)
             {
-                _clock.Advance(TimeSpan.FromMilliseconds(5));
+                Clock.Advance(TimeSpan.FromMilliseconds(5));
                 Interlocked.Increment(ref requests);
                 var answer = await Ask(host, $"key-{random.Next(20)}", "count", seconds: 900);
                 Assert.Equal(Outcome.Replied, answer.Outcome);
             }
         })));
 
-        Assert.Equal(0, _answers.AnsweredTwice);
+        Assert.Equal(0, Answers.AnsweredTwice);
     }
 
     [Fact]
@@ -148,17 +141,17 @@ public sealed class KeyedServiceTests : ActorTest
         var host = Start();
         var gate = Send(host, "a", "wait for the clock");
         var ids = Enumerable.Range(0, 20).Select(i => Send(host, "a", i == 5 ? "stop" : "count")).ToArray();
-        await Eventually.Async(() => _running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
+        Clock.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(Outcome.Replied, (await _answers.AnswerTo(gate)).Outcome);
+        Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(gate)).Outcome);
         foreach (var id in ids)
         {
-            Assert.Equal(Outcome.Replied, (await _answers.AnswerTo(id)).Outcome);
+            Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(id)).Outcome);
         }
 
         Assert.Equal(2, _made.Count);
-        Assert.Equal(0, _answers.AnsweredTwice);
+        Assert.Equal(0, Answers.AnsweredTwice);
     }
 
     [Fact]
@@ -186,7 +179,7 @@ public sealed class KeyedServiceTests : ActorTest
     {
         var host = Start(mailboxLimit: 3);
         var running = Enumerable.Range(0, 4).Select(_ => Send(host, "a", "wait for the clock")).ToArray();
-        Assert.Equal(Reason.Overloaded, (await _answers.AnswerTo(running[3])).Reason);
+        Assert.Equal(Reason.Overloaded, (await Answers.AnswerTo(running[3])).Reason);
         Assert.Equal(Outcome.Replied, (await Ask(host, "b", "count")).Outcome);
 
         await FreeAsync(running[..3]);
@@ -210,10 +203,10 @@ public sealed class KeyedServiceTests : ActorTest
         var host = Start();
         Send(host, "a", "wait for the clock");
         var expiring = Send(host, "a", "count", seconds: 1);
-        await Eventually.Async(() => _running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
+        Clock.Advance(TimeSpan.FromSeconds(1));
 
-        Assert.Equal(Reason.Expired, (await _answers.AnswerTo(expiring)).Reason);
+        Assert.Equal(Reason.Expired, (await Answers.AnswerTo(expiring)).Reason);
     }
 
     [Fact]
@@ -234,9 +227,9 @@ public sealed class KeyedServiceTests : ActorTest
     public async Task AKeyIsWanted()
     {
         var id = ++_id;
-        Start().Accept(new IncomingRequest(id, _answers, "s", null, default, TimeSpan.MaxValue));
+        Start().Accept(new IncomingRequest(id, Answers, "s", null, default, TimeSpan.MaxValue));
 
-        Assert.Equal(Reason.KeyRequired, (await _answers.AnswerTo(id)).Reason);
+        Assert.Equal(Reason.KeyRequired, (await Answers.AnswerTo(id)).Reason);
     }
 
     private static Task IdleAsync(KeyedHost host) =>
@@ -246,16 +239,16 @@ public sealed class KeyedServiceTests : ActorTest
     {
         foreach (var id in running)
         {
-            while (!_answers.IsAnswered(id))
+            while (!Answers.IsAnswered(id))
             {
-                _clock.Advance(TimeSpan.FromSeconds(1));
+                Clock.Advance(TimeSpan.FromSeconds(1));
                 await Task.Yield();
             }
         }
     }
 
     private Task<Mesh.Contracts.AttemptReply> Ask(KeyedHost host, string key, string what, int seconds = 9) =>
-        _answers.AnswerTo(Send(host, key, what, seconds));
+        Answers.AnswerTo(Send(host, key, what, seconds));
 
     private ulong Send(KeyedHost host, string key, string what, int seconds = 900)
     {
@@ -266,25 +259,23 @@ public sealed class KeyedServiceTests : ActorTest
 
     private IncomingRequest NewRequest(string key, string what, int seconds = 900) => new(
         Interlocked.Increment(ref _id),
-        _answers,
+        Answers,
         "s",
         key,
         System.Text.Encoding.UTF8.GetBytes(what),
-        _clock.Monotonic() + TimeSpan.FromSeconds(seconds));
+        Clock.Monotonic() + TimeSpan.FromSeconds(seconds));
 
     private KeyedHost NewHost(int queueLimit = 5_000, int mailboxLimit = 1_000, TimeSpan? passivateAfter = null, int? keyLimit = null) => new(
-        TestOptions.Of().ServiceDefaults with
+        DefinitionOf("s") with
         {
-            Name = "s",
-            Affinity = Affinity.Preferred,
             QueueLimit = queueLimit,
             MailboxLimit = mailboxLimit,
             KeyLimit = keyLimit,
             PassivateAfter = passivateAfter ?? TimeSpan.FromHours(1),
         },
         maxPayloadBytes: 1_000,
-        _clock,
-        _running);
+        Clock,
+        Running);
 
     private KeyedHost Start(int queueLimit = 5_000, int mailboxLimit = 1_000, TimeSpan? passivateAfter = null)
     {
@@ -293,64 +284,13 @@ public sealed class KeyedServiceTests : ActorTest
         return host;
     }
 
-    private IActorRef Start(KeyedHost host)
-    {
-        var keys = new ActorKeys(Props.Create(() => new Key(_clock, Made)));
-        var owner = Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-        WaitUntil(() => host.Owner is not null);
-        return owner;
-    }
+    private IActorRef Start(KeyedHost host) => Start(host, Props.Create(() => new ObedientActor(Clock, Made)));
 
     private void Made(string key)
     {
         lock (_made)
         {
             _made.Add(key);
-        }
-    }
-
-    private sealed class Key : KeyedActor
-    {
-        private readonly TimeProvider _clock;
-        private byte _count;
-
-        public Key(TimeProvider clock, Action<string> made)
-        {
-            _clock = clock;
-            made(Self.Path.Name);
-            if (Self.Path.Name == "unmakeable")
-            {
-                throw new InvalidOperationException("It cannot be made.");
-            }
-        }
-
-        protected override async ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
-        {
-            switch (System.Text.Encoding.UTF8.GetString(request.Payload.Span))
-            {
-                case "throw":
-                    throw new InvalidOperationException("as asked");
-                case "throw later":
-                    await Task.Yield();
-                    throw new InvalidOperationException("as asked");
-                case "refuse":
-                    throw MeshException.Refused("too-many", "No.");
-                case "refuse later":
-                    await Task.Yield();
-                    throw MeshException.Refused("too-many", "No.");
-                case "stop":
-                    Context.Stop(Self);
-                    break;
-                case "stop and wait":
-                    Context.Stop(Self);
-                    await Task.Delay(Timeout.Infinite, cancellation);
-                    break;
-                case "wait for the clock":
-                    await Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellation);
-                    break;
-            }
-
-            return Reply.With(new[] { ++_count });
         }
     }
 }

@@ -1,22 +1,18 @@
 using Akka.Actor;
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Services;
 
-public sealed class KeyedTimerTests : ActorTest
+public sealed class KeyedTimerTests : KeyedActorTest
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
-    private readonly FakeTimeProvider _clock = new();
     private readonly ListLogger _log = new();
-    private readonly ReplyCollector _answers = new();
 
     [Theory]
     [InlineData("keep", "An actor of 's' stopped (Idle) with 1 timers, which will not fire")]
@@ -24,30 +20,21 @@ public sealed class KeyedTimerTests : ActorTest
     public async Task AnIdleActorThatStopsWithATimerSaysSo(string key, string? told)
     {
         var host = new KeyedHost(
-            TestOptions.Of().ServiceDefaults with
-            {
-                Name = "s",
-                Affinity = Affinity.Preferred,
-                PassivateAfter = TimeSpan.FromMilliseconds(40),
-            },
-            maxPayloadBytes: 1_000,
-            _clock,
-            new RunningRequests(_clock, TimeSpan.FromSeconds(30)))
+            DefinitionOf("s") with { PassivateAfter = TimeSpan.FromMilliseconds(40) }, maxPayloadBytes: 1_000, Clock, Running)
         {
-            Log = new ThrottledLog(_log, _clock),
+            Log = new ThrottledLog(_log, Clock),
         };
-        var keys = new ActorKeys(Props.Create<Reminder>());
-        Sys.ActorOf(Props.Create(() => new KeyedServiceActor(host, keys)));
-        WaitUntil(() => host.Owner is not null);
+        Start(host, Props.Create<Reminder>());
 
-        host.Accept(new IncomingRequest(1, _answers, "s", key, default, _clock.Monotonic() + TimeSpan.FromHours(1)));
-        Assert.Equal(Outcome.Replied, (await _answers.AnswerTo(1)).Outcome);
+        host.Accept(new IncomingRequest(1, Answers, "s", key, default, Clock.Monotonic() + TimeSpan.FromHours(1)));
+        Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(1)).Outcome);
         await Eventually.Async(() => host.Active == 0, () => "the request still runs", Patience); // it is answered first
-        _clock.Advance(TimeSpan.FromSeconds(1));
+        Clock.Advance(TimeSpan.FromSeconds(1));
         await Eventually.Async(() => host.Activations.IsEmpty, () => "still active", Patience);
 
-        host.Accept(new IncomingRequest(2, _answers, "s", key, default, _clock.Monotonic() + TimeSpan.FromHours(1))); // waits until the first actor has stopped
-        Assert.Equal(Outcome.Replied, (await _answers.AnswerTo(2)).Outcome);
+        // This one waits until the first actor has stopped.
+        host.Accept(new IncomingRequest(2, Answers, "s", key, default, Clock.Monotonic() + TimeSpan.FromHours(1)));
+        Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(2)).Outcome);
         Assert.Equal(told, _log.All.FirstOrDefault());
     }
 

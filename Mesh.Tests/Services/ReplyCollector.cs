@@ -6,8 +6,6 @@ namespace Mesh.Tests.Services;
 /// <summary>Collects answers, and lets tests wait for them.</summary>
 internal sealed class ReplyCollector : IReplySink
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly ConcurrentDictionary<ulong, TaskCompletionSource<AttemptReply>> _answers = new();
     private int _twice;
 

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using System.Text;
 using Akka.Actor;
-using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
@@ -137,17 +136,7 @@ internal sealed class StrictRig
     public Task UntilAsync(Func<bool> condition, string otherwise) =>
         Eventually.Async(condition, () => $"{otherwise}; {string.Join(", ", Did)}", TimeSpan.FromSeconds(20));
 
-    private static MeshMember Member(string name, int incarnation) => new(
-        name,
-        new UniqueAddress(new Address("akka.tcp", "mesh", name, 4053), incarnation),
-        MemberStatus.Up,
-        Reachable: true,
-        Roles: [],
-        Services: ["s"],
-        Weight: 1,
-        DataPort: 4054,
-        Voter: true,
-        "1.0.0");
+    private static MeshMember Member(string name, int incarnation) => Members.Of(name, incarnation) with { Services = ["s"], Voter = true };
 
     private sealed class Keys(StrictRig rig) : ActorKeys(Props.Create(() => new SavingActor(rig)))
     {

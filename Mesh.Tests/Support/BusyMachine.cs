@@ -3,6 +3,9 @@ namespace Mesh.Tests.Support;
 /// <summary>Settings for real nodes of tests, which share few processors with many others, and compile their code as they go.</summary>
 internal static class BusyMachine
 {
+    /// <summary>How long a test waits for what must happen, unless it has a limit of its own.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
+
     /// <summary>
     /// Longer limits for requests, connections and probes; a test of such a limit sets its own. No slow start: a node that took over 10 s
     /// to join would not get all of its keys.

@@ -7,8 +7,6 @@ namespace Mesh.Tests.Support;
 /// <summary>A client of <c>/v1/events</c>, which reads the stream as browsers do.</summary>
 internal sealed class EventStream : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly HttpResponseMessage _response;
     private readonly IAsyncEnumerator<SseItem<string>> _events;
 

@@ -16,8 +16,6 @@ namespace Mesh.Tests.Administration;
 /// <summary>What <c>mesh call</c> makes of answers that a test gives, and what the audit has of them.</summary>
 public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly RoutingRig _rig = new();
     private readonly FakeNodeAnswers _nodes = new FakeNodeAnswers().AddOld("node1");
     private readonly TemporaryFile _audit = new("");

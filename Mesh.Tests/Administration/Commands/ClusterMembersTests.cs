@@ -11,8 +11,6 @@ namespace Mesh.Tests.Administration;
 /// </summary>
 public sealed class ClusterMembersTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly FakeTimeProvider _clock = new(new(2026, 11, 23, 22, 21, 55, 123, TimeSpan.Zero));
     private readonly int[] _ports = [.. Ports.Free(2).Order()]; // members are shown, and become leader, in the order of their addresses
     private InspectionNode _node = null!;

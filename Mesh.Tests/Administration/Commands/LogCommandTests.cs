@@ -9,8 +9,6 @@ namespace Mesh.Tests.Administration;
 
 public sealed class LogCommandTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly FakeTimeProvider _clock = new(new(2026, 11, 23, 22, 21, 55, 123, TimeSpan.Zero));
     private InspectionNode _node = null!;
 

@@ -11,8 +11,6 @@ namespace Mesh.Tests.Administration;
 /// <summary>The <c>mesh</c> commands that a node answers by itself: text, JSON, and what they reject.</summary>
 public sealed class MeshCommandTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly RoutingRig _rig = new();
     private InspectionNode _node = null!;
 

@@ -10,7 +10,6 @@ namespace Mesh.Tests.Administration;
 /// <summary>Messages between pbm and a node arrive unchanged, wherever the bytes are split.</summary>
 public sealed class MessagePropertyTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly Gen<string> Text = Texts.OfAll(0, 30);
 
     private static readonly Gen<ArgumentDefinition> Argument = Gen.Select(

@@ -13,8 +13,6 @@ namespace Mesh.Tests.Administration;
 /// <summary>Viewers, operators and strangers, over real sockets.</summary>
 public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly PbmTokens _tokens = new();
     private readonly TemporaryFile _audit = new("");
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);

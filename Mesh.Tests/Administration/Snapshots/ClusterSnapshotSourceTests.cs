@@ -11,8 +11,6 @@ namespace Mesh.Tests.Administration;
 
 public sealed class ClusterSnapshotSourceTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly FakeTimeProvider _clock = new(Facts.Wall);
     private readonly Answers _answers = new();
     private readonly NodeHistory _history;

@@ -7,8 +7,6 @@ namespace Mesh.Tests.Administration;
 
 public sealed class EventsEndpointTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly FakeSnapshotSource _pictures = new();
 
     [Fact]

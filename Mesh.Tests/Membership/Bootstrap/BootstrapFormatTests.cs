@@ -2,7 +2,7 @@ using System.Runtime.Serialization;
 using Akka.Actor;
 using Mesh.Membership;
 using Mesh.Serialization;
-using static Mesh.Tests.Membership.BootstrapStateTests;
+using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
 

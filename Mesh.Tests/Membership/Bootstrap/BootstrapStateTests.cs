@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
 using Mesh.Membership;
+using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
 
@@ -286,16 +287,4 @@ public sealed class BootstrapStateTests
 
         Assert.IsType<BootstrapDecision.Forms>(Hear(formation, "bc", new InNone(List(3), At('a')), TimeSpan.Zero).Judge(TimeSpan.Zero));
     }
-
-    internal static HostPort At(char node) => new($"{node}", 1);
-
-    internal static ImmutableArray<HostPort> List(int voters) => [.. "abcdefg".Take(voters).Select(At)];
-
-    private static BootstrapState Of(string self, int voters, bool alone = false) =>
-        new(new BootstrapRules(At(self[0]), List(voters), Options(alone)), TimeSpan.Zero);
-
-    private static FormationOptions Options(bool alone) => new(alone, TimeSpan.FromSeconds(5), TimeSpan.FromSeconds(20));
-
-    private static BootstrapState Hear(BootstrapState formation, string from, BootstrapMessage word, TimeSpan now) =>
-        from.Aggregate(formation, (heard, node) => heard.Receive(At(node), word, now));
 }

@@ -14,8 +14,6 @@ namespace Mesh.Tests.Membership;
 /// <summary>Nodes of this process that are fewer than a majority of their seeds.</summary>
 public sealed class IslandTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly int[] _seeds = Ports.Free(5);
     private readonly List<IHost> _hosts = [];
 

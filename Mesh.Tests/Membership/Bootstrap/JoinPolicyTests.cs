@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Membership;
 using Mesh.Storage;
-using static Mesh.Tests.Membership.BootstrapStateTests;
+using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
 

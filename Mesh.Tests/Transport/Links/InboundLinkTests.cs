@@ -1,11 +1,9 @@
 using System.IO.Pipelines;
 using System.Text;
-using Akka.Cluster;
 using Mesh.Primitives;
 using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Telemetry;
-using Mesh.Tests.Membership;
 using Mesh.Tests.Support;
 using Mesh.Transport;
 
@@ -13,21 +11,13 @@ namespace Mesh.Tests.Transport;
 
 public sealed class InboundLinkTests
 {
-    private readonly WireRig _rig = new("mesh.formation.alone = on"); // grants leases immediately
+    private readonly WireRig _rig = new();
     private readonly RequestTable _table = new(64, _ => { }, new CallTraffic(TimeProvider.System));
-
-    public static TheoryData<byte[]> Garbage => new()
-    {
-        Encoding.ASCII.GetBytes("GET / HTTP/1.1\r\nHost: mesh\r\n\r\n"),
-        new byte[] { 0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xfc, 0x03, 0x03, 0x01, 0x02 }, // a TLS hello
-        new byte[64],
-        Enumerable.Repeat((byte)0xff, 64).ToArray(),
-    };
 
     [Fact]
     public async Task ARequestIsAnsweredWithItsReply()
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         Send(outbox, "hello", seconds: 1);
         await _rig.DeliverAsync(wire);
 
@@ -39,7 +29,7 @@ public sealed class InboundLinkTests
     [Fact]
     public async Task ARequestThatWasKeptOnTheWayDoesNotRunPastItsDeadline()
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         Send(outbox, "late", seconds: 1);
         _rig.Clock.Advance(TimeSpan.FromSeconds(3));
         await _rig.DeliverAsync(wire);
@@ -51,7 +41,7 @@ public sealed class InboundLinkTests
     [Fact]
     public async Task NorDoesOneThatWaitedInTheOutboxOfAStalledConnection()
     {
-        var (outbox, wire) = await GreetedAsync(pauseAt: 1);
+        var (outbox, wire) = await _rig.GreetedAsync(pauseAt: 1);
         Send(outbox, "stalls", seconds: 9);
         var taken = await wire.Reader.ReadAsync(); // the outbox writes nothing more until this was delivered
         Send(outbox, "late", seconds: 1);
@@ -76,7 +66,7 @@ public sealed class InboundLinkTests
     public async Task HandlersThatBlockTheirThreadsHoldUpNoOther()
     {
         const int Blocking = 8;
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         for (var i = 0; i < 4 * Blocking; i++)
         {
             Send(outbox, i % 2 == 0 && i < 2 * Blocking ? "block" : "quick", seconds: 9);
@@ -119,50 +109,6 @@ public sealed class InboundLinkTests
         await Eventually.Async(() => cancelled.EarlyCancellations == 1, () => "not heard", TimeSpan.FromSeconds(20));
     }
 
-    [Theory]
-    [MemberData(nameof(Garbage))]
-    public async Task GarbageClosesTheConnectionWithOneLine(byte[] bytes)
-    {
-        await _rig.DeliverAsync(bytes);
-        await _rig.Ended;
-
-        Assert.Single(_rig.Log.Lines);
-    }
-
-    [Fact]
-    public async Task AStrangerWhoSaysNothingIsClosedAfterTheHelloTimeout()
-    {
-        await _rig.DeliverAsync(new byte[3]);
-        _rig.Clock.Advance(_rig.Options.Links.HelloTimeout);
-        await _rig.Ended;
-
-        Assert.Contains("no hello", Assert.Single(_rig.Log.Lines).Text, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public async Task AStrangerWhoOnlyLooksIsNotWorthALine()
-    {
-        await _rig.HangUpAsync();
-        await _rig.Ended;
-
-        Assert.Empty(_rig.Log.Lines);
-    }
-
-    [Fact]
-    public async Task WhoIsRefusedIsToldWhyAndClosedWithOneLine()
-    {
-        var (outbox, wire) = _rig.NewOutbox();
-        outbox.Append(WireRig.GoodHello with { Cluster = "other" }, Hello.MaxBytes, Hello.Write);
-        await _rig.DeliverAsync(wire);
-        Assert.Equal(EntryKind.HelloRefused, (await _rig.NextAsync()).Kind);
-
-        outbox.Append(WireRig.GoodHello, Hello.MaxBytes, Hello.Write); // too late
-        await _rig.DeliverAsync(wire);
-        await _rig.Ended;
-
-        Assert.Contains("'other'", Assert.Single(_rig.Log.Lines).Text, StringComparison.Ordinal);
-    }
-
     [Fact]
     public async Task ARequestBeforeTheHelloIsAFault()
     {
@@ -175,51 +121,13 @@ public sealed class InboundLinkTests
         Assert.Empty(_rig.Ran);
     }
 
-    [Fact]
-    public async Task ARemovedIncarnationIsRefusedSoThatItKnows()
-    {
-        _rig.Plane.Leases.Removed.Add(WireRig.GoodHello.From);
-        var (outbox, wire) = _rig.NewOutbox();
-        outbox.Append(WireRig.GoodHello, Hello.MaxBytes, Hello.Write);
-        await _rig.DeliverAsync(wire);
-
-        Assert.True(RefusalOf(await _rig.NextAsync()).IsRemoved);
-    }
-
-    [Fact]
-    public async Task OneThatIsRemovedLaterIsToldAtItsNextPing()
-    {
-        var (outbox, wire) = await GreetedAsync();
-        outbox.Append(1UL, PingEntry.Size, PingEntry.WritePing);
-        await _rig.DeliverAsync(wire);
-        Assert.False(PongOf(await _rig.NextAsync()).Granted); // no view contains it
-
-        _rig.Plane.Leases.Removed.Add(WireRig.GoodHello.From);
-        outbox.Append(2UL, PingEntry.Size, PingEntry.WritePing);
-        await _rig.DeliverAsync(wire);
-
-        Assert.True(RefusalOf(await _rig.NextAsync()).IsRemoved);
-    }
-
-    [Fact]
-    public async Task AVoterGrantsALeaseWithItsPong()
-    {
-        var member = LeaseGrantorTests.Member(WireRig.GoodHello.From, MemberStatus.Up);
-        _rig.Plane.Leases.Grantor!.ApplyView(LeaseGrantorTests.View(MemberStatus.Up, member), _rig.Clock.Monotonic());
-        var (outbox, wire) = await GreetedAsync();
-        outbox.Append(1UL, PingEntry.Size, PingEntry.WritePing);
-        await _rig.DeliverAsync(wire);
-
-        Assert.Equal((TimeSpan.FromMicroseconds(1), true), PongOf(await _rig.NextAsync()));
-    }
-
     [Theory]
     [InlineData(33_000, Outcome.Replied)]
     [InlineData(1 << 20, Outcome.Replied)]
     [InlineData((1 << 20) + 1, Outcome.Rejected)]
     public async Task APayloadInPartsIsTakenUpToTheLimit(int bytes, Outcome outcome)
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         Send(outbox, new string('x', bytes), seconds: 1);
         Send(outbox, "after it", seconds: 1);
         var delivering = DeliverAllAsync(wire);
@@ -244,7 +152,7 @@ public sealed class InboundLinkTests
     [InlineData("node1#0000002a 7")]
     public async Task ARequestIdArrivesAsItWasSent(string? requestId)
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         Send(outbox, "hello", seconds: 1, requestId);
         await _rig.DeliverAsync(wire);
         await _rig.NextAsync();
@@ -255,7 +163,7 @@ public sealed class InboundLinkTests
     [Fact]
     public async Task ATooLongRequestIdIsAFault()
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         Send(outbox, "hello", seconds: 1, new string('x', RequestOptions.MaxRequestIdLength + 1));
         await _rig.DeliverAsync(wire);
         await _rig.Ended;
@@ -266,7 +174,7 @@ public sealed class InboundLinkTests
     [Fact]
     public async Task ACancelOfWhatIsNotThereHarmsNothing()
     {
-        var (outbox, wire) = await GreetedAsync();
+        var (outbox, wire) = await _rig.GreetedAsync();
         outbox.Append(4711UL, CancelEntry.Size, CancelEntry.Write);
         Send(outbox, "hello", seconds: 1);
         await _rig.DeliverAsync(wire);
@@ -293,43 +201,6 @@ public sealed class InboundLinkTests
         {
             await _rig.DeliverAsync(wire);
         }
-    }
-
-    [Theory]
-    [InlineData("node1", true)]
-    [InlineData("node3", false)] // the node that had this address before
-    public async Task ANodeInNoClusterKnowsThatMembersOfOneLookForIt(string meant, bool isDialled)
-    {
-        _rig.Plane.Self = null;
-        var (outbox, wire) = _rig.NewOutbox();
-        outbox.Append(WireRig.GoodHello with { To = new(meant, 17) }, Hello.MaxBytes, Hello.Write);
-        await _rig.DeliverAsync(wire);
-
-        Assert.Equal(EntryKind.HelloRefused, (await _rig.NextAsync()).Kind);
-        Assert.Equal(isDialled ? _rig.Clock.Monotonic() : null, _rig.Plane.LastDialledAt);
-    }
-
-    private async Task<(Outbox Outbox, Pipe Wire)> GreetedAsync(long pauseAt = 0)
-    {
-        var (outbox, wire) = _rig.NewOutbox(pauseAt);
-        outbox.Append(WireRig.GoodHello, Hello.MaxBytes, Hello.Write);
-        await _rig.DeliverAsync(wire);
-        Assert.Equal(EntryKind.HelloAccepted, (await _rig.NextAsync()).Kind);
-        return (outbox, wire);
-    }
-
-    private static HelloAnswer RefusalOf((EntryKind Kind, byte[] Body) answer)
-    {
-        Assert.Equal(EntryKind.HelloRefused, answer.Kind);
-        var entry = new EntryReader(answer.Body);
-        return HelloAnswer.Read(answer.Kind, ref entry);
-    }
-
-    private static (TimeSpan SentAt, bool Granted) PongOf((EntryKind Kind, byte[] Body) answer)
-    {
-        Assert.Equal(EntryKind.Pong, answer.Kind);
-        var entry = new EntryReader(answer.Body);
-        return PingEntry.ReadPong(ref entry);
     }
 
     private static ReplyHead ReplyOf(byte[] body)

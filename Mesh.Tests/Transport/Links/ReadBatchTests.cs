@@ -6,8 +6,6 @@ namespace Mesh.Tests.Transport;
 
 public sealed class ReadBatchTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly FakeTimeProvider _clock = new();
     private readonly BlockedBatchMonitor _watch;
 

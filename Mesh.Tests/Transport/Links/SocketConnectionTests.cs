@@ -8,8 +8,6 @@ namespace Mesh.Tests.Transport;
 
 public sealed class SocketConnectionTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly ReaderThreads _threads = new(2);
     private IConnectionListener _listener = null!;
     private SocketConnection _dialled = null!;

@@ -64,6 +64,16 @@ internal sealed class WireRig
         return (outbox, pipe);
     }
 
+    /// <summary>Likewise, after a hello that was accepted.</summary>
+    public async Task<(Outbox Outbox, Pipe Wire)> GreetedAsync(long pauseAt = 0)
+    {
+        var (outbox, wire) = NewOutbox(pauseAt);
+        outbox.Append(GoodHello, Hello.MaxBytes, Hello.Write);
+        await DeliverAsync(wire);
+        Assert.Equal(EntryKind.HelloAccepted, (await NextAsync()).Kind);
+        return (outbox, wire);
+    }
+
     /// <summary>Delivers what is on the wire: everything that was appended, as one read, unless the outbox pauses.</summary>
     public async Task DeliverAsync(Pipe wire)
     {

@@ -20,7 +20,6 @@ public sealed class MeshAssociationTests
 {
     private const int MaxPayload = 100;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly Address Somebody = new("ssl.tcp", "mesh", "127.0.0.1", 1);
 
     private readonly ListLogger _log = new();

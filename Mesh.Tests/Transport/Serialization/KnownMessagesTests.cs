@@ -1,27 +1,19 @@
-using System.Diagnostics;
 using System.Runtime.Serialization;
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Dispatch.SysMsg;
-using Akka.Serialization;
 using Google.Protobuf;
 using Mesh.Configuration;
-using Mesh.Hosting;
 using Mesh.Serialization;
 using Mesh.Tests.Support;
 using Mesh.Transport;
-using Xunit.Abstractions;
 
 namespace Mesh.Tests.Transport;
 
 /// <summary>What a node's own serializers accept from another system.</summary>
-public sealed class KnownMessagesTests(ITestOutputHelper output) : IAsyncLifetime
+public sealed class KnownMessagesTests : SerializerTest
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-    private readonly List<ActorSystem> _systems = [];
-
     /// <summary>Messages that stop, suspend, restart or deploy actors, as Akka writes them.</summary>
     public static TheoryData<int, string> Harmful => new()
     {
@@ -41,91 +33,6 @@ public sealed class KnownMessagesTests(ITestOutputHelper output) : IAsyncLifetim
         { 5, "Akka.Cluster.Routing.ClusterRouterPool, Akka.Cluster" },
         { 36, "a" },
     };
-
-    public Task InitializeAsync() => Task.CompletedTask;
-
-    public async Task DisposeAsync()
-    {
-        // One by one, because two that leave at the same time wait for each other.
-        foreach (var system in _systems)
-        {
-            await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClrExitReason.Instance);
-        }
-    }
-
-    [Fact]
-    public void ANodeHasNoSerializerThatBuildsWhatAMessageNames()
-    {
-        var system = StartNode(string.Empty);
-        for (var i = 1; i <= 3; i++)
-        {
-            var watch = Stopwatch.StartNew();
-            Assert.Empty(SerializationSelfTest.Run(system, []));
-            output.WriteLine($"run {i} took {watch.Elapsed.TotalMilliseconds:0.0} ms");
-        }
-    }
-
-    /// <summary>Akka's own serializers do create the canary. Otherwise the other tests would prove nothing.</summary>
-    [Fact]
-    public void AkkasOwnBuildIt()
-    {
-        var faults = SerializationSelfTest.Run(
-            Start(ConfigurationFactory.ParseString("akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }")), []);
-
-        foreach (var identifier in (int[])[1, 2, 16, 22])
-        {
-            Assert.Contains(faults, fault => fault.Contains($"(identifier {identifier}) built", StringComparison.Ordinal));
-        }
-
-        Assert.Contains(faults, fault => fault.Contains("akka.actor.serializers.json lets it", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void JsonUnderAnotherAliasIsFound()
-    {
-        var faults = SerializationSelfTest.Run(
-            StartNode("akka.actor.serializers.mine = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\""), []);
-
-        Assert.Contains(faults, fault => fault.Contains("(identifier 1) built", StringComparison.Ordinal)
-            && fault.Contains("akka.actor.serializers.mine", StringComparison.Ordinal));
-        Assert.Contains(faults, fault => fault.Contains("NewtonSoftJsonSerializer, Akka has the identifier 1", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void JsonThatCodePutsBackIsFound()
-    {
-        var faults = SerializationSelfTest.Run(StartNode(string.Empty, SerializationSetup.Create(system =>
-            [SerializerDetails.Create("json", new NewtonSoftJsonSerializer(system), [typeof(object)])])), []);
-
-        Assert.Contains(faults, fault => fault.Contains("(identifier 1) built", StringComparison.Ordinal));
-    }
-
-    [Fact]
-    public void ASerializerOfADeploymentIsLetInByName()
-    {
-        const string Name = "Mesh.Tests.Transport.KnownMessagesTests+OwnSerializer, Mesh.Tests";
-        var system = StartNode($$"""
-            akka.actor {
-              serializers.own = "{{Name}}"
-              serialization-identifiers."{{Name}}" = 77
-            }
-            """);
-
-        Assert.Contains($"{Name} (identifier 77) reads what comes from other nodes; mesh.remoting.serializers", Assert.Single(SerializationSelfTest.Run(system, [])), StringComparison.Ordinal);
-        Assert.Empty(SerializationSelfTest.Run(system, [Name]));
-        Assert.Contains("names Mine, Mine; no serializer", Assert.Single(SerializationSelfTest.Run(system, [Name, "Mine, Mine"])), StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void ProtocolBuffersAreReadWhereTheyAreNamed()
-    {
-        const string Name = "Akka.Remote.Serialization.ProtobufSerializer, Akka.Remote";
-        var named = StartNode($"mesh.remoting.serializers = [\"{Name}\"]");
-
-        Assert.Empty(SerializationSelfTest.Run(named, [Name]));
-        Assert.IsType<Google.Protobuf.WellKnownTypes.Empty>(Read(named, 2, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"));
-        Assert.Throws<SerializationException>(() => Read(StartNode(string.Empty), 2, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"));
-    }
 
     [Theory]
     [MemberData(nameof(Harmful))]
@@ -203,7 +110,6 @@ public sealed class KnownMessagesTests(ITestOutputHelper output) : IAsyncLifetim
                 Assert.False(Canary.IsBuiltBy(() => Record.Exception(() => Read(system, 11, manifest, named))), $"{manifest}, field {field}");
             }
         }
-
     }
 
     /// <summary>If others could derive from these types, they could change what a message means.</summary>
@@ -247,9 +153,6 @@ public sealed class KnownMessagesTests(ITestOutputHelper output) : IAsyncLifetim
         return up.Task;
     }
 
-    private static object Read(ActorSystem system, int identifier, string manifest, byte[]? bytes = null) =>
-        system.Serialization.Deserialize(bytes ?? [], identifier, manifest);
-
     private static T RoundTrip<T>(ActorSystem system, T message)
         where T : notnull
     {
@@ -275,32 +178,7 @@ public sealed class KnownMessagesTests(ITestOutputHelper output) : IAsyncLifetim
 
     private static byte[] Concat(params byte[][] parts) => [.. parts.SelectMany(part => part)];
 
-    private ActorSystem StartNode(string hocon, params Setup[] setups)
-    {
-        var port = Ports.Free();
-        var options = TestDeployment.Options($"mesh.node {{ name = n{port}, port = {port}, data-port = 1 }}\n{hocon}");
-        var deployment = ConfigurationFactory.ParseString($"{hocon}\nakka {{ loglevel = ERROR, cluster.gossip-interval = 200ms }}");
-        return Start(AkkaConfig.Build(options, [], 1, deployment), setups);
-    }
-
-    private ActorSystem Start(Config config, params Setup[] setups)
-    {
-        var setup = setups.Aggregate(ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(config)), (all, one) => all.And(one));
-        var system = ActorSystem.Create(AkkaConfig.SystemName, setup);
-        _systems.Add(system);
-        return system;
-    }
-
     private sealed class OddException(string message, Exception inner) : Exception(message, inner);
 
     private sealed class Nothing : ReceiveActor;
-
-    private sealed class OwnSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
-    {
-        public override string Manifest(object o) => "own";
-
-        public override byte[] ToBinary(object obj) => [];
-
-        public override object FromBinary(byte[] bytes, string manifest) => "own";
-    }
 }

@@ -10,7 +10,6 @@ namespace Mesh.Tests.TypedServices.Events;
 
 public sealed class MemoryMailTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly DurableKey Anna = new("reader", "anna");
     private static readonly TopicKey News = new("news", "a~/b");
 

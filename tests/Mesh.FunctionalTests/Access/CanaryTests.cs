@@ -14,7 +14,6 @@ namespace Mesh.FunctionalTests.Access;
 public sealed class CanaryTests
 {
     private const string AllScopes = "\"mesh.invoke:*\", \"mesh.forward:*\", mesh.admin, mesh.read, mesh.operator";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task NoSecretIsInALineOfTheLogAnErrorAMetricOrAnythingThatPbmSays()

@@ -10,8 +10,6 @@ namespace Mesh.FunctionalTests.Access;
 /// <summary>A whole node in this process, with its gateway as in a deployment.</summary>
 internal sealed class GatewayNode : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly NodeHost _host;
 
     private GatewayNode(NodeHost host, int port) => (_host, Port) = (host, port);

@@ -10,8 +10,6 @@ public sealed class AccessLogPaletteTests(SessionsCluster sessions) : IClassFixt
 {
     private const string Client = "83.149.9.216";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly int _port = Ports.Free();
     private MemberNode _member = null!;
 

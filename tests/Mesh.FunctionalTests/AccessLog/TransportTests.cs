@@ -8,8 +8,6 @@ namespace Mesh.FunctionalTests.AccessLog;
 
 public sealed class TransportTests : IClassFixture<SessionsCluster>, IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly SessionsCluster _sessions;
     private readonly StringWriter _printed = new();
     private readonly string _log = Path.GetTempFileName();

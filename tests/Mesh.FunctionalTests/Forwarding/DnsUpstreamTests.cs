@@ -11,7 +11,6 @@ namespace Mesh.FunctionalTests.Forwarding;
 public sealed class DnsUpstreamTests : IAsyncDisposable
 {
     private const string Name = "orders.internal";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly int _port = Ports.Free();
     private readonly List<UpstreamServer> _servers = [];

@@ -18,8 +18,6 @@ namespace Mesh.FunctionalTests.Forwarding;
 /// <summary>Real nodes with their gateways, and real servers behind them.</summary>
 internal sealed class ForwardingCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly List<UpstreamServer> _servers = [];
     private readonly List<HttpClient> _gateways = [];
     private readonly List<Uri> _http2 = [];

@@ -8,7 +8,6 @@ namespace Mesh.FunctionalTests.Forwarding;
 public sealed class NewcomerTests
 {
     private const int Upstreams = 300;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task ANodeThatIsReadyKnowsWhatTheOthersKnow()

@@ -7,8 +7,6 @@ namespace Mesh.FunctionalTests.Forwarding;
 
 public sealed class UpstreamClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task WhatOneNodeIsToldAllKnowAndItOutlivesThatNode()
     {

@@ -15,8 +15,6 @@ namespace Mesh.FunctionalTests.Gateway;
 /// <summary>A real node with a typed service and one of bytes, started once for all of these tests.</summary>
 public sealed class TypedGateway : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private WebApplication _app = null!;
 
     public HttpClient Http { get; private set; } = null!;

@@ -13,8 +13,6 @@ public sealed class AwaitedStoreTests
 {
     private const string Awaited = "the start waits for the store of typed services: PostgreSQL can't be reached";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task ItStartsAndItsHealthChecksSayWhatItWaitsFor()
     {

@@ -12,8 +12,6 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>Hosted services of a program that use its node. The host constructs all of them before it starts anything.</summary>
 public sealed class HostedServiceTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

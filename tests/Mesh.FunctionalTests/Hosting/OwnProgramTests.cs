@@ -16,8 +16,6 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>A program of one's own: a real node in somebody's own ASP.NET Core application.</summary>
 public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private WebApplication _app = null!;
     private HttpClient _http = null!;
 

@@ -14,8 +14,6 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>When a node creates its services, and what happens if it can't.</summary>
 public sealed class ServiceStartupTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     [Fact]
     public async Task ConstructorsTakeWhatTheHostHasBeforeTheNodeIsAMember()
     {

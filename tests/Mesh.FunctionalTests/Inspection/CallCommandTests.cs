@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary><c>pbm mesh call</c> against real nodes: the one that offers the service, and one that does not.</summary>
 public sealed class CallCommandTests(CallNodes nodes) : IClassFixture<CallNodes>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly string _key = $"key-{Guid.NewGuid()}";
 
     [Fact]

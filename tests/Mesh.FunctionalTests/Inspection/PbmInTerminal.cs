@@ -7,8 +7,6 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary>The real pbm in a pseudo-terminal of 80 columns, which <c>script</c> of util-linux provides.</summary>
 internal sealed class PbmInTerminal : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly Process _process;
     private readonly TerminalScreen _screen = new();
     private readonly StringBuilder _raw = new();

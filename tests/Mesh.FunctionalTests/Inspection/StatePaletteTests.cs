@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary>The <c>state</c> commands of pbm against nodes that are at work with the keys.</summary>
 public sealed class StatePaletteTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
     private LedgerNodes _nodes = null!;
 

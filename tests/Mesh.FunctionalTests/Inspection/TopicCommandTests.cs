@@ -9,8 +9,6 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary>What pbm and the dashboard show of topics, with a real node and SQLite.</summary>
 public sealed class TopicCommandTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
     private LedgerNodes _nodes = null!;
 

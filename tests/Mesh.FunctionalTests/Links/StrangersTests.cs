@@ -8,8 +8,6 @@ namespace Mesh.FunctionalTests.Links;
 /// <summary>The data port of a real node, and what strangers send to it.</summary>
 public sealed class StrangersTests(StrangersTests.TwoNodes nodes) : IClassFixture<StrangersTests.TwoNodes>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly TestCluster _cluster = nodes.Cluster;
 
     public static TheoryData<byte[]> Sendings => new()

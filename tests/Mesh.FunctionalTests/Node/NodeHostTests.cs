@@ -9,8 +9,6 @@ namespace Mesh.FunctionalTests.Node;
 
 public sealed class NodeHostTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task ANodeThatIsAskedToStopEndsInPeace()
     {

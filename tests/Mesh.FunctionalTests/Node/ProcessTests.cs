@@ -9,7 +9,6 @@ namespace Mesh.FunctionalTests.Node;
 /// <summary>The program, started as its users start it.</summary>
 public sealed class ProcessTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly string Program = Path.Combine(AppContext.BaseDirectory, "Mesh.Node.dll");
 
     [Fact]

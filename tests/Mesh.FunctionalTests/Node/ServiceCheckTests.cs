@@ -11,8 +11,6 @@ namespace Mesh.FunctionalTests.Node;
 /// </summary>
 public sealed class ServiceCheckTests : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
-
     private readonly StringWriter _out = new();
     private readonly StringWriter _error = new();
 

@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Nodes;
 /// <summary>The lease of real nodes with one voter.</summary>
 public sealed class LeaseClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task AWorkerLosesItsLeaseWithTheVoterAndEndsWithSeventy()
     {

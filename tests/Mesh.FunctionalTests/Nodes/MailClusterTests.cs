@@ -11,8 +11,6 @@ public sealed class MailClusterTests : IDisposable
 {
     private const int Purses = 12;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);

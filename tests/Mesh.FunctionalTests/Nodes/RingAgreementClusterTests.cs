@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Nodes;
 /// <summary>A node that uses another ring than the real nodes around it.</summary>
 public sealed class RingAgreementClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task ANodeWithAnotherWeightInItsViewIsNamedByAllUntilItAgrees()
     {

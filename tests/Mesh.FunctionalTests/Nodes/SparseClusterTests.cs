@@ -8,8 +8,6 @@ namespace Mesh.FunctionalTests.Nodes;
 /// <summary>Five real nodes, of which some pairs have no link.</summary>
 public sealed class SparseClusterTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private TestCluster _cluster = null!;
 
     public async Task InitializeAsync() => _cluster = await TestCluster.StartAsync(

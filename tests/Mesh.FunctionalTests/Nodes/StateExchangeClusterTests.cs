@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Nodes;
 /// <summary>The states that real nodes send each other.</summary>
 public sealed class StateExchangeClusterTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private TestCluster _cluster = null!;
 
     public async Task InitializeAsync() =>

@@ -14,8 +14,6 @@ namespace Mesh.FunctionalTests.Nodes;
 /// <summary>Real nodes in this process: real sockets, real gossip, each with its own host.</summary>
 internal sealed class TestCluster : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly List<TestNode> _nodes = [];
     private readonly Action<MeshBuilder> _services;
     private readonly string _hocon;

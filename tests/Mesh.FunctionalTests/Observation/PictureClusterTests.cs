@@ -7,8 +7,6 @@ namespace Mesh.FunctionalTests.Observation;
 
 public sealed class PictureClusterTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task ANodeThatGoesIsSeenAndToldOfByTheTwoOthers()
     {

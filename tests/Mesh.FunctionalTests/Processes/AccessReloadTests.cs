@@ -15,7 +15,6 @@ namespace Mesh.FunctionalTests.Processes;
 public sealed class AccessReloadTests
 {
     private const string Alone = "mesh.formation.alone = on\n";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [Fact]
     public async Task ATokenIsReplacedWithoutARestartAndWithoutAMomentInWhichNoneIsGood()

@@ -9,7 +9,6 @@ namespace Mesh.FunctionalTests.Processes;
 public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<PostgresServer>, IDisposable
 {
     private const int Keys = 12;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly HttpClient _http = new() { DefaultRequestHeaders = { { "Mesh-Deadline-Ms", "30000" } } }; // machines may be busy
 

@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Processes;
 /// <remarks>Rows 1t and 19 to 21s of the fault suite promise, and measure, how long this may take.</remarks>
 public sealed class FormingTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task SeedsFindTheirClusterWhicheverWasMissingAndFormAnotherWhenAllWereKilled()
     {

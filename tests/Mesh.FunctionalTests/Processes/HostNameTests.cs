@@ -5,8 +5,6 @@ namespace Mesh.FunctionalTests.Processes;
 /// <summary>Nodes whose configurations write the same hosts differently.</summary>
 public sealed class HostNameTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task LetterCaseKeepsNoNodesApart()
     {

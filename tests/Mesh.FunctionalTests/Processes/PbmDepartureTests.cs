@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Processes;
 [Collection(nameof(ThreeProcesses))]
 public sealed class PbmDepartureTests(ThreeProcesses three)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task LeaveHasAnotherNodeEndInPeaceAndDrainThisOne()
     {

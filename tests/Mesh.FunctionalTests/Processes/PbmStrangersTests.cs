@@ -8,7 +8,6 @@ namespace Mesh.FunctionalTests.Processes;
 public sealed class PbmStrangersTests : IDisposable
 {
     private const string Change = "cluster down-unreachable";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly PbmTokens _tokens = new();
     private readonly Certificates _ours = new("node1");

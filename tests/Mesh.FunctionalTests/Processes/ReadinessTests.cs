@@ -8,8 +8,6 @@ namespace Mesh.FunctionalTests.Processes;
 [Collection(nameof(ThreeProcesses))]
 public sealed class ReadinessTests(ThreeProcesses three)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task ANodeThatLosesItsMajorityIsNotReadyAndIsAgainWhenItIsBack()
     {

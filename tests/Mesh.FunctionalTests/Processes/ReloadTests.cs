@@ -6,8 +6,6 @@ namespace Mesh.FunctionalTests.Processes;
 
 public sealed class ReloadTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task SighupTakesTheUpstreamsOfTheFilesAsAWholeOrNotAtAll()
     {

@@ -10,7 +10,6 @@ namespace Mesh.FunctionalTests.Processes;
 public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private const int Keys = 12;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     [PostgresFact]
     public async Task ANodeThatAloneLostTheStoreLeavesAndOthersServeItsKeys()

@@ -14,7 +14,6 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     private const string Admin = "admin";
     private const string Refused = "handshake refused";
     private const string Decided = "not asked for: the certificate decides";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly PbmTokens _tokens = new();
     private readonly string _admin = AccessToken.New();

@@ -12,7 +12,6 @@ public sealed class TakeoverTests(PostgresServer postgres, ITestOutputHelper out
 {
     private const int Keys = 12;
     private const string Victim = "node3";
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     private readonly HttpClient _http = new() { DefaultRequestHeaders = { { "Mesh-Deadline-Ms", "30000" } } }; // machines may be busy
     private TemporaryFile _settings = null!;

@@ -10,7 +10,6 @@ namespace Mesh.FunctionalTests.Processes;
 /// <summary>A stranger who connects to a port with TLS.</summary>
 internal static class TlsStranger
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan Refusal = TimeSpan.FromSeconds(8); // a busy node is late; pbm's port waits 10 s for a hello
     private static readonly TimeSpan Open = TimeSpan.FromSeconds(1);
 

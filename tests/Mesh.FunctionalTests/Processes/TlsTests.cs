@@ -9,8 +9,6 @@ public sealed class TlsTests
 {
     private const byte TlsAlert = 0x15;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     [Fact]
     public async Task StrangersGetNoFurtherThanTheHandshakeAlsoWhenAnotherAuthorityTakesOver()
     {

@@ -9,8 +9,6 @@ namespace Mesh.FunctionalTests.Remoting;
 /// <summary>After these tests a node without TLS accepts no new greetings for a while, so they have a cluster of their own.</summary>
 public sealed class GreetingFloodTests
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     /// <summary>
     /// Akka keeps an actor for each address in a greeting. The actor ends with the connection, because nothing is sent over it.
     /// </summary>

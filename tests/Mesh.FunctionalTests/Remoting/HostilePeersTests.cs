@@ -10,8 +10,6 @@ namespace Mesh.FunctionalTests.Remoting;
 /// <summary>Strangers at the control planes of two real nodes without TLS.</summary>
 public sealed class HostilePeersTests(HostilePeersTests.TwoNodes nodes, ITestOutputHelper output) : IClassFixture<HostilePeersTests.TwoNodes>
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly TestCluster _cluster = nodes.Cluster;
 
     public static TheoryData<string, byte[]> Garbage => new()

@@ -19,8 +19,6 @@ internal sealed class OutsideSystem : IAsyncDisposable
         }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private OutsideSystem(string more) => System = ActorSystem.Create(
         "outside",
         ConfigurationFactory.ParseString(more).WithFallback(ConfigurationFactory.ParseString(Settings))

@@ -10,8 +10,6 @@ namespace Mesh.FunctionalTests.Remoting;
 /// <summary>A system that vanishes without closing its connections, and restarts at the same address.</summary>
 public sealed class RestartedPeerTests : IAsyncLifetime, IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly TcpListener _front = new(IPAddress.Loopback, 0); // the address at which nodes dial the system
     private readonly List<TcpClient> _dials = [];
     private TestCluster _cluster = null!;

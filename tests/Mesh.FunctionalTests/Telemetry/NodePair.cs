@@ -12,8 +12,6 @@ namespace Mesh.FunctionalTests.Telemetry;
 /// </summary>
 internal sealed class NodePair : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly Certificates _certificates = new("node1", "node2");
     private readonly List<NodeHost> _hosts = [];
     private readonly List<HttpClient> _gateways = [];

@@ -100,7 +100,8 @@ public sealed class ReroutingTests
         var routes = RoutingRig.RoutesOver([gone, .. _rig.Peers], _rig.Routes.Definition);
         _rig.Router.Routes = new RouteTable(
             new Dictionary<string, ServiceRoutes> { ["s"] = routes }.ToFrozenDictionary(), IsInCluster: true);
-        var key = Enumerable.Range(0, 1_000).Select(i => $"k-{i}").First(key => routes.Peers[routes.Ring.OwnerAt(Ring.PositionOf(key))] == gone);
+        var key = Enumerable.Range(0, 1_000).Select(i => $"k-{i}")
+            .First(key => routes.Peers[routes.Ring.OwnerAt(Ring.PositionOf(key))] == gone);
         _ = _rig.Router.SendAsync("s", key, default, new() { Idempotent = true }, CancellationToken.None).AsTask();
         Assert.Single(gone.Sent);
 

@@ -28,7 +28,9 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
     public void AkkasOwnBuildIt()
     {
         var faults = SerializationSelfTest.Run(
-            Start(ConfigurationFactory.ParseString("akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }")), []);
+            Start(ConfigurationFactory.ParseString(
+                "akka { actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }")),
+            []);
 
         foreach (var identifier in (int[])[1, 2, 16, 22])
         {
@@ -69,9 +71,15 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
             }
             """);
 
-        Assert.Contains($"{Name} (identifier 77) reads what comes from other nodes; mesh.remoting.serializers", Assert.Single(SerializationSelfTest.Run(system, [])), StringComparison.Ordinal);
+        Assert.Contains(
+            $"{Name} (identifier 77) reads what comes from other nodes; mesh.remoting.serializers",
+            Assert.Single(SerializationSelfTest.Run(system, [])),
+            StringComparison.Ordinal);
         Assert.Empty(SerializationSelfTest.Run(system, [Name]));
-        Assert.Contains("names Mine, Mine; no serializer", Assert.Single(SerializationSelfTest.Run(system, [Name, "Mine, Mine"])), StringComparison.Ordinal);
+        Assert.Contains(
+            "names Mine, Mine; no serializer",
+            Assert.Single(SerializationSelfTest.Run(system, [Name, "Mine, Mine"])),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -82,7 +90,8 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
 
         Assert.Empty(SerializationSelfTest.Run(named, [Name]));
         Assert.IsType<Google.Protobuf.WellKnownTypes.Empty>(Read(named, 2, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"));
-        Assert.Throws<SerializationException>(() => Read(StartNode(string.Empty), 2, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"));
+        Assert.Throws<SerializationException>(
+            () => Read(StartNode(string.Empty), 2, "Google.Protobuf.WellKnownTypes.Empty, Google.Protobuf"));
     }
 
     private sealed class OwnSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)

@@ -28,6 +28,9 @@ public sealed class TopicCommandTests : IAsyncLifetime
     {
         await Mesh.Get<IBell>("door").Ring("one");
         await Mesh.Get<IBell>("door").Ring("two");
+
+        // The topic numbers them later, and a listener that is ahead of it gets all events.
+        await Eventually.Async(async () => await Mesh.Get<IBell>("door").Heard() == 2, () => "they were not heard", Patience);
         using var interrupt = new CancellationTokenSource();
         var heard = new ReadAlong();
 

@@ -9,8 +9,6 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary>What pbm and the dashboard show of topics, with a real node and SQLite.</summary>
 public sealed class TopicCommandTests : IAsyncLifetime
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
-
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
     private LedgerNodes _nodes = null!;
 
@@ -30,6 +28,9 @@ public sealed class TopicCommandTests : IAsyncLifetime
     {
         await Mesh.Get<IBell>("door").Ring("one");
         await Mesh.Get<IBell>("door").Ring("two");
+
+        // The topic numbers them later, and a listener that is ahead of it gets all events.
+        await Eventually.Async(async () => await Mesh.Get<IBell>("door").Heard() == 2, () => "they were not heard", Patience);
         using var interrupt = new CancellationTokenSource();
         var heard = new ReadAlong();
 

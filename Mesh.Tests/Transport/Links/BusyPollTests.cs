@@ -16,7 +16,6 @@ public sealed class BusyPollTests
     [Theory]
     [InlineData(30, 0.99, 1)]
     [InlineData(1_000, 0, 0.01)]
-    [InlineData(500_000, 0, 0.001)] // pings alone
     public void AThreadPollsOnlyWhileMessagesFollowClosely(int meanMicroseconds, double leastShare, double mostShare)
     {
         var random = new Random(7);
@@ -25,6 +24,9 @@ public sealed class BusyPollTests
 
         Assert.InRange((double)polled / Waits, leastShare, mostShare);
     }
+
+    [Fact]
+    public void PingsAloneAreNeverPolledFor() => Assert.Equal(0, PolledWaits(() => TimeSpan.FromMilliseconds(50), Idle));
 
     [Theory]
     [InlineData(2, 100)] // its budget

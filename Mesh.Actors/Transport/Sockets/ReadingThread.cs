@@ -4,10 +4,8 @@ using Mesh.Primitives;
 namespace Mesh.Transport;
 
 /// <summary>Reads one connection on a thread of its own, until the thread loses its turn.</summary>
-internal sealed class ReadingThread(ReadingTurn turn, ReaderThreads threads) : IThreadPoolWorkItem
+internal sealed class ReadingThread(ReadingTurn turn, ReaderThreads threads, BusyPoll poll) : IThreadPoolWorkItem
 {
-    private readonly BusyPoll _poll = new();
-
     /// <summary>Not the node's clock: a test may hold that still, and polling would never end.</summary>
     private static TimeSpan Now => TimeProvider.System.Monotonic();
 
@@ -31,10 +29,10 @@ internal sealed class ReadingThread(ReadingTurn turn, ReaderThreads threads) : I
         try
         {
             var began = Now;
-            if (!_poll.IsWorthwhile || !threads.TryBeginPolling())
+            if (!poll.IsWorthwhile || !threads.TryBeginPolling())
             {
                 SocketWait.Until(turn.Reader.Socket, SelectMode.SelectRead);
-                _poll.NoteBlocked(Now - began);
+                poll.NoteBlocked(Now - began);
             }
             else if (!PollForBytes(began))
             {
@@ -54,7 +52,7 @@ internal sealed class ReadingThread(ReadingTurn turn, ReaderThreads threads) : I
             while (true)
             {
                 var (hasBytes, now) = (turn.Reader.Socket.Poll(0, SelectMode.SelectRead), Now);
-                if (!_poll.NotePolled(now - last, hasBytes))
+                if (!poll.NotePolled(now - last, hasBytes))
                 {
                     return hasBytes;
                 }

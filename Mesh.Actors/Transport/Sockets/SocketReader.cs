@@ -17,6 +17,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     private ManualResetValueTaskSourceCore<ReadResult> _source;
     private ReadOwnership _turn;
     private readonly ReadPace _pace = new(clock);
+    private readonly BusyPoll _poll = new(); // outlives each thread: they change most often where polling must pause
     private ReaderThreads? _threads; // null until the peer is known
     private int _hasThread; // 1 while this connection has one of them
     private volatile bool _isCancelled;
@@ -97,7 +98,7 @@ internal sealed class SocketReader(Socket socket, TimeProvider clock) : PipeRead
     {
         if (HasThread)
         {
-            LinkThreads.Run(new ReadingThread(turn, _threads!));
+            LinkThreads.Run(new ReadingThread(turn, _threads!, _poll));
         }
         else if (_threads is null)
         {

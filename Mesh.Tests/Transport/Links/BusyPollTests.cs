@@ -66,13 +66,33 @@ public sealed class BusyPollTests
     }
 
     [Theory]
-    [InlineData(2, 0b11UL, true)]
-    [InlineData(2, 0b1010_0000UL, true)] // pinned to two of its own
-    [InlineData(96, ulong.MaxValue, true)]
-    [InlineData(2, 0xFFUL, false)] // a quota of two among eight
-    [InlineData(1, 0b1UL, false)]
-    public void ItIsOnWithSeveralProcessorsAndNoQuota(int processors, ulong affinity, bool isOn) =>
-        Assert.Equal(isOn, BusyPollDefault.Of(processors, affinity));
+    [InlineData("0::/", "cpu.max", "max 100000", false)]
+    [InlineData("0::/", "cpu.max", "150000 100000", true)]
+    [InlineData("0::/a.slice/mesh.service", "a.slice/cpu.max", "50000 100000", true)]
+    [InlineData("0::/a.slice/mesh.service", "b.slice/cpu.max", "50000 100000", false)]
+    [InlineData("3:cpuset:/\n2:cpu,cpuacct:/docker/f00", "cpu/cpu.cfs_quota_us", "-1", false)]
+    [InlineData("3:cpuset:/\n2:cpu,cpuacct:/docker/f00", "cpu/cpu.cfs_quota_us", "200000", true)]
+    [InlineData(null, "cpu.max", "max 100000", true)]
+    public void AQuotaIsFoundInTheGroupOfTheProcessAndAbove(string? groups, string file, string content, bool mayHaveQuota)
+    {
+        var mount = Directory.CreateTempSubdirectory().FullName;
+        try
+        {
+            var (list, limit) = (Path.Join(mount, "groups"), new FileInfo(Path.Join(mount, file)));
+            limit.Directory!.Create();
+            File.WriteAllText(limit.FullName, content + "\n");
+            if (groups is not null)
+            {
+                File.WriteAllText(list, groups + "\n");
+            }
+
+            Assert.Equal(mayHaveQuota, BusyPollDefault.MayHaveQuota(list, mount));
+        }
+        finally
+        {
+            Directory.Delete(mount, recursive: true);
+        }
+    }
 
     [Theory]
     [InlineData("auto", null)]

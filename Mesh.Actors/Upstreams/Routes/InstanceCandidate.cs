@@ -36,7 +36,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
     /// <summary>Always false: instances are interchangeable, so silence is no stronger reason to avoid one.</summary>
     public bool IsSilent => false;
 
-    /// <summary>Only an unanswered probe may be this node's own fault, and only while the other probers don't agree.</summary>
+    /// <summary>Only an unanswered probe may be this node's own fault, and only while no majority of the probers agrees.</summary>
     public bool IsWeaklySuspect => _isWeaklySuspect;
 
     public int InFlight => Volatile.Read(ref _inFlight);

@@ -11,7 +11,12 @@ internal sealed class BusyPoll
     private const int DebtOfLongWait = 64;
     private const int Tolerated = DebtOfLongWait; // a garbage collection causes one now and then
     private const int DoublesPause = 8;
-    private const int MaxDebt = Tolerated + (13 * DoublesPause); // a pause of 8,192 waits
+    private const int MaxDebt = Tolerated + (13 * DoublesPause); // a pause of 0.2 s
+
+    private static readonly TimeSpan ShortestPause = TimeSpan.FromMicroseconds(25);
+
+    /// <summary>After so long a wait, what the load before it has shown counts no more.</summary>
+    private static readonly TimeSpan Lull = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The processor time that one wait may spend on polling.</summary>
     private static readonly TimeSpan Budget = TimeSpan.FromMicroseconds(200);
@@ -24,18 +29,19 @@ internal sealed class BusyPoll
 
     private bool _wasShort; // the last wait without polling
     private int _debt;
-    private int _pause; // waits that are left until the next one with polling
+    private TimeSpan _pause; // how much longer it waits without polling
     private TimeSpan _spent;
     private TimeSpan _waited;
 
     /// <summary>Whether the next wait begins with polling.</summary>
-    public bool IsWorthwhile => _wasShort && _pause == 0;
+    public bool IsWorthwhile => _wasShort && _pause <= TimeSpan.Zero;
 
     /// <summary>Called after a wait without polling.</summary>
     public void NoteBlocked(TimeSpan waited)
     {
         _wasShort = waited < LongWait;
-        _pause = Math.Max(0, _pause - 1);
+        _pause -= waited;
+        _debt = waited < Lull ? _debt : 0;
     }
 
     /// <summary>Called after each poll; returns whether another one follows.</summary>
@@ -52,7 +58,7 @@ internal sealed class BusyPoll
 
         var cost = _waited >= LongWait ? DebtOfLongWait : hasBytes ? -1 : DebtOfSpentBudget;
         _debt = Math.Clamp(_debt + cost, 0, MaxDebt);
-        _pause = cost > 0 && _debt > Tolerated ? 1 << ((_debt - Tolerated) / DoublesPause) : 0;
+        _pause = cost > 0 && _debt > Tolerated ? ShortestPause * (1 << ((_debt - Tolerated) / DoublesPause)) : default;
         (_spent, _waited) = (default, default);
         return false;
     }

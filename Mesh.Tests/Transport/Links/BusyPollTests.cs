@@ -15,7 +15,7 @@ public sealed class BusyPollTests
 
     [Theory]
     [InlineData(30, 0.99, 1)]
-    [InlineData(1_000, 0, 0.01)]
+    [InlineData(1_000, 0, 0.02)]
     public void AThreadPollsOnlyWhileMessagesFollowClosely(int meanMicroseconds, double leastShare, double mostShare)
     {
         var random = new Random(7);
@@ -50,8 +50,18 @@ public sealed class BusyPollTests
     [Fact]
     public void BesideABusyProgramItHardlyTriesUntilTheProcessorIsFree()
     {
-        Assert.InRange(PolledWaits(() => Soon, TimeSlice), 1, 3 + (Waits / 8_192));
-        Assert.InRange(PolledWaits(() => Soon, Idle), Waits - 8_192, Waits);
+        Assert.InRange(PolledWaits(() => Soon, TimeSlice), 1, 6); // three until the longest pause, then one for each 0.2 s
+        Assert.InRange(PolledWaits(() => Soon, Idle), Waits - 7_000, Waits);
+    }
+
+    [Fact]
+    public void ALullEndsThePause()
+    {
+        PolledWaits(() => Soon, TimeSlice);
+
+        _poll.NoteBlocked(TimeSpan.FromMilliseconds(500));
+
+        Assert.Equal(Waits - 1, PolledWaits(() => Soon, Idle));
     }
 
     [Fact]

@@ -81,7 +81,7 @@ internal sealed class RoutingRig
 
     public void Reply(FakePeer peer, in AttemptReply answer) => Router.Reply(peer.LastId, answer);
 
-    /// <summary>Makes a peer suspect, and tells the router.</summary>
+    /// <summary>Makes a peer suspect, and notifies the router.</summary>
     public void Suspect(FakePeer peer)
     {
         peer.IsSuspect = true;

@@ -11,7 +11,7 @@ internal static class BusyPollDefault
         OperatingSystem.IsLinux() && Environment.ProcessorCount > 1 && !MayHaveQuota("/proc/self/cgroup", "/sys/fs/cgroup");
 
     /// <summary>Whether a control group of the process, or one above it, has a quota; true if that can't be read.</summary>
-    /// <remarks><see cref="Environment.ProcessorCount"/> doesn't tell: it rounds a quota up.</remarks>
+    /// <remarks><see cref="Environment.ProcessorCount"/> can't reveal a quota, since it rounds it up.</remarks>
     /// <param name="groups">The file that lists the groups, as lines of <c>NUMBER:CONTROLLERS:PATH</c>.</param>
     /// <param name="mount">The folder of all groups. In a container it is that of the container's own, whatever the path says.</param>
     public static bool MayHaveQuota(string groups, string mount)

@@ -24,6 +24,7 @@ internal static class UpgradeScenarios
         ["0.10.0"] = "6be350febbc2885fa8856489003e2c6e73a9b407",
         ["0.11.0"] = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797",
         ["1.0.0"] = "f8fcd60f6ffc698dd7ce52df7b48f718abb002c7",
+        ["1.1.0"] = "c82f4a685c0b9805354f77540ded2fbf0d697bdd",
     };
 
     internal static Scenario[] All { get; } =
@@ -33,6 +34,7 @@ internal static class UpgradeScenarios
         OfBank("23i", "0.10.0"),
         OfBank("23j", "0.11.0"),
         OfBank("23q", "1.0.0"),
+        OfBank("23r", "1.1.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

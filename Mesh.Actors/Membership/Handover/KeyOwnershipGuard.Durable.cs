@@ -92,17 +92,34 @@ internal sealed partial class KeyOwnershipGuard
 
         var now = _clock.Monotonic();
         leases.Silences.Ask(now);
-        return rivals.All(node => _hasLapsed(node, now)
+        return rivals.All(node => HasLapsed(node, now)
             || (_readLeases.TryGetValue(node, out var readLease) && leases.Silences.LastGapOf(node, readLease, now) >= since));
     }
 
-    /// <summary>Records the read lease durations of the nodes that share this node's store: it can stand in only for those.</summary>
+    /// <summary>Whether voters have fenced a node, and it can't serve a key any more.</summary>
+    /// <remarks>
+    /// For stored keys that is so when its read lease has ended, before its lease: it answers nothing from memory and claims nothing, and
+    /// voters confirm no claim that was under way. Without confirmations it would write under such a claim for as long as it has a lease.
+    /// </remarks>
+    private bool HasLapsed(NodeIdentity node, TimeSpan now) =>
+        _hasLapsed(node, now)
+        || (Leases is { Confirmations.IsNeeded: true } leases
+            && _readLeases.TryGetValue(node, out var readLease)
+            && _hasLapsed(node, now + leases.Options.Duration - readLease));
+
+    /// <summary>
+    /// Records the read lease durations of the nodes that share this node's store: it can stand in only for those. Those of removed nodes
+    /// stay until they are fenced.
+    /// </summary>
     private void ApplyReadLeases(IEnumerable<MeshMember> offering, MeshMember? self)
     {
         if (Leases is not null)
         {
+            var unfenced = State.Unfenced.ToHashSet();
             Volatile.Write(ref _readLeases, offering.Where(member => member.ReadLease is not null && member.Store == self?.Store)
-                .ToFrozenDictionary(member => member.Identity, member => member.ReadLease!.Value));
+                .Select(member => KeyValuePair.Create(member.Identity, member.ReadLease!.Value))
+                .Concat(_readLeases.Where(known => unfenced.Contains(known.Key)))
+                .ToFrozenDictionary());
         }
     }
 }

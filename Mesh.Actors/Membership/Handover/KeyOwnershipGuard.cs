@@ -72,7 +72,6 @@ internal sealed partial class KeyOwnershipGuard
         var service = State.Service;
         var offering = view.Members.Where(member => member.Services.Contains(service)).ToArray();
         var ring = IncarnationRing.Of(view.Services.GetValueOrDefault(service), _self);
-        ApplyReadLeases(offering, view.Self);
         Update(now =>
         {
             var taken = now.WithRing(
@@ -81,6 +80,7 @@ internal sealed partial class KeyOwnershipGuard
                 [.. offering.Where(HasLeft).Select(IdentityOf)]);
             return offering.Select(IdentityOf).Aggregate(taken, WithStateOf);
         });
+        ApplyReadLeases(offering, view.Self);
     }
 
     /// <inheritdoc cref="Handover.WithWorkStopped"/>
@@ -89,7 +89,7 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>Checks for leases that have expired. Called every few milliseconds.</summary>
     public void CheckExpiredLeases()
     {
-        var lapsed = State.Unfenced.Where(node => _hasLapsed(node, _clock.Monotonic())).ToArray();
+        var lapsed = State.Unfenced.Where(node => HasLapsed(node, _clock.Monotonic())).ToArray();
         if (lapsed.Length > 0)
         {
             Update(now => lapsed.Aggregate(now, (then, node) => then.WithFenceExpired(node)));

@@ -56,7 +56,14 @@ internal sealed class TakeoverRun
     });
 
     /// <summary>Loses one node under load. Returns how long the slowest request was not answered that came afterwards, or was under way.</summary>
-    public static TimeSpan LongestWait(ulong seed) => OnOwnThread(() => new TakeoverRun(seed, null, new Trace(isOn: false)).LoseOne());
+    public static TimeSpan LongestWait(ulong seed) => LongestWait(seed, (run, machine) => run.Lose(machine));
+
+    /// <summary>The same for a node that is killed and starts again at once, so that the cluster removes it before its lease has ended.</summary>
+    public static TimeSpan LongestWaitWithRestart(ulong seed) =>
+        LongestWait(seed, (run, machine) => run._cluster.Kill(machine, run._world.Random.Seconds(0.05, 0.5)));
+
+    private static TimeSpan LongestWait(ulong seed, Action<TakeoverRun, Machine> lose) =>
+        OnOwnThread(() => new TakeoverRun(seed, null, new Trace(isOn: false)).LoseOne(lose));
 
     private static T OnOwnThread<T>(Func<T> run)
     {
@@ -86,20 +93,20 @@ internal sealed class TakeoverRun
         return new Verdict(seed, broken, requests, _world.Trace.Lines) { Test = nameof(TakeoverTests) };
     }
 
-    private TimeSpan LoseOne()
+    private TimeSpan LoseOne(Action<TakeoverRun, Machine> lose)
     {
         _world.RunUntil(Settled);
         _callers.AskAll();
         _world.RunUntil(Settled * 2);
         _callers.Restart();
         var lost = _callers.Except = _world.Random.Pick(_cluster.Machines);
-        _callers.Run(Settled * 3, perSecond: 50);
-        _world.After(TimeSpan.FromSeconds(1), () =>
+        _callers.Run(Settled * 4, perSecond: 50);
+        _world.After(_world.Random.Seconds(1, 2), () =>
         {
-            Lose(lost);
+            lose(this, lost);
             _callers.AskAll();
         });
-        _world.RunUntil((Settled * 3) + Answered);
+        _world.RunUntil((Settled * 4) + Answered);
         return _callers.Unanswered > 0 ? TimeSpan.MaxValue : _callers.Longest;
     }
 

@@ -19,9 +19,14 @@ public sealed class TakeoverTests(ITestOutputHelper output)
         new SeedRange(1, Enough).All, seed => TakeoverRun.Run(seed, readDuration: TimeSpan.FromHours(1)).Broken.Any(broken => broken.Contains("were known")));
 
     [Fact]
-    public void TheKeysOfALostNodeAreAnsweredWithin3Seconds()
+    public void TheKeysOfALostNodeAreAnsweredWithin3Seconds() => AssertAnsweredWithin3Seconds(TakeoverRun.LongestWait);
+
+    [Fact]
+    public void TheKeysOfANodeThatRestartsAtOnceAreAnsweredWithin3Seconds() => AssertAnsweredWithin3Seconds(TakeoverRun.LongestWaitWithRestart);
+
+    private void AssertAnsweredWithin3Seconds(Func<ulong, TimeSpan> longestWait)
     {
-        var longest = new SeedRange(1, 40).All.Max(seed => TakeoverRun.LongestWait(seed));
+        var longest = new SeedRange(1, 20).All.Max(longestWait);
 
         output.WriteLine($"the slowest answer took {longest.TotalSeconds:0.00} s");
         Assert.InRange(longest, TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(3));

@@ -26,6 +26,7 @@ internal sealed class BankBook(RepeatingCaller caller)
     private readonly ToldNumbers _told = new();
     private readonly ConcurrentQueue<Payment> _payments = [];
     private readonly ConcurrentQueue<TimeSpan> _waits = [];
+    private readonly ConcurrentDictionary<Task, bool> _underWay = new();
     private Span _lost;
     private readonly ConcurrentQueue<string> _old = [];
     private readonly ConcurrentQueue<string> _refusals = [];
@@ -51,6 +52,9 @@ internal sealed class BankBook(RepeatingCaller caller)
 
     /// <summary>The codes of refusals for another cause than want of funds.</summary>
     internal IReadOnlyCollection<string> Refusals => _refusals;
+
+    /// <summary>Completes when the requests that are under way at this moment have ended.</summary>
+    internal Task WhenRequestsEndAsync() => Task.WhenAll(_underWay.Keys);
 
     /// <summary>Opens all accounts.</summary>
     /// <param name="remindEvery">The seconds between the reminders of an account.</param>
@@ -163,9 +167,10 @@ internal sealed class BankBook(RepeatingCaller caller)
 
     private async Task<CallResult> CallAsync(string key, string method, object arguments, string? id, int turn, Task? repeatAfter = null)
     {
-        var answer = await caller
-            .CallAsync(new Call("account", key, method, arguments) { Id = id, Turn = turn, RepeatAfter = repeatAfter })
-            .ConfigureAwait(false);
+        var call = caller.CallAsync(new Call("account", key, method, arguments) { Id = id, Turn = turn, RepeatAfter = repeatAfter });
+        _underWay[call] = true;
+        var answer = await call.ConfigureAwait(false);
+        _underWay.TryRemove(call, out _);
         _waits.Enqueue(repeatAfter is null ? answer.Took : TimeSpan.Zero); // who waits for something else is not kept waiting
         return answer;
     }

@@ -50,17 +50,23 @@ internal sealed class BankFaults(
         context.Supervise(cluster, _held.ContainsKey);
         var until = Monotonic.Now + lasts.Nanoseconds();
         using var faults = BankFault.Draw(new Random(context.Seed), kinds, cluster.Nodes.Length).GetEnumerator();
+        var hit = Task.CompletedTask; // the requests that were under way at the last fault of a node
         while ((Monotonic.Now < until || _done.Count < kinds.Count) && faults.MoveNext())
         {
             var fault = faults.Current;
-            if (StopsNode(fault.Kind) && !await BecomeWholeAsync())
+            if (StopsNode(fault.Kind))
             {
-                return false; // with two of three nodes away, nobody would answer
+                await hit; // a request that is lost with two nodes is taken for their cause, and gets no result: row 24b shows that
+                if (!await BecomeWholeAsync())
+                {
+                    return false; // with two of three nodes away, nobody would answer
+                }
             }
 
             _done.Add(fault);
             await BeforeEach();
             await CauseAsync(fault, cluster[fault.Node], relays[fault.Node - 1]);
+            hit = StopsNode(fault.Kind) && book is not null ? book.WhenRequestsEndAsync() : hit;
             await context.DelayAsync(fault.Rest);
         }
 

@@ -83,6 +83,11 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
     private void PromiseAnswers(RepeatingCaller caller, BankBook book)
     {
         var unwanted = caller.Unwanted.Select(kind => $"{kind.Value} {kind.Key}").Concat(book.Refusals.Select(code => $"refused {code}")).ToArray();
+        if (caller.FirstUnwanted is { } first)
+        {
+            context.ReportFigure("the first other answer", first);
+        }
+
         var sentAgain = $"{caller.Lost.Values.Sum()} were sent again because their gateway was gone";
         if (IsAlwaysAnswered)
         {

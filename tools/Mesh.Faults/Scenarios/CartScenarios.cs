@@ -18,10 +18,13 @@ internal static class CartScenarios
 
     internal static Scenario[] All { get; } =
     [
-        new("46", "kill -9 of the owner of shopping carts", Tier.Change, Needs.Postgres, OwnerIsKilledAsync),
+        new("46", "kill -9 of the owner of shopping carts", Tier.Change, Needs.Postgres,
+            context => OwnerIsKilledAsync(context, restarts: false)),
+        new("46r", "kill -9 of the owner of shopping carts, which starts again at once", Tier.Night, Needs.Postgres,
+            context => OwnerIsKilledAsync(context, restarts: true)),
     ];
 
-    private static async Task OwnerIsKilledAsync(ScenarioContext context)
+    private static async Task OwnerIsKilledAsync(ScenarioContext context, bool restarts)
     {
         var keepFor = context.FullOrShort(30, 20);
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
@@ -35,6 +38,11 @@ internal static class CartScenarios
 
         string[] expiring = [.. Enumerable.Range(0, Expiring).Select(number => $"expiring-{number}")];
         var filled = await Task.WhenAll(expiring.Select(cart => book.AddAsync(cart, keepFor, cart, cart.Length)));
+        if (restarts)
+        {
+            context.Supervise(cluster);
+        }
+
         var killed = await context.KillAsync(cluster[3]);
         var shown = await Task.WhenAll(expiring.Select(book.ShowAsync));
         var isInTime = Monotonic.Now < filled.Min(answer => answer.Span.From).After(keepFor);

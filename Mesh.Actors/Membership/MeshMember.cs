@@ -61,6 +61,9 @@ public sealed record MeshMember(
     /// <summary>The duration of its <see cref="Membership.ReadLease"/>; null if it has none, or its release predates read leases.</summary>
     internal TimeSpan? ReadLease => MemberRoles.ReadLeaseOf(Roles);
 
+    /// <summary>Whether it has voters confirm its claims and its reads from memory. Releases before 1.2.0 don't say so.</summary>
+    internal bool ConfirmsReads => Roles.Contains(NodeRoles.ConfirmsReads);
+
     /// <summary>Differs for each start of the node.</summary>
     public int Incarnation => Node.Uid;
 

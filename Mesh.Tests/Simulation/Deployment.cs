@@ -112,6 +112,7 @@ internal sealed class Deployment
                 $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}",
                 $"{NodeRoles.ReadLeasePrefix}{Defaults.Lease.ReadDuration.TotalMilliseconds}",
             },
+            .. Store is not null && Mechanisms.ConfirmedReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
         ];
     }
 }

@@ -21,6 +21,9 @@ internal sealed partial class KeyOwnershipGuard
 
     private FrozenDictionary<NodeIdentity, TimeSpan> _readLeases = FrozenDictionary<NodeIdentity, TimeSpan>.Empty;
 
+    // The same for those that have their reads confirmed, and also for removed ones until they are fenced.
+    private FrozenDictionary<NodeIdentity, TimeSpan> _confirming = FrozenDictionary<NodeIdentity, TimeSpan>.Empty;
+
     /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
     public NodeLeases? Leases { get; init; }
 
@@ -98,28 +101,32 @@ internal sealed partial class KeyOwnershipGuard
 
     /// <summary>Whether voters have fenced a node, and it can't serve a key any more.</summary>
     /// <remarks>
-    /// For stored keys that is so when its read lease has ended, before its lease: it answers nothing from memory and claims nothing, and
-    /// voters confirm no claim that was under way. Without confirmations it would write under such a claim for as long as it has a lease.
+    /// A node that has its reads and claims confirmed gets no confirmation once it is fenced, so its stored keys wait only as long as its
+    /// read lease lasts. Any other would write under a claim that was under way, for as long as it has a lease.
     /// </remarks>
     private bool HasLapsed(NodeIdentity node, TimeSpan now) =>
         _hasLapsed(node, now)
-        || (Leases is { Confirmations.IsNeeded: true } leases
-            && _readLeases.TryGetValue(node, out var readLease)
+        || (Leases is { } leases
+            && _confirming.TryGetValue(node, out var readLease)
             && _hasLapsed(node, now + leases.Options.Duration - readLease));
 
-    /// <summary>
-    /// Records the read lease durations of the nodes that share this node's store: it can stand in only for those. Those of removed nodes
-    /// stay until they are fenced.
-    /// </summary>
+    /// <summary>Records the read lease durations of the nodes that share this node's store: it can stand in only for those.</summary>
     private void ApplyReadLeases(IEnumerable<MeshMember> offering, MeshMember? self)
     {
-        if (Leases is not null)
+        if (Leases is null)
         {
-            var unfenced = State.Unfenced.ToHashSet();
-            Volatile.Write(ref _readLeases, offering.Where(member => member.ReadLease is not null && member.Store == self?.Store)
-                .Select(member => KeyValuePair.Create(member.Identity, member.ReadLease!.Value))
-                .Concat(_readLeases.Where(known => unfenced.Contains(known.Key)))
-                .ToFrozenDictionary());
+            return;
         }
+
+        var sharing = offering.Where(member => member.ReadLease is not null && member.Store == self?.Store).ToArray();
+        Volatile.Write(ref _readLeases, sharing.Select(ReadLeaseOf).ToFrozenDictionary());
+
+        var unfenced = State.Unfenced.ToHashSet();
+        Volatile.Write(ref _confirming, sharing.Where(member => member.ConfirmsReads && member.StoresStateOf(State.Service))
+            .Select(ReadLeaseOf)
+            .Concat(_confirming.Where(known => unfenced.Contains(known.Key)))
+            .ToFrozenDictionary());
+
+        static KeyValuePair<NodeIdentity, TimeSpan> ReadLeaseOf(MeshMember member) => new(member.Identity, member.ReadLease!.Value);
     }
 }

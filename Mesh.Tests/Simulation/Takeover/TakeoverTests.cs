@@ -1,3 +1,4 @@
+using Mesh.Primitives;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Takeover;
@@ -22,7 +23,13 @@ public sealed class TakeoverTests(ITestOutputHelper output)
     public void TheKeysOfALostNodeAreAnsweredWithin3Seconds() => AssertAnsweredWithin3Seconds(TakeoverRun.LongestWait);
 
     [Fact]
-    public void TheKeysOfANodeThatRestartsAtOnceAreAnsweredWithin3Seconds() => AssertAnsweredWithin3Seconds(TakeoverRun.LongestWaitWithRestart);
+    public void TheKeysOfANodeThatRestartsAtOnceAreAnsweredWithin3Seconds() =>
+        AssertAnsweredWithin3Seconds(seed => TakeoverRun.LongestWaitWithRestart(seed, Safeguards.All));
+
+    [Fact]
+    public void TheKeysOfARemovedNodeThatConfirmsNoReadsWaitForItsWholeLease() => Assert.Contains(
+        new SeedRange(1, 20).All,
+        seed => TakeoverRun.LongestWaitWithRestart(seed, Safeguards.All with { ConfirmedReads = false }).TotalSeconds is > 3.5 and < 5);
 
     private void AssertAnsweredWithin3Seconds(Func<ulong, TimeSpan> longestWait)
     {

@@ -20,6 +20,11 @@ internal interface IKeyHandler
     /// <summary>Whether the request that runs waits for the store, and not for its method. Only asked while one runs.</summary>
     bool AwaitsStore => false;
 
+    /// <summary>Brings the key's state into the processor's cache. Any thread may call it at any time.</summary>
+    void Prefetch()
+    {
+    }
+
     /// <summary>Answers a request that timed out behind one that waits for the store.</summary>
     Reply RefuseForStore() => throw new NotSupportedException("There is no store.");
 

@@ -9,6 +9,9 @@ namespace Mesh.Services;
 internal abstract class ServiceHost(
     ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests? running = null)
 {
+    /// <summary>The most requests of one <see cref="Prefetch"/>.</summary>
+    public const int MaxPrefetched = 32;
+
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     public ServiceDefinition Definition { get; } = definition;
@@ -33,6 +36,11 @@ internal abstract class ServiceHost(
 
     /// <summary>The requests that run asynchronously on this node.</summary>
     protected RunningRequests Running { get; } = running ?? new RunningRequests(clock, TimeSpan.Zero);
+
+    /// <summary>Brings what these requests will need into the processor's cache, and changes nothing. Some may be for other services.</summary>
+    public virtual void Prefetch(ReadOnlySpan<IncomingRequest> next)
+    {
+    }
 
     /// <summary>Takes one request, and ensures that it is answered.</summary>
     public abstract void Accept(in IncomingRequest request);

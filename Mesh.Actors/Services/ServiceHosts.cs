@@ -51,6 +51,15 @@ internal sealed class ServiceHosts(
     /// <summary>Whether this node offers the service as strict.</summary>
     public bool IsStrict(string service) => _hosts.TryGetValue(service, out var host) && host.Definition.IsStrict;
 
+    /// <summary>Announces the requests that come next to the service of the first one; see <see cref="ServiceHost.Prefetch"/>.</summary>
+    public void Prefetch(ReadOnlySpan<IncomingRequest> next)
+    {
+        if (next.Length > 2 && _hosts.TryGetValue(next[0].Service, out var host))
+        {
+            host.Prefetch(next[..Math.Min(next.Length, ServiceHost.MaxPrefetched)]);
+        }
+    }
+
     /// <summary>Passes the request to its service. Doesn't throw, because the caller has more requests to process.</summary>
     public void Accept(in IncomingRequest request)
     {

@@ -11,10 +11,10 @@ namespace Mesh.Telemetry;
 /// <param name="capacity">The number of counters; at least 1.</param>
 internal sealed class BusiestKeys(int capacity)
 {
-    private readonly Dictionary<string, int> _indexes = new(capacity, StringComparer.Ordinal);
+    private readonly Dictionary<string, Counter> _counters = new(capacity, StringComparer.Ordinal);
 
     // A min-heap by count: a new key finds the smallest counter at once.
-    private readonly KeyCount[] _heap = new KeyCount[capacity];
+    private readonly Counter[] _heap = new Counter[capacity];
     private int _size;
 
     /// <summary>The sum of all that was counted.</summary>
@@ -26,26 +26,25 @@ internal sealed class BusiestKeys(int capacity)
     public void Count(string key, int weight = 1)
     {
         Total += weight;
-        if (_indexes.TryGetValue(key, out var place))
+        if (_counters.TryGetValue(key, out var counter))
         {
-            Set(place, _heap[place] with { Count = _heap[place].Count + weight });
+            counter.Count += weight;
         }
         else if (_size < _heap.Length)
         {
-            place = _size++;
-            Set(place, new KeyCount(key, weight, 0));
-            SiftUp(place);
+            Set(_size++, _counters[key] = counter = new Counter { Key = key, Count = weight });
+            SiftUp(counter.Place);
             return;
         }
         else
         {
-            var least = _heap[0];
-            _indexes.Remove(least.Key);
-            place = 0;
-            Set(0, new KeyCount(key, least.Count + weight, least.Count));
+            counter = _heap[0];
+            _counters.Remove(counter.Key);
+            (counter.Key, counter.Count, counter.Error) = (key, counter.Count + weight, counter.Count);
+            _counters[key] = counter;
         }
 
-        SiftDown(place);
+        SiftDown(counter.Place);
     }
 
     /// <summary>Returns the most frequent keys, by falling count, then by key.</summary>
@@ -54,7 +53,8 @@ internal sealed class BusiestKeys(int capacity)
         .. _heap[.._size]
             .OrderByDescending(one => one.Count)
             .ThenBy(one => one.Key, StringComparer.Ordinal)
-            .Take(count),
+            .Take(count)
+            .Select(one => new KeyCount(one.Key, one.Count, one.Error)),
     ];
 
     /// <summary>Halves all counts, so that old keys make room for new ones, and removes keys whose count reaches 0.</summary>
@@ -65,13 +65,14 @@ internal sealed class BusiestKeys(int capacity)
         for (var i = 0; i < _size; i++)
         {
             var one = _heap[i];
-            if (one.Count / 2 is > 0 and var half)
+            (one.Count, one.Error) = (one.Count / 2, one.Error / 2);
+            if (one.Count > 0)
             {
-                Set(kept++, one with { Count = half, Error = one.Error / 2 });
+                Set(kept++, one);
             }
             else
             {
-                _indexes.Remove(one.Key);
+                _counters.Remove(one.Key);
             }
         }
 
@@ -119,9 +120,17 @@ internal sealed class BusiestKeys(int capacity)
         Set(other, kept);
     }
 
-    private void Set(int place, KeyCount count)
+    private void Set(int place, Counter counter) => (_heap[place], counter.Place) = (counter, place);
+
+    /// <summary>Knows its place in the heap, so that moving it needs no lookup of its key.</summary>
+    private sealed class Counter
     {
-        _heap[place] = count;
-        _indexes[count.Key] = place;
+        public required string Key { get; set; }
+
+        public long Count { get; set; }
+
+        public long Error { get; set; }
+
+        public int Place { get; set; }
     }
 }

@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Services;
 
 namespace Mesh.Transport;
 
@@ -16,5 +17,13 @@ internal sealed class RequestBatch(InboundRequests requests, DataPlane plane, Ba
 
     public override void Kick() => requests.Kick();
 
-    protected override void Run(in IncomingRequest request) => plane.Services.Accept(request);
+    protected override void Run(ReadOnlySpan<IncomingRequest> pieces, int index)
+    {
+        if (index % ServiceHost.MaxPrefetched == 0)
+        {
+            plane.Services.Prefetch(pieces[index..]);
+        }
+
+        plane.Services.Accept(pieces[index]);
+    }
 }

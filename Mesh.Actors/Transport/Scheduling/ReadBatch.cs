@@ -159,9 +159,10 @@ internal abstract class ReadBatch<TPiece>(BlockedBatchMonitor watch, BatchPace p
         _pieces[_count++] = piece;
     }
 
-    protected sealed override void Run(int index) => Run(_pieces![index]);
+    protected sealed override void Run(int index) => Run(_pieces.AsSpan(0, _count), index);
 
-    protected abstract void Run(in TPiece piece);
+    /// <summary>Runs one of the pieces.</summary>
+    protected abstract void Run(ReadOnlySpan<TPiece> pieces, int index);
 
     protected sealed override void Free()
     {

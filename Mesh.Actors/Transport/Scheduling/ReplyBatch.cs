@@ -8,5 +8,5 @@ internal sealed class ReplyBatch(BlockedBatchMonitor watch, BatchPace pace, int 
 {
     public override object Source => this;
 
-    protected override void Run(in IThreadPoolWorkItem work) => work.Execute();
+    protected override void Run(ReadOnlySpan<IThreadPoolWorkItem> pieces, int index) => pieces[index].Execute();
 }

@@ -15,6 +15,9 @@ internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, JsonSeriali
     public bool IsEmpty => _state.IsEmpty;
 
     /// <inheritdoc/>
+    public void Prefetch() => _state.Prefetch();
+
+    /// <inheritdoc/>
     public bool IsReadOnly(ReadOnlySpan<byte> payload) => service.IsReadOnly(payload);
 
     /// <inheritdoc/>

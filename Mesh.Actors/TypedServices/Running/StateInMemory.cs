@@ -34,6 +34,10 @@ internal sealed partial class StateInMemory<T> : KeyState
 
     public override RequestState Begin(bool isReadOnly) => new Access(this, isReadOnly);
 
+    /// <summary>Reads the first bytes of the state, which brings it into the processor's cache.</summary>
+    [MethodImpl(MethodImplOptions.NoInlining)] // or the read is dropped, since nobody uses its result
+    public bool Prefetch() => _kept is byte[];
+
     private static StateJson JsonOf(JsonSerializerOptions? json) => Known.GetValue(json ?? ContractJson.Options, static json => new(json));
 
     private T Read(object? kept) => kept switch

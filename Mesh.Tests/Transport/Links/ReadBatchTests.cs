@@ -177,6 +177,6 @@ public sealed class ReadBatchTests
 
         public override void Kick() => Interlocked.Increment(ref _kicks);
 
-        protected override void Run(in int piece) => run(piece);
+        protected override void Run(ReadOnlySpan<int> pieces, int index) => run(pieces[index]);
     }
 }

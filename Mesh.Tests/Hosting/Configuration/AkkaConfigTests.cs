@@ -15,6 +15,20 @@ public sealed class AkkaConfigTests
         ["data:5000", "weight:3", "voter", "service:echo", "service:sessions", "blue"],
         Roles(Seeds + "\nmesh.node { weight = 3, roles = [blue] }", ["sessions", "echo"]));
 
+    [Theory]
+    [InlineData("on", true, true)]
+    [InlineData("off", true, false)]
+    [InlineData("on", false, false)]
+    public void ANodeWithStoredStateTellsWhetherItConfirmsReads(string setting, bool isDurable, bool tells)
+    {
+        var options = TestDeployment.Options($"mesh.lease.confirm-reads = {setting}");
+        options = options with { Services = [options.ServiceDefaults with { Name = "cart", IsDurable = isDurable }] };
+
+        var roles = AkkaConfig.Build(options, ["cart"], 5000).GetStringList("akka.cluster.roles");
+
+        Assert.Equal(tells, roles.Contains(NodeRoles.ConfirmsReads));
+    }
+
     [Fact]
     public void WeightOneIsNotTold() => Assert.DoesNotContain(Roles(Seeds, []), role => role.StartsWith("weight:", StringComparison.Ordinal));
 

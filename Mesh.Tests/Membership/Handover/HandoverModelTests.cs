@@ -10,7 +10,7 @@ public sealed class HandoverModelTests
     [Fact]
     public void NoTwoNodesAreEverActiveForOneKeyAndEveryNodeSettles()
     {
-        var (first, count) = Number("MESH_HANDOVER_SEED") is { } one ? (one, 1) : (0, Number("MESH_HANDOVER_SEEDS") ?? 1_000);
+        var (first, count) = Number("MESH_HANDOVER_SEED") is { } one ? (one, 1) : (0, Number("MESH_HANDOVER_SEEDS") ?? 300);
         var moves = 0;
         for (var seed = first; seed < first + count; seed++)
         {

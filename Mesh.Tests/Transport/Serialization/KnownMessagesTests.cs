@@ -106,7 +106,7 @@ public sealed class KnownMessagesTests : SerializerTest
         {
             foreach (var field in Enumerable.Range(1, 8))
             {
-                var named = Field(field, Concat([8, 3], Field(2, System.Text.Encoding.UTF8.GetBytes(Canary.Name))));
+                var named = Field(field, [8, 3, .. Field(2, System.Text.Encoding.UTF8.GetBytes(Canary.Name))]);
                 Assert.False(Canary.IsBuiltBy(() => Record.Exception(() => Read(system, 11, manifest, named))), $"{manifest}, field {field}");
             }
         }
@@ -162,7 +162,7 @@ public sealed class KnownMessagesTests : SerializerTest
     }
 
     /// <summary>Wraps a serialized message in an actor selection.</summary>
-    private static byte[] Within(byte[] message, byte identifier) => Field(1, Concat(Field(1, message), [16, identifier]));
+    private static byte[] Within(byte[] message, byte identifier) => Field(1, [.. Field(1, message), 16, identifier]);
 
     private static byte[] Field(int number, byte[] value)
     {
@@ -175,8 +175,6 @@ public sealed class KnownMessagesTests : SerializerTest
 
         return bytes.ToArray();
     }
-
-    private static byte[] Concat(params byte[][] parts) => [.. parts.SelectMany(part => part)];
 
     private sealed class OddException(string message, Exception inner) : Exception(message, inner);
 

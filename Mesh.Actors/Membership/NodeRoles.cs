@@ -58,7 +58,7 @@ public static class NodeRoles
     internal const string ReadLeasePrefix = "read-lease:";
 
     /// <summary>The role of a node with durable services and <c>mesh.lease.confirm-reads</c>.</summary>
-    internal const string ConfirmsReads = "mesh-confirms-reads";
+    internal const string ConfirmsReads = "confirm-reads:on";
 
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
     internal const string StatePrefix = "state-version:";

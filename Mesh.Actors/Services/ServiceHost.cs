@@ -37,7 +37,7 @@ internal abstract class ServiceHost(
     /// <summary>The requests that run asynchronously on this node.</summary>
     protected RunningRequests Running { get; } = running ?? new RunningRequests(clock, TimeSpan.Zero);
 
-    /// <summary>Brings what these requests will need into the processor's cache, and changes nothing. Some may be for other services.</summary>
+    /// <summary>Brings what these requests will need into the processor's cache. Some may be for other services.</summary>
     public virtual void Prefetch(ReadOnlySpan<IncomingRequest> next)
     {
     }

@@ -58,7 +58,7 @@ internal sealed partial record Handover
     public RingState ToPublish =>
         new(Service, _ring.Digest, RingTerm, IsReleased) { Busy = IsReleased || !IsPartlyReleased ? null : _busy };
 
-    /// <summary>Removed nodes whose leases must expire; see <see cref="WithFenceExpired"/>.</summary>
+    /// <summary>Removed nodes that may still serve keys; see <see cref="WithFenceExpired"/>.</summary>
     public IEnumerable<NodeIdentity> Unfenced => _departed.Except(_present);
 
     /// <summary>The nodes that the settlement waits for.</summary>
@@ -206,7 +206,7 @@ internal sealed partial record Handover
         }).Evaluated();
     }
 
-    /// <summary>Records that a removed node can't hold a lease any more.</summary>
+    /// <summary>Records that a removed node can't serve a key any more.</summary>
     public Handover WithFenceExpired(NodeIdentity node) =>
         _departed.Contains(node) && !_present.Contains(node)
             ? (this with { _departed = _departed.Remove(node) }).Evaluated()

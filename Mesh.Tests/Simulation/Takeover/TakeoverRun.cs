@@ -58,7 +58,7 @@ internal sealed class TakeoverRun
     /// <summary>Loses one node under load. Returns how long the slowest request was not answered that came afterwards, or was under way.</summary>
     public static TimeSpan LongestWait(ulong seed) => LongestWait(seed, Safeguards.All, (run, machine) => run.Lose(machine));
 
-    /// <summary>The same for a node that is killed and starts again at once, so that the cluster removes it before its lease has ended.</summary>
+    /// <summary>The same for a node that restarts at once, so that the cluster removes it before its lease has ended.</summary>
     public static TimeSpan LongestWaitWithRestart(ulong seed, Safeguards safeguards) =>
         LongestWait(seed, safeguards, (run, machine) => run._cluster.Kill(machine, run._world.Random.Seconds(0.05, 0.5)));
 

@@ -67,6 +67,10 @@ internal static class CartScenarios
             $"in {shown.Count(numbers => numbers.Length == 1)} of {Expiring} carts, {filled.Count(answer => answer.Node == cluster[3].Name)} of them of the killed node"
             + (isInTime ? "" : ", but asked too late"));
         context.Promise("and gone after it", GoneWithin, gone);
+        if (restarts)
+        {
+            context.Promise("the node is back", AnsweredWithin, await cluster.AgreeWithinAsync(AnsweredWithin, cluster.Nodes));
+        }
     }
 
     /// <summary>Returns how long after a moment the last of these carts was empty; null if one never was.</summary>

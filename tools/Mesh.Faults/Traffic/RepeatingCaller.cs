@@ -38,7 +38,7 @@ internal sealed class RepeatingCaller : IDisposable
     /// <summary>How often a gateway answered with neither a result nor a refusal of the service, by outcome and reason.</summary>
     internal IReadOnlyDictionary<string, int> Unwanted => _unwanted;
 
-    /// <summary>The first of these answers in full, with its time and gateway, to find it in the nodes' logs; null if there was none.</summary>
+    /// <summary>The first of these answers in full, with its time and gateway for the nodes' logs; null if there was none.</summary>
     internal string? FirstUnwanted => Volatile.Read(ref _firstUnwanted);
 
     /// <summary>Makes a call until it is answered or refused, for three minutes at most.</summary>
@@ -128,7 +128,8 @@ internal sealed class RepeatingCaller : IDisposable
             return null;
         }
 
-        Interlocked.CompareExchange(ref _firstUnwanted, $"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} from {gateway.Name}: {body}", null);
+        var whole = $"{TimeProvider.System.GetUtcNow():HH:mm:ss.fff} from {gateway.Name}: {body}";
+        Interlocked.CompareExchange(ref _firstUnwanted, whole, null);
         Count(_unwanted, problem is null ? $"{(int)response.StatusCode}" : $"{problem.Outcome} {problem.Reason}");
         return null;
     }

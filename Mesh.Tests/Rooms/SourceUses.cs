@@ -31,7 +31,7 @@ internal static class SourceUses
     public static Dictionary<string, string> Read(string project) => Directory
         .EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
         .Select(path => (Name: Path.GetRelativePath(project, path).Replace('\\', '/'), Path: path))
-        .Where(file => !file.Name.StartsWith("obj/", StringComparison.Ordinal) && !file.Name.StartsWith("bin/", StringComparison.Ordinal))
+        .Where(file => file.Name.Split('/')[0] is not ("obj" or "bin" or "libraries"))
         .ToDictionary(file => file.Name, file => File.ReadAllText(file.Path));
 
     /// <summary>Returns every use of one folder by another.</summary>

@@ -29,6 +29,20 @@ internal sealed record ClientRun(int ExitCode, string Output, string Error)
         return new(exitCode, output.ToString(), error.ToString());
     }
 
+    /// <summary>Asserts the exit code and that nothing was put out, and returns the error.</summary>
+    public string ErrorOf(int exitCode)
+    {
+        Assert.Equal(this with { ExitCode = exitCode, Output = "" }, this);
+        return Error;
+    }
+
+    /// <summary>Asserts the exit code, and that all that was written is one line of error that mentions the parts.</summary>
+    public void AssertFailed(int exitCode, params string[] parts)
+    {
+        Assert.Matches(@"\Apbm: .*\n\z", ErrorOf(exitCode));
+        Mentions.All(Error, parts);
+    }
+
     /// <summary>Real time, in which limits that only a failure reaches are longer: this process runs many tests at once.</summary>
     private sealed class PatientClock : TimeProvider
     {

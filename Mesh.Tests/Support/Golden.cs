@@ -22,4 +22,28 @@ internal static class Golden
         Assert.True(File.Exists(path), $"there is no {path}; MESH_GOLDEN=write has it written");
         Assert.Equal(File.ReadAllText(path), text);
     }
+
+    /// <summary>Asserts that the file has these lines.</summary>
+    public static void Lines(string name, IEnumerable<string?> lines, [CallerFilePath] string test = "") =>
+        Is(name, string.Concat(lines.Select(line => $"{line}\n")), test);
+
+    /// <summary>Asserts that the file has each input, and below it what the input is answered with.</summary>
+    public static void Table(string name, string[] inputs, Func<string, string> answer, [CallerFilePath] string test = "") =>
+        Lines(name, inputs.Select(input => Row(input, answer(input))), test);
+
+    /// <inheritdoc cref="Table"/>
+    public static async Task TableAsync(string name, string[] inputs, Func<string, Task<string>> answer, [CallerFilePath] string test = "")
+    {
+        List<string> rows = [];
+        foreach (var input in inputs)
+        {
+            rows.Add(Row(input, await answer(input)));
+        }
+
+        Lines(name, rows, test);
+    }
+
+    // With a NUL in it, git would take the file for binary and show no changes.
+    private static string Row(string input, string answer) =>
+        $"> {input.ReplaceLineEndings(@"\n").Replace("\0", @"\0", StringComparison.Ordinal)}\n{answer}";
 }

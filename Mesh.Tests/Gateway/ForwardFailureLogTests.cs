@@ -1,5 +1,6 @@
 using Mesh.Gateway.Forwarding;
 using Mesh.Telemetry;
+using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
@@ -34,14 +35,7 @@ public sealed class ForwardFailureLogTests : IDisposable
         _clock.Advance(ThrottledLog.Pause);
         Record("orders", Lost("Connection reset"));
 
-        Assert.Equal(
-            [
-                "A request to orders failed (connection-lost): Connection refused",
-                "A request to files failed (connection-lost): Connection refused",
-                "A request to orders failed (response-body-destination): The response ended prematurely",
-                "A request to orders failed (connection-lost): Connection reset (499 more like it were left out)",
-            ],
-            _lines.Last(100, LogFilter.None).Select(line => line.Message));
+        Golden.Lines("forward-failures.txt", _lines.Last(100, LogFilter.None).Select(line => line.Message));
     }
 
     [Theory]

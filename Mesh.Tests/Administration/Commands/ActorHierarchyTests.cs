@@ -51,17 +51,20 @@ public sealed class ActorHierarchyTests : IAsyncLifetime
         Golden.Is($"{golden}.json", (await ClientRun.Of($"{_node.Address} {line} --json")).Output);
     }
 
-    [Theory]
-    [InlineData("-d -1", "-d is \"-1\"; a whole number from 0 to 64 is wanted.")]
-    [InlineData("-d 65", "-d is \"65\"; a whole number from 0 to 64 is wanted.")]
-    [InlineData("-d deep", "-d is \"deep\"; a whole number from 0 to 64 is wanted.")]
-    [InlineData("-s user", "-s is \"user\"; a path that begins with /system or /user is wanted.")]
-    [InlineData("-s /", "-s is \"/\"; a path that begins with /system or /user is wanted.")]
-    [InlineData("-s /temp/x", "-s is \"/temp/x\"; a path that begins with /system or /user is wanted.")]
-    [InlineData("-s /user/c/d", "There is no actor \"/user/c/d\": /user has no child \"c\"; it has a, b.")]
-    [InlineData("-s /user/b/x/y", "There is no actor \"/user/b/x/y\": /user/b/x has no child \"y\"; it has none.")]
-    public async Task ABadStartOrDepthFailsAndIsNamed(string options, string error) => Assert.Equal(
-        new(1, "", $"pbm: {error}\n"), await ClientRun.Of($"{_node.Address} actor hierarchy {options}"));
+    [Fact]
+    public Task ABadStartOrDepthFailsAndIsNamed() => Golden.TableAsync(
+        "actor-hierarchy-refused.txt",
+        [
+            "-d -1",
+            "-d 65",
+            "-d deep",
+            "-s user",
+            "-s /",
+            "-s /temp/x",
+            "-s /user/c/d",
+            "-s /user/b/x/y",
+        ],
+        async options => (await ClientRun.Of($"{_node.Address} actor hierarchy {options}")).ErrorOf(1));
 
     private async Task<string[]> Paths(string options)
     {

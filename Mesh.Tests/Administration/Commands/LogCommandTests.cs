@@ -61,17 +61,20 @@ public sealed class LogCommandTests : IAsyncLifetime
         Assert.All(words.Zip(run.Lines), pair => Assert.Contains(pair.First, pair.Second, StringComparison.Ordinal));
     }
 
-    [Theory]
-    [InlineData("peek -n 0", "-n is \"0\"; a whole number from 1 to 100000 is wanted.")]
-    [InlineData("peek -l loud", "-l is \"loud\"; debug, information, warning, error or critical is wanted.")]
-    [InlineData("level loud", "LEVEL is \"loud\"; debug, information, warning, error or critical is wanted.")]
-    [InlineData("level debug --for 10", "--for is \"10\"; a time up to 24h is wanted, such as 30s, 10m or 2h.")]
-    [InlineData("level debug --for 25h", "--for is \"25h\"; a time up to 24h is wanted, such as 30s, 10m or 2h.")]
-    [InlineData("level debug -s Shop.*", "-s is \"Shop.*\"; 1 to 200 letters, digits and . _ - + ` are wanted.")]
-    [InlineData("level debug -s akka.remote", "-s is \"akka.remote\"; Akka.NET logs from akka.loglevel on, which only a start reads.")]
-    [InlineData("tail -l loud", "-l is \"loud\"; debug, information, warning, error or critical is wanted.")]
-    public async Task ABadFilterFailsAndIsNamed(string line, string error) =>
-        Assert.Equal(new(1, "", $"pbm: {error}\n"), await ClientRun.Of($"{_node.Address} log {line}"));
+    [Fact]
+    public Task ABadFilterFailsAndIsNamed() => Golden.TableAsync(
+        "log-refused.txt",
+        [
+            "peek -n 0",
+            "peek -l loud",
+            "level loud",
+            "level debug --for 10",
+            "level debug --for 25h",
+            "level debug -s Shop.*",
+            "level debug -s akka.remote",
+            "tail -l loud",
+        ],
+        async line => (await ClientRun.Of($"{_node.Address} log {line}")).ErrorOf(1));
 
     [Fact]
     public async Task TheLevelOfThisNodeChangesForATime()

@@ -42,31 +42,29 @@ public sealed class MeshCommandTests : IAsyncLifetime
         Golden.Is($"mesh-{name}.json", json.Output);
     }
 
-    [Theory]
-    [InlineData("ring session", "No member offers the service \"session\"; there are: echo, sessions.")]
-    [InlineData("plan drop node1", "ACTION is \"drop\"; it must be one of add, remove, weight.")]
-    [InlineData("plan add n/4", "NODE is \"n/4\"; a node's name has 1 to 63 letters, digits, '-', '_' and '.'.")]
-    [InlineData("plan add node4 0", "WEIGHT is \"0\"; a whole number from 1 to 100 is wanted.")]
-    [InlineData("plan add node4 101", "WEIGHT is \"101\"; a whole number from 1 to 100 is wanted.")]
-    [InlineData("plan add node4 1.5", "WEIGHT is \"1.5\"; a whole number from 1 to 100 is wanted.")]
-    [InlineData("plan weight node1 heavy", "WEIGHT is \"heavy\"; a whole number from 1 to 100 is wanted.")]
-    [InlineData("plan weight node1", "WEIGHT is missing: which weight would node1 have? 1 to 100 is wanted.")]
-    [InlineData("plan remove node1 2", "WEIGHT is \"2\"; a node that is removed has none.")]
-    [InlineData("plan add node4 -s session", "No member offers the service \"session\"; there are: echo, sessions.")]
-    [InlineData(
-        "plan remove node4",
-        "node4 is not on the ring of echo, sessions; there are: node1, node2, node3.")]
-    [InlineData(
-        "plan weight node4 2 -s echo", "node4 is not on the ring of echo; there are: node1, node2, node3.")]
-    [InlineData(
-        "plan add node2",
-        "node2 is on the ring of echo, sessions already; \"mesh plan weight\" says what another weight would move.")]
-    [InlineData("route s k p -d 0", "--deadline is \"0\"; seconds above 0 and up to 86,400 are wanted.")]
-    [InlineData("route s k p --deadline NaN", "--deadline is \"NaN\"; seconds above 0 and up to 86,400 are wanted.")]
-    [InlineData("route s k p -d 86401", "--deadline is \"86401\"; seconds above 0 and up to 86,400 are wanted.")]
-    [InlineData("route s k p -i maybe", "--idempotent is \"maybe\"; yes or no is wanted.")]
-    public async Task WhatCannotBeIsRefusedByName(string line, string error) =>
-        Assert.Equal(new(1, "", $"pbm: {error}\n"), await ClientRun.Of($"{_node.Address} mesh {line}"));
+    [Fact]
+    public Task WhatCannotBeIsRefusedByName() => Golden.TableAsync(
+        "mesh-refused.txt",
+        [
+            "ring session",
+            "plan drop node1",
+            "plan add n/4",
+            "plan add node4 0",
+            "plan add node4 101",
+            "plan add node4 1.5",
+            "plan weight node1 heavy",
+            "plan weight node1",
+            "plan remove node1 2",
+            "plan add node4 -s session",
+            "plan remove node4",
+            "plan weight node4 2 -s echo",
+            "plan add node2",
+            "route s k p -d 0",
+            "route s k p --deadline NaN",
+            "route s k p -d 86401",
+            "route s k p -i maybe",
+        ],
+        async line => (await ClientRun.Of($"{_node.Address} mesh {line}")).ErrorOf(1));
 
     [Theory]
     [InlineData("route-text", "two lines,\nand ж")]

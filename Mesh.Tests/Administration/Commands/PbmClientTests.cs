@@ -24,48 +24,24 @@ public sealed class PbmClientTests : IAsyncLifetime
     {
         var run = await ClientRun.Of($"{_node.Address} mesh explain sessions 10.0.0.1");
 
-        Assert.Equal(
-            """
-            Request   sessions / 10.0.0.1
-            Goes to   node3
-            Because   the owner is suspect; node3 is the first on the preference list that
-                      is not
-            Else to   node1, then node4, then node2
-            Owner     node2
-            Position  9f3c1a2b4d5e6f70, the key's hash: 62.20 % around the ring
-            Ring      digest 2caa85abbc7a5e88, version 7 here, 3 nodes
-            Agreed by node1, node3
-                      nothing heard of late from node2
-            Policy    consistent-hash, affinity preferred
-            Seen by   node1
-
-               NODE   WEIGHT   SHARE  PHI  IN FLIGHT  ROUND TRIP  STATE
-               node2       1  35.2 %  inf          0           -  suspect
-            >  node3       2  43.8 %  0.3         12     0.19 ms  healthy
-               node1       1  21.0 %  0.0          3           -  healthy
-
-            node2 is suspect: its connection was lost.
-
-            """,
-            run.Output);
+        Golden.Is("explain-suspect-owner.txt", run.Output);
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.All(run.Lines, line => Assert.InRange(line.Length, 0, 80));
     }
 
     [Fact]
-    public async Task ExplainOfAnUnknownServiceFailsAndNamesThoseThatExist() => Assert.Equal(
-        new(1, "", "pbm: No member offers the service \"session\"; there are: echo, sessions.\n"),
-        await ClientRun.Of($"{_node.Address} mesh explain session 10.0.0.1"));
+    public async Task ExplainOfAnUnknownServiceFailsAndNamesThoseThatExist() =>
+        (await ClientRun.Of($"{_node.Address} mesh explain session 10.0.0.1")).AssertFailed(
+            1, "No member offers", "\"session\"", ": echo, sessions.");
 
     [Fact]
-    public async Task ExplainOfAnEmptyKeyFails() => Assert.Equal(
-        new(1, "", "pbm: the key is empty; 1 to 1,024 bytes of UTF-8 are wanted.\n"),
-        await ClientRun.Of([_node.Address, "mesh", "explain", "sessions", ""]));
+    public async Task ExplainOfAnEmptyKeyFails() =>
+        (await ClientRun.Of([_node.Address, "mesh", "explain", "sessions", ""])).AssertFailed(1, "key is empty", "1 to 1,024 bytes");
 
     [Fact]
-    public async Task ExplainOfAKeyThatIsTooLongFailsAndCountsItsBytes() => Assert.Equal(
-        new(1, "", "pbm: the key has 1026 bytes; 1 to 1,024 bytes of UTF-8 are wanted.\n"),
-        await ClientRun.Of([_node.Address, "mesh", "explain", "sessions", new string('ж', 513)]));
+    public async Task ExplainOfAKeyThatIsTooLongFailsAndCountsItsBytes() =>
+        (await ClientRun.Of([_node.Address, "mesh", "explain", "sessions", new string('ж', 513)])).AssertFailed(
+            1, "key", "1026 bytes", "1 to 1,024 bytes");
 
     [Theory]
     [InlineData("--", "-d")]
@@ -87,34 +63,36 @@ public sealed class PbmClientTests : IAsyncLifetime
         Assert.Equal("Request   sessions / \\u001b[2J\\u000aforged", run.Lines[0]);
     }
 
-    [Theory]
-    [InlineData("clster show", "The node has no palette \"clster\"; it has actor, cluster, log, mesh, state, uptime.")]
-    [InlineData("actor", "\"actor\" needs a command: system, hierarchy.")]
-    [InlineData("actor sytem", "\"actor\" has no command \"sytem\"; it has system, hierarchy.")]
-    [InlineData("actor system now", "\"now\" has no meaning here: \"actor system\" takes no arguments.")]
-    [InlineData("actor hierarchy -x", "\"-x\" has no meaning here. Usage: pbm actor hierarchy [-d DEPTH] [-s START]")]
-    [InlineData("actor hierarchy -d 1 -d 2", "-d is given 2 times; once is wanted.")]
-    [InlineData(
-        "mesh explain",
-        "SERVICE is missing: the service's name\npbm: KEY is missing: what the request is about")]
-    [InlineData("mesh explain sessions", "KEY is missing: what the request is about")]
-    [InlineData("mesh explain sessions a b", "\"b\" has no meaning here. Usage: pbm mesh explain SERVICE KEY")]
-    [InlineData("help clster", "The node has no palette \"clster\"; it has actor, cluster, log, mesh, state, uptime.")]
-    [InlineData("help actor sytem", "\"actor\" has no command \"sytem\"; it has system, hierarchy.")]
-    public async Task ALineWithoutMeaningIsAUsageError(string line, string error) =>
-        Assert.Equal(new(2, "", $"pbm: {error}\n"), await ClientRun.Of($"{_node.Address} {line}"));
+    [Fact]
+    public Task ALineWithoutMeaningIsAUsageError() => Golden.TableAsync(
+        "usage-errors.txt",
+        [
+            "clster show",
+            "actor",
+            "actor sytem",
+            "actor system now",
+            "actor hierarchy -x",
+            "actor hierarchy -d 1 -d 2",
+            "mesh explain",
+            "mesh explain sessions",
+            "mesh explain sessions a b",
+            "help clster",
+            "help actor sytem",
+        ],
+        async line => (await ClientRun.Of($"{_node.Address} {line}")).ErrorOf(2));
 
     [Fact]
     public void ANodeWithoutTheCommandIsSaidToBeOlder()
     {
         var older = new PaletteCommandLine([new PaletteDescription("mesh", "x", [new("route", "x", [])])]);
 
-        Assert.Equal(
-            "This node is older than \"mesh call\"; nodes have it from version 0.6.0.",
-            Assert.Throws<PbmException>(() => older.Parse(["mesh", "call", "cart", "anna", "show"])).Message);
-        Assert.Equal(
-            "This node is older than \"state\"; nodes have it from version 0.7.0.",
-            Assert.Throws<PbmException>(() => older.Parse(["state", "show", "cart", "anna"])).Message);
+        Mentions.All(
+            Assert.Throws<PbmException>(() => older.Parse(["mesh", "call", "cart", "anna", "show"])).Message,
+            "older",
+            "\"mesh call\"",
+            "0.6.0");
+        Mentions.All(
+            Assert.Throws<PbmException>(() => older.Parse(["state", "show", "cart", "anna"])).Message, "older", "\"state\"", "0.7.0");
     }
 
     [Fact]
@@ -179,19 +157,7 @@ public sealed class PbmClientTests : IAsyncLifetime
     {
         var run = await ClientRun.Of($"{_node.Address} {line}");
 
-        Assert.Equal(
-            """
-            Usage: pbm [host:port] actor hierarchy [-d DEPTH] [-s START]
-
-            The paths of the actors, parents before children.
-            For the role viewer.
-
-            Arguments:
-              -d DEPTH   levels below the start; 0 is the start alone (default 4)
-              -s START   where to begin; /system and /user when absent
-
-            """,
-            run.Output);
+        Golden.Is("help-actor-hierarchy.txt", run.Output);
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
     }
 }

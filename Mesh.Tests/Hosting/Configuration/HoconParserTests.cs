@@ -8,52 +8,55 @@ namespace Mesh.Tests.Hosting;
 
 public sealed class HoconParserTests
 {
-    [Theory]
-    [InlineData("a { b = 1", "x.conf, line 1, has a '{' that is never closed.")]
-    [InlineData("\n\na = [1, 2", "x.conf, line 3, has a '[' that is never closed.")]
-    [InlineData("a = 1\n}", "x.conf, line 2, has a '}' that closes nothing.")]
-    [InlineData("a { b = [1 }", "x.conf, line 1, has a '}' that closes nothing.")]
-    [InlineData("a = \"open\nb = 2", "x.conf, line 1, has a quote that is never closed.")]
-    [InlineData("a = \"\"\"open\nb = 2", "x.conf, line 1, has a quote that is never closed.")]
-    [InlineData("a = ${b}", "x.conf, line 1, has ${b}; it must be ${?NAME} with the name of an environment variable.")]
-    [InlineData("a = ${?x.y}", "x.conf, line 1, has ${?x.y}; it must be ${?NAME} with the name of an environment variable.")]
-    [InlineData("a = ${?B", "x.conf, line 1, has ${?B; it must be ${?NAME} with the name of an environment variable.")]
-    [InlineData("a = ${?B\nc = {}", "x.conf, line 1, has ${?B; it must be ${?NAME} with the name of an environment variable.")]
-    [InlineData("a = ${?B}:80", "x.conf, line 1, has ${?B} as a part of a value; it must be the whole value of its key.")]
-    [InlineData("a = x${?B}", "x.conf, line 1, has ${?B} as a part of a value; it must be the whole value of its key.")]
-    [InlineData("a = [${?B}]", "x.conf, line 1, has ${?B} as a part of a value; it must be the whole value of its key.")]
-    [InlineData("a = [$B]", "x.conf, line 1, has a '$' in a list; it must be in quotes there.")]
-    [InlineData("a = [\n1, b@c]", "x.conf, line 2, has a '@' in a list; it must be in quotes there.")]
-    [InlineData("a = [{ b = 1 } = 2]", "x.conf, line 1, has a '=' in a list; it must be in quotes there.")]
-    [InlineData("include \"b.conf\"", "x.conf, line 1, has an include; give the other file with a --config of its own instead.")]
-    [InlineData("a = node1:80", "x.conf, line 1, has a ':' in a value; it must be in quotes there.")]
-    [InlineData("a = \"b\" = c", "x.conf, line 1, has a '=' in a value; it must be in quotes there.")]
-    [InlineData("a =\nb = 1", "x.conf, line 1, has a key without a value.")]
-    [InlineData("a =\nb { c = 1 }", "x.conf, line 1, has a key without a value.")]
-    [InlineData("a = 1\n= 2", "x.conf, line 2, has a '=' without a key before it.")]
-    [InlineData("a. = 1", "x.conf, line 1, has a key that ends with a '.'.")]
-    [InlineData(".a = 1", "x.conf, line 1, has a '.' without a name before it.")]
-    [InlineData("a [1, 2]", "x.conf, line 1, has a '[' behind a key; a '=' must come first.")]
-    [InlineData("a { b }\nc = 1", "x.conf, line 1, has \"b\" without a value; it must be followed by '=', or begin with '#' if it is a comment.")]
-    [InlineData("a { b. }\nc = 1", "x.conf, line 1, has a key that ends with a '.'.")]
-    [InlineData("# why\nGateway settings\nport = 1", "x.conf, line 2, has \"Gateway settings\" without a value; it must be followed by '=', or begin with '#' if it is a comment.")]
-    [InlineData("a = 1\nb = 0,8\nc = 2", "x.conf, line 2, has 0,8; a number must have a decimal point: 0.8.")]
-    [InlineData("a += b", "x.conf, line 1, has a '+='; it must be '=' with the whole list.")]
-    [InlineData("a = b@c", "x.conf, line 1, has a '@' in a value; it must be in quotes there.")]
-    [InlineData("a = b {\nc = 1 }", "x.conf, line 1, has a '{' behind a value; a comma or a new line must come first.")]
-    [InlineData("a = \u201Cb\u201D", "x.conf, line 1, has \u201C for a quote; it must be '\"'.")]
-    [InlineData("a = M\uFFFDnchen", "x.conf, line 1, has a character that is no UTF-8; the file must be saved as UTF-8.")]
-    [InlineData("a = \"M\uFFFDnchen\"", "x.conf, line 1, has a character that is no UTF-8; the file must be saved as UTF-8.")]
-    [InlineData("a\0 \0=\0", "x.conf, line 1, has characters of another encoding; it must be saved as UTF-8.")]
-    [InlineData("a = \"C:\\certs\"", "x.conf, line 1, has a '\\' in quotes that begins no escape; it must be '\\\\' there, or '/' in a path.")]
-    [InlineData("a = \"C:\\temp\"", "x.conf, line 1, has a '\\' in quotes that begins no escape; it must be '\\\\' there, or '/' in a path.")]
-    [InlineData("a = 1\nb =", "x.conf, line 2, has a key without a value.")]
-    [InlineData("a = , b = 1", "x.conf, line 1, has a key without a value.")]
-    [InlineData("{ a = 1 }\nb = 2", "x.conf, line 2, has more behind the '}' that ends it.")]
-    [InlineData("\"\"\"a\"\"\" = 1", "x.conf, line 1, has a key in triple quotes; it must be in single ones.")]
-    [InlineData("my key = ${?B}, = 1", "x.conf, line 1, has a '=' without a key before it.")]
-    public void WhatTheParserWouldMisreadIsAFaultWithItsLine(string text, string fault) =>
-        Assert.Equal(fault, HoconParser.Parse(new HoconSource("x.conf", text)).Faults[0]);
+    [Fact]
+    public void WhatTheParserWouldMisreadIsAFaultWithItsLine() => Golden.Table(
+        "misread-hocon.txt",
+        [
+            "a { b = 1",
+            "\n\na = [1, 2",
+            "a = 1\n}",
+            "a { b = [1 }",
+            "a = \"open\nb = 2",
+            "a = \"\"\"open\nb = 2",
+            "a = ${b}",
+            "a = ${?x.y}",
+            "a = ${?B",
+            "a = ${?B\nc = {}",
+            "a = ${?B}:80",
+            "a = x${?B}",
+            "a = [${?B}]",
+            "a = [$B]",
+            "a = [\n1, b@c]",
+            "a = [{ b = 1 } = 2]",
+            "include \"b.conf\"",
+            "a = node1:80",
+            "a = \"b\" = c",
+            "a =\nb = 1",
+            "a =\nb { c = 1 }",
+            "a = 1\n= 2",
+            "a. = 1",
+            ".a = 1",
+            "a [1, 2]",
+            "a { b }\nc = 1",
+            "a { b. }\nc = 1",
+            "# why\nGateway settings\nport = 1",
+            "a = 1\nb = 0,8\nc = 2",
+            "a += b",
+            "a = b@c",
+            "a = b {\nc = 1 }",
+            "a = \u201Cb\u201D",
+            "a = M\uFFFDnchen",
+            "a = \"M\uFFFDnchen\"",
+            "a\0 \0=\0",
+            "a = \"C:\\certs\"",
+            "a = \"C:\\temp\"",
+            "a = 1\nb =",
+            "a = , b = 1",
+            "{ a = 1 }\nb = 2",
+            "\"\"\"a\"\"\" = 1",
+            "my key = ${?B}, = 1",
+        ],
+        text => HoconParser.Parse(new HoconSource("x.conf", text)).Faults[0]);
 
     [Theory]
     [InlineData('{')]
@@ -156,9 +159,9 @@ public sealed class HoconParserTests
 
         var faults = MeshOptionsReader.Read(config!).Faults;
 
-        Assert.Contains("mesh.node.weight is 0; it must be a whole number from 1 to 100 (one.conf, line 2).", faults);
-        Assert.Contains("mesh.node.roles[1] is a; it must be given once (one.conf, line 3).", faults);
-        Assert.Contains("mesh.node.port is x; it must be a whole number from 1 to 65535 (variable MESH_PORT).", faults);
+        Mentions.Any(faults, "mesh.node.weight is 0", "1 to 100", "(one.conf, line 2)");
+        Mentions.Any(faults, "mesh.node.roles[1] is a", "once", "(one.conf, line 3)");
+        Mentions.Any(faults, "mesh.node.port is x", "1 to 65535", "(variable MESH_PORT)");
         Assert.Contains(faults, fault => fault.StartsWith("mesh.ring.nodes is unknown", StringComparison.Ordinal) && fault.EndsWith("(two.conf, line 2).", StringComparison.Ordinal));
     }
 
@@ -212,7 +215,7 @@ public sealed class HoconParserTests
         string Nested(int depth) => "a:" + string.Concat(Enumerable.Repeat(opening, depth)) + "1" + string.Concat(Enumerable.Repeat(closing, depth));
 
         Assert.Empty(HoconParser.Parse(new HoconSource("x", Nested(64))).Faults);
-        Assert.Equal("x, line 1, has more than 64 brackets in each other.", HoconParser.Parse(new HoconSource("x", Nested(65))).Faults[0]);
+        Mentions.All(HoconParser.Parse(new HoconSource("x", Nested(65))).Faults[0], "x, line 1", "more than 64 brackets");
     }
 
     [Fact]

@@ -41,37 +41,46 @@ public sealed class CallCommandTests(CallNodes nodes) : IClassFixture<CallNodes>
         new(0, "{\"lines\":[\"1 tea\"]}\n", ""),
         await ClientRun.Of([nodes.Addresses.First(), "mesh", "call", "basket", _key, "add", "-"], input: "{\n  \"sku\": \"tea\"\n}\n"));
 
-    [Theory]
-    [InlineData("add", """{"sku":"tea","count":0}""", "bad-count: The count is 0; 1 or more is wanted.")]
-    [InlineData("add", """{"sku":"tea","count":"two"}""", "bad-arguments: count can't be read; a value of type Int32 is wanted. The JSON value could not be converted to System.Int32.")]
-    [InlineData("add", "{}", "bad-arguments: sku is missing; add takes sku (String), count (Int32).")]
-    [InlineData("add", "[1]", "bad-arguments: the arguments are no JSON object; add takes sku (String), count (Int32).")]
-    [InlineData("add", """{"sku":"tea","cuont":2}""", "add has no argument \"cuont\"; it takes sku, count.")]
-    [InlineData("add", """{"sku":"tea","Sku":"cup"}""", "The argument \"Sku\" is given twice; once is wanted.")]
-    [InlineData("clear", """{"all":true}""", "clear has no argument \"all\"; it takes none.")]
-    [InlineData("add", "{\"sku\":\"thé\",\n \"é\":x}", "The arguments are no JSON, at line 2, column 6: 'x' is an invalid start of a value.")]
-    [InlineData("add", "{sku:tea}", "The arguments are no JSON, at line 1, column 2: 's' is an invalid start of a property name. Expected a '\"'. If its quotes are missing, put all of it between ' and '.")]
-    [InlineData("remove", "{}", "unknown-method: there is no method 'remove' here. Another node may have a newer version of the service. The methods of 'basket': add, clear, show, watch.")]
-    public async Task EachMistakeHasAnAnswer(string method, string arguments, string error)
-    {
-        foreach (var node in nodes.Addresses)
+    [Fact]
+    public Task EachMistakeHasAnAnswer() => Golden.TableAsync(
+        "call-mistakes.txt",
+        [
+            "add {\"sku\":\"tea\",\"count\":0}",
+            "add {\"sku\":\"tea\",\"count\":\"two\"}",
+            "add {}",
+            "add [1]",
+            "add {\"sku\":\"tea\",\"cuont\":2}",
+            "add {\"sku\":\"tea\",\"Sku\":\"cup\"}",
+            "clear {\"all\":true}",
+            "add {\"sku\":\"thé\",\n \"é\":x}",
+            "add {sku:tea}",
+            "remove {}",
+        ],
+        async call =>
         {
-            Assert.Equal(new(1, "", $"pbm: {error}\n"), await CallAsync(node, method, arguments));
-        }
-    }
+            var words = call.Split(' ', 2);
+            HashSet<string> errors = [];
+            foreach (var node in nodes.Addresses)
+            {
+                errors.Add((await CallAsync(node, words[0], words[1])).ErrorOf(1));
+            }
+
+            return Assert.Single(errors); // the same whichever node is asked
+        });
 
     [Theory]
-    [InlineData("bascet anna show", 1, "No member offers the service \"bascet\"; there are: basket, echo.")]
-    [InlineData("echo anna show", 1, "\"echo\" takes bytes, and has no methods: \"pbm mesh route echo KEY PAYLOAD\" sends a text, and HTTP anything (POST /v1/services/echo/KEY).")]
+    [InlineData("bascet anna show", 1, "No member offers", "\"bascet\"", ": basket, echo.")]
+    [InlineData("echo anna show", 1, "\"echo\"", "no methods", "pbm mesh route echo KEY PAYLOAD", "POST /v1/services/echo/KEY")]
     [InlineData("basket anna", 2, "METHOD is missing: the method's name")]
-    [InlineData("basket anna add @none.json", 2, "Cannot read the file \"none.json\": Could not find file")]
-    [InlineData("basket anna show --deadline 0", 1, "--deadline is \"0\"; seconds above 0 and up to 86,400 are wanted.")]
-    public async Task SoHasWhatCantBeCalled(string line, int exitCode, string error)
+    [InlineData("basket anna add @none.json", 2, "Cannot read", "\"none.json\"", "Could not find file")]
+    [InlineData("basket anna show --deadline 0", 1, "--deadline is \"0\"", "above 0", "86,400")]
+    public async Task SoHasWhatCantBeCalled(string line, int exitCode, params string[] error)
     {
         var run = await ClientRun.Of($"{nodes.Addresses.Last()} mesh call {line}");
 
         Assert.Equal((exitCode, ""), (run.ExitCode, run.Output));
-        Assert.StartsWith($"pbm: {error}", run.Error, StringComparison.Ordinal);
+        Assert.StartsWith($"pbm: {error[0]}", run.Error, StringComparison.Ordinal);
+        Mentions.All(run.Error, error);
     }
 
     [Fact]

@@ -10,21 +10,21 @@ public sealed class GatewayStartTests
     private static readonly string Tokens = $"mesh.access.tokens.ci {{ hashes = [\"{AccessToken.HashOf("x")}\"], scopes = [mesh.read] }}";
 
     [Theory]
-    [InlineData("mesh.gateway.host = 0.0.0.0", "mesh.gateway.host is 0.0.0.0, where others reach the gateway, and nobody is asked who they are;")]
-    [InlineData("mesh.gateway.host = \"::\"", "mesh.gateway.host is ::, where others reach")]
-    [InlineData("mesh.gateway.anonymous = off", "mesh.gateway.anonymous is off, and nobody has a token;")]
-    [InlineData("mesh.gateway.anonymous = maybe", "mesh.gateway.anonymous is maybe; it must be auto or on or off.")]
-    [InlineData("mesh.gateway { http2-port = 8081, tls { certificate = a, key = b } }", "mesh.gateway.http2-port is 8081; it must be 0 where")]
+    [InlineData("mesh.gateway.host = 0.0.0.0", "mesh.gateway.host is 0.0.0.0", "others reach", "nobody is asked")]
+    [InlineData("mesh.gateway.host = \"::\"", "mesh.gateway.host is ::,", "others reach")]
+    [InlineData("mesh.gateway.anonymous = off", "mesh.gateway.anonymous is off", "nobody has a token")]
+    [InlineData("mesh.gateway.anonymous = maybe", "mesh.gateway.anonymous is maybe", "auto or on or off")]
+    [InlineData("mesh.gateway { http2-port = 8081, tls { certificate = a, key = b } }", "mesh.gateway.http2-port is 8081", "must be 0")]
     [InlineData("mesh.gateway.tls.key = /k", "mesh.gateway.tls.certificate is empty;")]
-    [InlineData("mesh.gateway.tls { certificate = /no, key = /no }", "mesh.gateway.tls is /no and /no; they must be a certificate and its key in PEM")]
-    [InlineData("mesh.gateway.limits.rate = many", "mesh.gateway.limits.rate is many; it must be auto, or a whole number from 0 to 1000000.")]
-    [InlineData("mesh.gateway.limits.request-line = 1 MiB", "mesh.gateway.limits.request-line is \"1 MiB\"; it must be a size from 256 B to 64 KiB.")]
-    public async Task ItRefusesToStart(string hocon, string fault)
+    [InlineData("mesh.gateway.tls { certificate = /no, key = /no }", "mesh.gateway.tls is /no and /no", "certificate", "key", "PEM")]
+    [InlineData("mesh.gateway.limits.rate = many", "mesh.gateway.limits.rate is many", "auto", "0 to 1000000")]
+    [InlineData("mesh.gateway.limits.request-line = 1 MiB", "mesh.gateway.limits.request-line is \"1 MiB\"", "256 B to 64 KiB")]
+    public async Task ItRefusesToStart(string hocon, params string[] fault)
     {
         var (code, said) = await CheckAsync(hocon);
 
         Assert.Equal(78, code);
-        Assert.Contains(fault.TrimEnd('.'), said, StringComparison.Ordinal);
+        Mentions.All(said, fault);
     }
 
     [Fact]

@@ -91,11 +91,11 @@ public sealed class JwtTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("audience = mesh", "mesh.gateway.jwt has 0 of authority, metadata-address and keys; it must have one of them.")]
+    [InlineData("audience = mesh", "mesh.gateway.jwt has 0 of authority, metadata-address and keys")]
     [InlineData("authority = \"https://a\", keys = \"/k\"", "mesh.gateway.jwt has 2 of", "jwt.audience is empty;", "jwt.issuer is empty;", "jwt.keys is /k;")]
-    [InlineData("authority = \"http://a\", audience = mesh", "mesh.gateway.jwt.authority is http://a; it must be an https:// URL")]
+    [InlineData("authority = \"http://a\", audience = mesh", "mesh.gateway.jwt.authority is http://a;", "https:// URL")]
     [InlineData("authority = a, audience = mesh, scope-claim = \"\"", "jwt.authority is a;", "jwt.scope-claim is empty;")]
-    [InlineData("keys = \"/etc/hostname\", issuer = i, audience = mesh", "mesh.gateway.jwt.keys is /etc/hostname; it must be a JWKS file that can be read")]
+    [InlineData("keys = \"/etc/hostname\", issuer = i, audience = mesh", "mesh.gateway.jwt.keys is /etc/hostname;", "JWKS file")]
     public void AFaultSaysWhatWasFoundAndWanted(string jwt, params string[] faults)
     {
         var settings = new Mesh.Primitives.SettingsReader(

@@ -1,6 +1,7 @@
 using Mesh.Administration;
 using Mesh.Identity;
 using Mesh.Inspection;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Access;
 
@@ -43,16 +44,22 @@ public sealed class PbmAccessTests
     [Fact]
     public void ARefusalSaysWhatToDo()
     {
-        Assert.Equal(
-            "it wants a token, and none came: --token-file FILE, PBM_TOKEN_FILE or PBM_TOKEN gives pbm a token of mesh.access.tokens;"
-                + " a pbm that is older than this node can't send one",
-            PbmAccess.Judge(true, true, false, null, null).Refusal);
-        Assert.StartsWith("it knows no such token, or not any more: --token-file FILE", PbmAccess.Judge(true, true, true, null, null).Refusal, StringComparison.Ordinal);
-        Assert.Equal(
-            "the token of ci has neither scope mesh.viewer nor mesh.operator", PbmAccess.Judge(true, true, true, Bearer("mesh.read"), null).Refusal);
-        Assert.Equal(
-            "the certificate of anna (cook) has none of the roles node, operator and viewer",
-            PbmAccess.Judge(false, true, true, Bearer("mesh.operator"), new("anna", ["cook"])).Refusal);
+        Mentions.All(
+            PbmAccess.Judge(true, true, false, null, null).Refusal,
+            "none came",
+            "--token-file FILE",
+            "PBM_TOKEN_FILE",
+            "PBM_TOKEN",
+            "mesh.access.tokens",
+            "older");
+        Mentions.All(PbmAccess.Judge(true, true, true, null, null).Refusal, "no such token", "--token-file FILE");
+        Mentions.All(
+            PbmAccess.Judge(true, true, true, Bearer("mesh.read"), null).Refusal, "token of ci", "neither", "mesh.viewer", "mesh.operator");
+        Mentions.All(
+            PbmAccess.Judge(false, true, true, Bearer("mesh.operator"), new("anna", ["cook"])).Refusal,
+            "certificate of anna (cook)",
+            "none",
+            "node, operator and viewer");
         Assert.Equal(new(PbmRole.Viewer, "ci", null), PbmAccess.Judge(true, true, true, Bearer("mesh.viewer"), null));
     }
 

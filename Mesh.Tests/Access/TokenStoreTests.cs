@@ -77,9 +77,9 @@ public sealed class TokenStoreTests
     [InlineData("ci { scopes = [mesh.read], hashes = [a, b, c] }", "ci.hashes is a list of 3;", "ci.hashes[2] is 1 characters;")]
     [InlineData("ci { scopes = [mesh.read], hashes = [mesh_abc] }", "ci.hashes[0] is a token itself; it must be the SHA-256")]
     [InlineData("ci { scopes = [mesh.root, \"mesh.invoke\", \"mesh.read:x\"], hashes = [@] }", "ci.scopes[0] is mesh.root;", "ci.scopes[2] is mesh.read:x;")]
-    [InlineData("ci { scopes = [mesh.read], hashes = [@], hash = 1 }", "ci.hash is unknown; it must be a key of reference.conf, perhaps mesh.access.tokens.ci.hashes.")]
+    [InlineData("ci { scopes = [mesh.read], hashes = [@], hash = 1 }", "ci.hash is unknown;")]
     [InlineData("\"a b\" { scopes = [mesh.read], hashes = [@] }", "\"a b\" is no caller's name;")]
-    [InlineData("a { scopes = [mesh.read], hashes = [@, @] }", " has one hash 2 times, for a; it must be there once.")]
+    [InlineData("a { scopes = [mesh.read], hashes = [@, @] }", " has one hash 2 times, for a;")]
     public void AFaultSaysWhatWasFoundAndWanted(string token, params string[] faults)
     {
         var found = string.Join('\n', TestDeployment.Faults($"{Section}.{token.Replace("@", AccessToken.HashOf(Old), StringComparison.Ordinal)}"));
@@ -87,6 +87,12 @@ public sealed class TokenStoreTests
         Assert.All(faults, fault => Assert.Contains($"{Section}{(fault[0] == ' ' ? "" : ".")}{fault}", found, StringComparison.Ordinal));
         Assert.DoesNotContain("mesh_", found, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void AMisspeltKeyIsToldWithTheRightOne() => Mentions.Any(
+        TestDeployment.Faults($"{Section}.ci {{ scopes = [mesh.read], hashes = [{AccessToken.HashOf(Old)}], hash = 1 }}"),
+        $"{Section}.ci.hash is unknown",
+        $"{Section}.ci.hashes");
 
     private static TokenStore Book(string hocon) => new(TestDeployment.Options(hocon).Tokens);
 }

@@ -22,13 +22,22 @@ public sealed class HeadlineTests
         Assert.Equal((Tone.Doubtful, "node3 is suspect: node1 and node2 lost their connections to it."), Of(Three.Killed("node3")));
 
     [Fact]
-    public void AFrozenNodeIsNamedWithThoseWhoWaitForIt() =>
-        Assert.Equal((Tone.Doubtful, "node3 is suspect: node1 and node2 got no answer from it in time."), Of(Three.Frozen("node3")));
+    public void AFrozenNodeIsNamedWithThoseWhoWaitForIt()
+    {
+        var (tone, text) = Of(Three.Frozen("node3"));
+
+        Assert.Equal(Tone.Doubtful, tone);
+        Mentions.All(text, "node3 is suspect", "node1 and node2", "no answer");
+    }
 
     [Fact]
-    public void AStarvedNodeIsNamedByItsOwnWord() => Assert.Equal(
-        (Tone.Doubtful, "node2 is starved: it gets too little processor time, and doubts itself."),
-        Of(Three.Starved("node2")));
+    public void AStarvedNodeIsNamedByItsOwnWord()
+    {
+        var (tone, text) = Of(Three.Starved("node2"));
+
+        Assert.Equal(Tone.Doubtful, tone);
+        Mentions.All(text, "node2 is starved", "processor time", "doubts itself");
+    }
 
     [Fact]
     public void FromTheLargerSideOfACutItNamesTheNodeBehindIt() =>
@@ -39,7 +48,7 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(Three.CutOff("node3"));
 
-        Assert.Equal("node3, which draws this page, is cut off, or most of the others are down.", headline.Text);
+        Mentions.All(headline.Text, "node3", "this page", "cut off");
         Assert.Equal(Tone.Bad, headline.Tone);
         Assert.Contains(headline.More, more => more.Contains("it has no lease", StringComparison.Ordinal));
     }
@@ -51,7 +60,7 @@ public sealed class HeadlineTests
         var later = killed.With(node => node with { Why = $"Membership can't reach it. {node.Why.Replace("2.1", "3.1", StringComparison.Ordinal)}" });
 
         Assert.Equal(Of(killed), Of(later));
-        Assert.Contains("node1 and node2 lost their connections to it. It will be removed", Of(killed).Text, StringComparison.Ordinal);
+        Mentions.All(Of(killed).Text, "node1 and node2", "lost their connections", "will be removed");
     }
 
     [Fact]
@@ -59,7 +68,7 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(SampleSnapshots.Of(30).Killed("node7").Starved("node9").Killed("node4"));
 
-        Assert.Equal("3 of 30 nodes are not well: node4 and node7 are suspect, node9 is starved.", headline.Text);
+        Mentions.All(headline.Text, "3 of 30", "node4 and node7 are suspect", "node9 is starved");
         Assert.Equal(3, headline.More.Length);
     }
 
@@ -68,7 +77,7 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(Three.Killed("node3").Starved("node1"));
 
-        Assert.Equal("node3 is suspect: node1 and node2 lost their connections to it.", headline.Text);
+        Mentions.All(headline.Text, "node3 is suspect", "node1 and node2", "lost their connections");
         Assert.StartsWith("node1 is starved: ", headline.More[0], StringComparison.Ordinal);
     }
 

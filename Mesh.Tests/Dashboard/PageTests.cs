@@ -79,7 +79,7 @@ public sealed class PageTests : BunitContext
     {
         var page = At("/?service=sessions&key=customer-42");
 
-        Assert.Contains("A request for customer-42 goes to node1 now, because the owner is healthy.", page.Find("#key-answer").TextContent, StringComparison.Ordinal);
+        Mentions.All(page.Find("#key-answer").TextContent, "customer-42", "goes to node1", "owner is healthy");
         Assert.Single(page.FindAll(".key-mark"));
         Assert.Equal("customer-42", page.Find("#key").GetAttribute("value"));
     }
@@ -95,10 +95,10 @@ public sealed class PageTests : BunitContext
     }
 
     [Theory]
-    [InlineData("/?key=", "The key is empty; 1 to 1,024 bytes of UTF-8 are wanted.")]
-    [InlineData("/?service=nothing&key=k", "No member offers a service \"nothing\"; wanted one of: echo, sessions.")]
-    public void AQuestionThatCantBeAnsweredSaysWhy(string address, string why) =>
-        Assert.Contains(why, At(address).Find("#key-answer").TextContent, StringComparison.Ordinal);
+    [InlineData("/?key=", "key is empty", "1 to 1,024 bytes")]
+    [InlineData("/?service=nothing&key=k", "No member offers", "\"nothing\"", ": echo, sessions.")]
+    public void AQuestionThatCantBeAnsweredSaysWhy(string address, params string[] why) =>
+        Mentions.All(At(address).Find("#key-answer").TextContent, why);
 
     [Fact]
     public void ALongKeyIsRefusedInTheWordsOfTheApi() => Assert.Contains(

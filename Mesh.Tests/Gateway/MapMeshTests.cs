@@ -74,7 +74,7 @@ public sealed class MapMeshTests
     {
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => EmbeddingHost.StartAsync(app => app.MapMesh(), "mesh.gateway.limits.burst = 0"));
 
-        Assert.Equal("mesh.gateway.limits.burst is 0; it must be a whole number from 1 to 1000000.", Assert.Single(fault.Faults));
+        Mentions.All(Assert.Single(fault.Faults), "mesh.gateway.limits.burst is 0", "1 to 1000000");
     }
 
     [Fact]

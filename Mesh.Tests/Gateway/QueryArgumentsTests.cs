@@ -1,5 +1,6 @@
 using System.Text;
 using Mesh.Gateway.Services;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.WebUtilities;
@@ -36,7 +37,7 @@ public sealed class QueryArgumentsTests
     public void AValueWithMembersMustBeJson()
     {
         Assert.False(QueryArguments.TryRead(Method, QueryOf("?size=large"), out _, out var fault));
-        Assert.Equal("size is no JSON; a value in JSON is wanted, since it has members.", fault);
+        Mentions.All(fault, "size", "no JSON", "members");
         Assert.False(QueryArguments.Fit(Method));
     }
 

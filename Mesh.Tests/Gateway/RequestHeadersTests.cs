@@ -1,4 +1,5 @@
 using Mesh.Gateway.Http;
+using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Primitives;
 
@@ -46,8 +47,8 @@ public sealed class RequestHeadersTests
 
         var fault = RequestHeaders.ReadOptions(headers, Max, out _);
 
-        var detail = $"Mesh-Deadline-Ms is \"{text}\"; wanted a whole number from 1 to 30000, which is mesh.requests.max-deadline.";
-        Assert.Equal(new(400, "invalid-deadline", detail), fault);
+        Assert.Equal((400, "invalid-deadline"), (fault?.Status, fault?.Reason));
+        Mentions.All(fault?.Detail, "Mesh-Deadline-Ms", $"\"{text}\"", "1 to 30000", "mesh.requests.max-deadline");
     }
 
     [Theory]

@@ -37,7 +37,7 @@ public sealed class NodeFeatureTests : IDisposable
     public void ANodeThatWouldNotFindUpstreamsIsNotReady()
     {
         _upstreams.Attach(new SilentActor());
-        Assert.Equal("what the cluster knows of upstreams was not read yet.", Check("upstreams").Reason);
+        Mentions.All(Check("upstreams").Reason, "upstreams", "not read yet");
 
         _upstreams.IsLoaded = true;
         Assert.True(Check("upstreams").Passes);

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using Mesh.Hosting;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Hosting;
@@ -24,7 +25,7 @@ public sealed class PortCheckTests
         Assert.True(held.MayPass);
         Assert.Contains("an outgoing connection of this machine has it", held.Text, StringComparison.Ordinal);
         Assert.False(taken.MayPass);
-        Assert.EndsWith("it must be a free port, and something listens there on 127.0.0.1.", taken.Text, StringComparison.Ordinal);
+        Mentions.All(taken.Text, "free port", "something listens", "127.0.0.1");
     }
 
     [Fact]

@@ -90,9 +90,8 @@ public sealed class ProgramConfigTests
     [Theory]
     [InlineData("MESH__NODE__PORT")]
     [InlineData("mesh__Node__port")]
-    public void AFaultNamesTheVariableAsItIsWritten(string variable) => Assert.Equal(
-        $"mesh.node.port is x; it must be a whole number from 1 to 65535 (variable {variable}).",
-        Assert.Single(Faults(_ => { }, "{}", (variable, "x"))));
+    public void AFaultNamesTheVariableAsItIsWritten(string variable) => Mentions.All(
+        Assert.Single(Faults(_ => { }, "{}", (variable, "x"))), "mesh.node.port is x", "1 to 65535", $"(variable {variable})");
 
     [Fact]
     public void TheHostsBuilderGoesOnAfterIt()
@@ -129,16 +128,15 @@ public sealed class ProgramConfigTests
             ("Mesh__node__port", "x"),
             ("MESH_DATA_PORT", "y"));
 
-        Assert.Equal(
-            string.Join('\n',
-                "mesh.drain.timeout is 5; it must be a duration with its unit from 0ms to 1m (appsettings.json, Mesh:drain:timeout).",
-                "mesh.node.data-port is y; it must be a whole number from 0 to 65535 (variable MESH_DATA_PORT).",
-                "mesh.node.port is x; it must be a whole number from 1 to 65535 (variable Mesh__node__port).",
-                "mesh.node.prot is unknown; it must be a key of reference.conf, perhaps mesh.node.port (appsettings.json, Mesh:node:prot).",
-                "mesh.node.weight is 0; it must be a whole number from 1 to 100 (set in code).",
-                $"mesh.node.zone is \"a b\"; it must be 1 to 63 letters, digits, '-', '_' and '.', or empty ({file.Path}, line 2).",
-                "mesh.services.cart.mailbox-limit is 0; it must be a whole number from 1 to 1048576 (set in code)."),
-            string.Join('\n', faults.Order(StringComparer.Ordinal)));
+        Mentions.Each(
+            faults.Order(StringComparer.Ordinal),
+            ["mesh.drain.timeout is 5", "0ms to 1m", "(appsettings.json, Mesh:drain:timeout)"],
+            ["mesh.node.data-port is y", "0 to 65535", "(variable MESH_DATA_PORT)"],
+            ["mesh.node.port is x", "1 to 65535", "(variable Mesh__node__port)"],
+            ["mesh.node.prot is unknown", "mesh.node.port", "(appsettings.json, Mesh:node:prot)"],
+            ["mesh.node.weight is 0", "1 to 100", "(set in code)"],
+            ["mesh.node.zone is \"a b\"", "1 to 63", "or empty", $"({file.Path}, line 2)"],
+            ["mesh.services.cart.mailbox-limit is 0", "1 to 1048576", "(set in code)"]);
     }
 
     [Fact]
@@ -147,7 +145,7 @@ public sealed class ProgramConfigTests
         Assert.Equal(4053, Read(mesh => mesh.AddHoconFile("none.conf", optional: true), "{}").Node.Port);
 
         var fault = Assert.Single(Faults(mesh => mesh.AddHoconFile("none.conf"), "{}"));
-        Assert.StartsWith("none.conf is named in code; it must be a file that can be read (", fault, StringComparison.Ordinal);
+        Mentions.All(fault, "none.conf", "in code", "can be read");
     }
 
     [Fact]

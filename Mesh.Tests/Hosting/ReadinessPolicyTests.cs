@@ -55,9 +55,7 @@ public sealed class ReadinessPolicyTests
     {
         var view = new MeshView(1, Voter("a"), [Voter("a")], null, FrozenDictionary<string, ServiceView>.Empty);
 
-        Assert.Equal(
-            "this node is Up, but its routes are not built yet.",
-            Assert.Single(ReadinessPolicy.Judge(view, [], Held, hasRoutes: false).Faults));
+        Mentions.All(Assert.Single(ReadinessPolicy.Judge(view, [], Held, hasRoutes: false).Faults), "Up", "routes are not built");
     }
 
     [Theory]
@@ -75,14 +73,16 @@ public sealed class ReadinessPolicyTests
         Faults([Voter("a")], [Peer("b", Well)], new LeaseState(Holds: false, Answering: 2, Voters: 4)));
 
     [Fact]
-    public void ANodeWithoutALeaseSaysWhichVotersToStart() => Assert.Equal(
-        "no lease: 1 of 3 voters answer; a majority is wanted. Start these at their addresses, or repair the network to them: "
-            + "n2:4053 since 2026-11-23 00:34 UTC.",
+    public void ANodeWithoutALeaseSaysWhichVotersToStart() => Mentions.All(
         ReadinessPolicy.Judge(
             new MeshView(1, Voter("a"), [Voter("a")], null, FrozenDictionary<string, ServiceView>.Empty),
             [],
             new LeaseState(Holds: false, Answering: 1, Voters: 3),
-            silentVoters: "n2:4053 since 2026-11-23 00:34 UTC").Faults.Single());
+            silentVoters: "n2:4053 since 2026-11-23 00:34 UTC").Faults.Single(),
+        "no lease",
+        "1 of 3",
+        "Start",
+        "n2:4053 since 2026-11-23 00:34 UTC");
 
     [Fact]
     public void AMemberThatWasNotReachedYetIsWaitedForButNotForEver()

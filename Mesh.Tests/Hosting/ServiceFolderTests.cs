@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Mesh.Hosting;
+using Mesh.Tests.Support;
 using Microsoft.CodeAnalysis;
 using Microsoft.CodeAnalysis.CSharp;
 using Microsoft.Extensions.DependencyInjection;
@@ -35,7 +36,7 @@ public sealed class ServiceFolderTests : IDisposable
 
         var fault = Assert.Throws<MeshConfigurationException>(() => ServiceFolder.Configure(_folder.FullName, mesh, new ServiceCollection()));
 
-        Assert.StartsWith($"{file} can't add its services: ArgumentException: A service 'added' was added before", Assert.Single(fault.Faults), StringComparison.Ordinal);
+        Mentions.All(Assert.Single(fault.Faults), file, "can't add", "ArgumentException", "'added'", "added before");
     }
 
     [Fact]

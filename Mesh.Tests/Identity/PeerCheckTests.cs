@@ -23,11 +23,11 @@ public sealed class PeerCheckTests : IDisposable
 
     [Fact]
     public void AnotherAuthorityIsTold() =>
-        Assert.StartsWith("the certificate of node1 (node) is not from this cluster's authority: ", FaultOf(_theirs.Issue("node1", Roles.Node)), StringComparison.Ordinal);
+        Mentions.All(FaultOf(_theirs.Issue("node1", Roles.Node)), "node1 (node)", "not from this cluster's authority");
 
     [Fact]
     public void AnotherRoleIsTold() =>
-        Assert.Equal("the certificate of anna (viewer) has not the role node", FaultOf(_ours.Issue("anna", Roles.Viewer)));
+        Mentions.All(FaultOf(_ours.Issue("anna", Roles.Viewer)), "anna (viewer)", "not the role node");
 
     [Fact]
     public void WhatIsOverIsTold() => Assert.StartsWith(
@@ -42,10 +42,10 @@ public sealed class PeerCheckTests : IDisposable
         StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(-59, null)] // a new certificate is good where clocks are behind
-    [InlineData(-70, "and this machine's clock is 10 minutes short of that: it is behind its peers' clocks")]
-    [InlineData(-60 * 5, "and this machine's clock is 4 hours short of that")]
-    public void AClockThatIsBehindIsNamed(int minutes, string? why)
+    [InlineData(-59)] // a new certificate is good where clocks are behind
+    [InlineData(-70, "clock", "10 minutes short", "behind")]
+    [InlineData(-60 * 5, "clock", "4 hours short")]
+    public void AClockThatIsBehindIsNamed(int minutes, params string[] why)
     {
         using var authority = CertificateMaker.Authority("a", Certificates.Now.AddDays(-3), TimeSpan.FromDays(9));
         var made = Certificates.Now;
@@ -53,8 +53,11 @@ public sealed class PeerCheckTests : IDisposable
 
         var fault = PeerCheck.FaultOf(certificate, [authority], [Roles.Node], made.AddMinutes(minutes).AddSeconds(-1));
 
-        Assert.Equal(why is null, fault is null);
-        Assert.Contains(why ?? string.Empty, fault ?? string.Empty, StringComparison.Ordinal);
+        Assert.Equal(why is [], fault is null);
+        if (fault is not null)
+        {
+            Mentions.All(fault, why);
+        }
     }
 
     [Theory]

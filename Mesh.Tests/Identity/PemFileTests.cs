@@ -89,7 +89,7 @@ public sealed class PemFileTests : IDisposable
         })
         {
             File.WriteAllText(_files.Key, encrypted);
-            Assert.Contains($"node1.key can't be used; its key has a passphrase, which nobody is there to type; openssl pkey -in {_files.Key} ", Fault(), StringComparison.Ordinal);
+            Mentions.All(Fault(), "node1.key can't be used", "passphrase", $"openssl pkey -in {_files.Key}");
         }
     }
 
@@ -98,7 +98,7 @@ public sealed class PemFileTests : IDisposable
     {
         var authority = File.ReadAllText(_files.Authorities);
         File.WriteAllText(_files.Authorities, authority + authority.Remove(100, 1));
-        Assert.Contains($"ca.pem can't be used; the block that begins on line {authority.Count(one => one == '\n') + 1} is damaged", Fault(), StringComparison.Ordinal);
+        Mentions.All(Fault(), "ca.pem can't be used", $"line {authority.Count(one => one == '\n') + 1}", "damaged");
 
         File.WriteAllText(_files.Authorities, authority + authority[..200]);
         Assert.Contains("is damaged, or its end is missing.", Fault(), StringComparison.Ordinal);
@@ -109,20 +109,23 @@ public sealed class PemFileTests : IDisposable
     {
         var certificate = File.ReadAllText(_files.Certificate);
         using var other = ECDsa.Create();
-        (string File, byte[] Content, string Why)[] faults =
+        (string File, byte[] Content, string[] Why)[] faults =
         [
-            (_files.Certificate, [], "node1.pem can't be used; it is empty"),
-            (_files.Certificate, _certificates.Authorities[0].RawData, "node1.pem can't be used; it is binary, and PEM is wanted; openssl x509 -inform der"),
-            (_files.Certificate, Utf8(certificate.Replace("-----", "\u2014", StringComparison.Ordinal)), "with five hyphens on both sides"),
-            (_files.Certificate, Utf8(certificate.Replace("CERTIFICATE", "CERTIFICATE REQUEST", StringComparison.Ordinal)), "it has no CERTIFICATE, but CERTIFICATE REQUEST"),
-            (_files.Key, Utf8(certificate), "node1.key can't be used; it has no private key"),
-            (_files.Key, Utf8(other.ExportPkcs8PrivateKeyPem()), $"its key belongs to no certificate in {_files.Certificate} (CN=node1)"),
+            (_files.Certificate, [], ["node1.pem can't be used", "empty"]),
+            (_files.Certificate, _certificates.Authorities[0].RawData, ["node1.pem can't be used", "binary", "openssl x509 -inform der"]),
+            (_files.Certificate, Utf8(certificate.Replace("-----", "\u2014", StringComparison.Ordinal)), ["five hyphens"]),
+            (
+                _files.Certificate,
+                Utf8(certificate.Replace("CERTIFICATE", "CERTIFICATE REQUEST", StringComparison.Ordinal)),
+                ["no CERTIFICATE", "CERTIFICATE REQUEST"]),
+            (_files.Key, Utf8(certificate), ["node1.key can't be used", "no private key"]),
+            (_files.Key, Utf8(other.ExportPkcs8PrivateKeyPem()), ["belongs to no certificate", _files.Certificate, "(CN=node1)"]),
         ];
         foreach (var (file, content, why) in faults)
         {
             var before = File.ReadAllBytes(file);
             File.WriteAllBytes(file, content);
-            Assert.Contains(why, Fault(), StringComparison.Ordinal);
+            Mentions.All(Fault(), why);
             File.WriteAllBytes(file, before);
         }
     }

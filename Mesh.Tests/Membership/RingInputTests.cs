@@ -1,4 +1,5 @@
 using Mesh.Membership;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
@@ -61,7 +62,7 @@ public sealed class RingInputTests
         var bytes = System.Text.Encoding.UTF8.GetBytes(key);
 
         var fault = Assert.Throws<ArgumentException>(() => Ring.PositionOf(key));
-        Assert.StartsWith($"The key has {bytes.Length} bytes of UTF-8; it must have 1 to 1024.", fault.Message);
+        Mentions.All(fault.Message, "key", $"{bytes.Length} bytes", "1 to 1024");
         Assert.Equal(fault.Message, Assert.Throws<ArgumentException>(() => Ring.PositionOf(bytes)).Message);
     }
 

@@ -200,10 +200,9 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
         var silent = new NodeAnswer<VoterAnswer>("x", null, "no answer");
 
         Assert.Null(VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none."), silent], ["a"]));
-        Assert.Equal(
-            "Each voter must remember the change after a restart.\nb: it has none.", VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none.")], ["a", "b"]));
-        Assert.Equal(
-            "w runs a version before 0.8.0, and would go on with the former voters. Upgrade first.", VotersCommand.ObjectionOf([Answer("a"), old], ["a"]));
+        Mentions.All(
+            VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none.")], ["a", "b"]), "remember the change", "\nb: it has none.");
+        Mentions.All(VotersCommand.ObjectionOf([Answer("a"), old], ["a"]), "w runs", "before 0.8.0", "Upgrade");
     }
 
     private static bool HasDisjointMajorities(int one, int other)

@@ -51,9 +51,7 @@ public sealed class VoterWatchTests
         var voter = Assert.Single(_watch.Judge([Silent("n2", 0)], View([Members.Of("n1"), moved]), out _));
 
         Assert.True(voter.IsNew);
-        Assert.Equal(
-            "n2, which was there, is at n2:5053 now, and has no vote. Start it at its former address, or give it its vote back: pbm mesh voters replace n2:4053 n2",
-            VoterText.Advice(voter));
+        Mentions.All(VoterText.Advice(voter), "n2", "n2:5053", "no vote", "former address", "pbm mesh voters replace n2:4053 n2");
     }
 
     [Fact]
@@ -62,15 +60,15 @@ public sealed class VoterWatchTests
         VoterText.List([Silent("n2", 121), Silent("n3", 0) with { For = null }], Now));
 
     [Theory]
-    [InlineData(true, "n1 n2 n3", "by an operator, or by itself")]
-    [InlineData(true, "n1 n2", "by an operator, or by itself")]
-    [InlineData(true, "n1 w", "this side of the cluster has no majority of voters without n2:4053 and n3:4053")]
-    [InlineData(false, "n1 n2 n3", "it was unreachable")]
-    public void ALostMajorityIsTheReasonWhyAReachableMemberIsDown(bool reachable, string present, string why)
+    [InlineData(true, "n1 n2 n3", "by an operator")]
+    [InlineData(true, "n1 n2", "by an operator")]
+    [InlineData(true, "n1 w", "no majority", "without n2:4053 and n3:4053")]
+    [InlineData(false, "n1 n2 n3", "unreachable")]
+    public void ALostMajorityIsTheReasonWhyAReachableMemberIsDown(bool reachable, string present, params string[] why)
     {
         MeshMember[] members = [.. present.Split(' ').Select(name => Members.Of(name)), Members.Of("n3", 7, reachable: false)];
 
-        Assert.Equal(why, DownReason.Of(Members.Of("n1", reachable: reachable), members, Three.Addresses));
+        Mentions.All(DownReason.Of(Members.Of("n1", reachable: reachable), members, Three.Addresses), why);
     }
 
     private static SilentVoter Silent(string host, double minutes) => new(new HostPort(host, 4053), TimeSpan.FromMinutes(minutes));

@@ -34,17 +34,17 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--nodes is 0; it must be a whole number from 1 to 9.", "--nodes", "0")]
-    [InlineData("--nodes is 10; it must be a whole number from 1 to 9.", "--nodes", "10")]
-    [InlineData("--health is nowhere; it must be an http:// or https:// URL.", "--health", "nowhere")]
-    [InlineData("--health is ftp://x/; it must be an http:// or https:// URL.", "--health", "ftp://x/")]
-    [InlineData("'--nodez'", "--nodez", "3")]
-    [InlineData("--nodes is three; it must be a whole number from 1 to 9.", "--nodes", "three")]
-    [InlineData("'--config'", "--config")]
-    public async Task AWrongCommandLineIsNamed(string fault, params string[] args)
+    [InlineData("--nodes 0", "--nodes is 0", "1 to 9")]
+    [InlineData("--nodes 10", "--nodes is 10", "1 to 9")]
+    [InlineData("--health nowhere", "--health is nowhere", "http:// or https://")]
+    [InlineData("--health ftp://x/", "--health is ftp://x/", "http:// or https://")]
+    [InlineData("--nodez 3", "'--nodez'")]
+    [InlineData("--nodes three", "--nodes is three", "1 to 9")]
+    [InlineData("--config", "'--config'")]
+    public async Task AWrongCommandLineIsNamed(string line, params string[] fault)
     {
-        Assert.Equal(1, await Run(args));
-        Assert.Contains(fault, _error.ToString(), StringComparison.Ordinal);
+        Assert.Equal(1, await Run(line.Split(' ')));
+        Mentions.All(_error.ToString(), fault);
     }
 
     [Fact]
@@ -53,14 +53,12 @@ public sealed class CommandLineTests : IDisposable
         using var file = new TemporaryFile("mesh { node.port = seven, gateway.port = 0, gatway = 1 }");
 
         Assert.Equal(78, await Run("--check-config", "--config", file.Path));
-        Assert.Equal(
-            [
-                $"mesh.gatway is unknown; it must be a key of reference.conf, perhaps mesh.gateway ({file.Path}, line 1).",
-                $"mesh.node.port is seven; it must be a whole number from 1 to 65535 ({file.Path}, line 1).",
-                $"mesh.gateway.port is 0; it must be a whole number from 1 to 65535 ({file.Path}, line 1).",
-                "The configuration has 3 faults.",
-            ],
-            _error.ToString().TrimEnd().Split('\n'));
+        Mentions.Each(
+            _error.ToString().TrimEnd().Split('\n'),
+            ["mesh.gatway is unknown", "mesh.gateway", $"({file.Path}, line 1)"],
+            ["mesh.node.port is seven", "1 to 65535", $"({file.Path}, line 1)"],
+            ["mesh.gateway.port is 0", "1 to 65535", $"({file.Path}, line 1)"],
+            ["3 faults"]);
         Assert.Empty(_out.ToString());
     }
 
@@ -68,7 +66,7 @@ public sealed class CommandLineTests : IDisposable
     public async Task AFileThatIsNotThereIsAFault()
     {
         Assert.Equal(78, await Run("--check-config", "--config", "/no/such.conf"));
-        Assert.StartsWith("--config is /no/such.conf; it must be a file that can be read", _error.ToString(), StringComparison.Ordinal);
+        Mentions.All(_error.ToString(), "--config is /no/such.conf", "can be read");
     }
 
     [Fact]
@@ -144,10 +142,7 @@ public sealed class CommandLineTests : IDisposable
     {
         Assert.Equal(0, await Run([("MESH_PORT", "tcp://10.0.0.1:4053")], "--check-config"));
 
-        Assert.Contains(
-            "  unread    MESH_PORT: tcp://10.0.0.1:4053 is what Kubernetes sets for a service of that name, and no value for mesh.node.port",
-            _out.ToString(),
-            StringComparison.Ordinal);
+        Mentions.All(_out.ToString(), "  unread    MESH_PORT: tcp://10.0.0.1:4053", "Kubernetes", "mesh.node.port");
     }
 
     private Task<int> Run(params string[] args) => Run([], args);

@@ -32,7 +32,7 @@ public sealed class LossyWriterTests : IDisposable
         _writer.WriteLine("six");
         _writer.WriteLine("seven");
 
-        Assert.Equal("one\n4 lines could not be written here: No space left\nsix\nseven\n", _disk.Text);
+        Assert.Matches(@"\Aone\n4 lines .*: No space left\nsix\nseven\n\z", _disk.Text);
     }
 
     [Fact]

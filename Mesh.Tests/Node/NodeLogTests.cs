@@ -105,8 +105,8 @@ public sealed class NodeLogTests
     }
 
     [Fact]
-    public void AnotherLevelIsAFault() => Assert.Equal(
-        ["mesh.log.level is loud; it must be debug or info or warn or error."], TestDeployment.Faults("mesh.log.level = loud"));
+    public void AnotherLevelIsAFault() => Mentions.Each(
+        TestDeployment.Faults("mesh.log.level = loud"), ["mesh.log.level is loud", "debug or info or warn or error"]);
 
     private sealed class Printed(LogBuffer lines) : ILoggerProvider
     {

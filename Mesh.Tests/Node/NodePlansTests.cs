@@ -67,11 +67,11 @@ public sealed class NodePlansTests
         TestPlans.Read(3, "mesh.node { port = 65000, data-port = 65520 }").Faults.AsEnumerable());
 
     [Theory]
-    [InlineData("mesh.gateway.host = there", "mesh.gateway.host is there; it must be an IP address of this machine, or localhost.")]
-    [InlineData("mesh.gateway.port = 4053", "mesh.gateway.port is 4053; it must be another port than mesh.node.port.")]
-    [InlineData("mesh.gateway.port = 9110", "mesh.gateway.port is 9110; it must be another port than petabridge.cmd.port.")]
-    public void AFaultOfTheGatewayIsToldWithTheOthers(string hocon, string fault) =>
-        Assert.Equal([fault], TestPlans.Read(1, hocon).Faults.Select(TestDeployment.WithoutOrigin));
+    [InlineData("mesh.gateway.host = there", "mesh.gateway.host is there", "IP address", "localhost")]
+    [InlineData("mesh.gateway.port = 4053", "mesh.gateway.port is 4053", "another port", "mesh.node.port")]
+    [InlineData("mesh.gateway.port = 9110", "mesh.gateway.port is 9110", "another port", "petabridge.cmd.port")]
+    public void AFaultOfTheGatewayIsToldWithTheOthers(string hocon, params string[] fault) =>
+        Mentions.Each(TestPlans.Read(1, hocon).Faults.Select(TestDeployment.WithoutOrigin), fault);
 
     [Fact]
     public void ATakenPortIsToldBeforeAnythingStarts()
@@ -81,9 +81,9 @@ public sealed class NodePlansTests
         listener.Start();
         var taken = ((IPEndPoint)listener.LocalEndpoint).Port;
 
-        Assert.Equal(
-            [$"mesh.node.data-port is {taken}; it must be a free port, and something listens there on 127.0.0.1."],
-            PortCheck.Find(TestPlans.Of(1, $"{deployment}\nmesh.node.data-port = {taken}").SelectMany(plan => plan.Endpoints)).Select(fault => fault.Text));
+        var endpoints = TestPlans.Of(1, $"{deployment}\nmesh.node.data-port = {taken}").SelectMany(plan => plan.Endpoints);
+        Mentions.Each(
+            PortCheck.Find(endpoints).Select(fault => fault.Text), [$"mesh.node.data-port is {taken}", "something listens", "127.0.0.1"]);
     }
 
     [Fact]

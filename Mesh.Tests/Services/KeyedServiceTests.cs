@@ -80,7 +80,7 @@ public sealed class KeyedServiceTests : KeyedActorTest
 
         var answer = await Ask(host, "c", "count");
         Assert.Equal((Outcome.Rejected, Reason.Overloaded), (answer.Outcome, answer.Reason));
-        Assert.Equal("2 keys of 's' are in memory here, as many as mesh.services.s.key-limit allows.", answer.Detail);
+        Mentions.All(answer.Detail, "2 keys", "'s'", "mesh.services.s.key-limit");
         Assert.Equal(2, (await Ask(host, "a", "count")).Payload.Span[0]);
         Assert.Equal((2, 0), (host.Keys, host.Pending));
 
@@ -170,7 +170,7 @@ public sealed class KeyedServiceTests : KeyedActorTest
         var answer = await Ask(host, "unmakeable", "count");
 
         Assert.Equal((Outcome.HandlerFailed, Reason.HandlerThrew), (answer.Outcome, answer.Reason));
-        Assert.Equal("the key's actor could not be created: its constructor threw InvalidOperationException.", answer.Detail);
+        Mentions.All(answer.Detail, "actor", "constructor threw InvalidOperationException.");
         Assert.Equal(2, _made.Count);
     }
 

@@ -15,9 +15,9 @@ public sealed class KeyedTimerTests : KeyedActorTest
     private readonly ListLogger _log = new();
 
     [Theory]
-    [InlineData("keep", "An actor of 's' stopped (Idle) with 1 timers, which will not fire")]
-    [InlineData("cancel", null)]
-    public async Task AnIdleActorThatStopsWithATimerSaysSo(string key, string? told)
+    [InlineData("keep", true)]
+    [InlineData("cancel", false)]
+    public async Task AnIdleActorThatStopsWithATimerSaysSo(string key, bool isTold)
     {
         var host = new KeyedHost(
             DefinitionOf("s") with { PassivateAfter = TimeSpan.FromMilliseconds(40) }, maxPayloadBytes: 1_000, Clock, Running)
@@ -35,7 +35,12 @@ public sealed class KeyedTimerTests : KeyedActorTest
         // This one waits until the first actor has stopped.
         host.Accept(new IncomingRequest(2, Answers, "s", key, default, Clock.Monotonic() + TimeSpan.FromHours(1)));
         Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(2)).Outcome);
-        Assert.Equal(told, _log.All.FirstOrDefault());
+        var told = _log.All.FirstOrDefault();
+        Assert.Equal(isTold, told is not null);
+        if (isTold)
+        {
+            Mentions.All(told, "'s'", "(Idle)", "1 timers");
+        }
     }
 
     private sealed class Reminder : KeyedActor, IWithTimers

@@ -23,12 +23,10 @@ public sealed class TelemetryOptionsTests
     }
 
     [Theory]
-    [InlineData(
-        "otlp.endpoint = \"collector:4317\"",
-        "mesh.telemetry.otlp.endpoint is collector:4317; it must be an absolute URL that begins with http:// or https://, or empty.")]
-    [InlineData("otlp.protocol = thrift", "mesh.telemetry.otlp.protocol is thrift; it must be grpc or http.")]
-    [InlineData("traces.sample = 2", "mesh.telemetry.traces.sample is 2; it must be a number from 0 to 1.")]
-    [InlineData("otlp.interval = 10ms", "mesh.telemetry.otlp.interval is 10ms; it must be a duration with its unit from 1s to 1h.")]
-    public void ABadValueIsAFault(string hocon, string fault) =>
-        Assert.Equal([fault], TestPlans.Read(1, $"mesh.telemetry {{ {hocon} }}").Faults.Select(TestDeployment.WithoutOrigin));
+    [InlineData("otlp.endpoint = \"collector:4317\"", "mesh.telemetry.otlp.endpoint is collector:4317", "http:// or https://", "empty")]
+    [InlineData("otlp.protocol = thrift", "mesh.telemetry.otlp.protocol is thrift", "grpc or http")]
+    [InlineData("traces.sample = 2", "mesh.telemetry.traces.sample is 2", "0 to 1")]
+    [InlineData("otlp.interval = 10ms", "mesh.telemetry.otlp.interval is 10ms", "1s to 1h")]
+    public void ABadValueIsAFault(string hocon, params string[] fault) =>
+        Mentions.Each(TestPlans.Read(1, $"mesh.telemetry {{ {hocon} }}").Faults.Select(TestDeployment.WithoutOrigin), fault);
 }

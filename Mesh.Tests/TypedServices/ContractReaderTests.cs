@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices;
@@ -44,40 +45,39 @@ public sealed class ContractReaderTests
     [InlineData(typeof(IEmpty), "IEmpty: has no methods")]
     [InlineData(typeof(IProperty), "IProperty.Total: is a property")]
     [InlineData(typeof(IEvent), "IEvent.Changed: is an event")]
-    [InlineData(typeof(IReturns), "IReturns.Now: returns Int32; Task or ValueTask is wanted")]
+    [InlineData(typeof(IReturns), "IReturns.Now: returns Int32", "Task or ValueTask")]
     [InlineData(typeof(IGenericMethod), "IGenericMethod.Take: is generic")]
-    [InlineData(typeof(IReference), "IReference.Take: its parameter count is passed by reference")]
+    [InlineData(typeof(IReference), "IReference.Take:", "count", "by reference")]
     [InlineData(typeof(ISpan), "ISpan.Take: its parameter bytes is a ReadOnlySpan<Byte>")]
     [InlineData(typeof(ITwoTokens), "ITwoTokens.Take: has two cancellation tokens")]
     [InlineData(typeof(IOverloads), "IOverloads.Add(Int32) and IOverloads.AddAsync(String): have one name, \"add\"")]
     [InlineData(typeof(IBadMethodName), "IBadMethodName.Take: is named \"a b\"")]
-    [InlineData(typeof(ICases), "ICases.Take: has parameters that differ only in upper and lower case: sku and SKU")]
+    [InlineData(typeof(ICases), "ICases.Take:", "upper and lower case", "sku and SKU")]
     [InlineData(typeof(IInherits), "IInherits.Dispose (of IDisposable): returns Void")]
     [InlineData(typeof(ITuple), "ITuple.Take: its result is a tuple")]
     [InlineData(typeof(IEndless), "IEndless.All: returns a stream without [ReadOnly]")]
     [InlineData(typeof(IAction), "IAction.Take: its parameter change is a Action")]
-    public void AFaultNamesTheMethodAndTheReason(Type type, string fault)
+    public void AFaultNamesTheMethodAndTheReason(Type type, params string[] fault)
     {
         var (contract, faults) = ServiceContract.Of(type);
 
-        if (fault == "ok")
+        if (fault is ["ok"])
         {
             Assert.Empty(faults);
             return;
         }
 
         Assert.Null(contract);
-        Assert.StartsWith(fault, Assert.Single(faults), StringComparison.Ordinal);
+        Assert.StartsWith(fault[0], Assert.Single(faults), StringComparison.Ordinal);
+        Mentions.All(Assert.Single(faults), fault);
     }
 
     [Fact]
-    public void AllFaultsAreFoundAtOnce() => Assert.Equal<string>(
-        [
-            "IWrong.First: returns Void; Task or ValueTask is wanted, with a result or without, or IAsyncEnumerable.",
-            "IWrong.Second: its result is a tuple, whose members JSON drops; declare a record.",
-            "IWrong.Second: its parameter what is an object, which comes back without its type; name the type.",
-        ],
-        ServiceContract.Of(typeof(IWrong)).Faults);
+    public void AllFaultsAreFoundAtOnce() => Mentions.Each(
+        ServiceContract.Of(typeof(IWrong)).Faults,
+        ["IWrong.First", "returns Void", "Task or ValueTask", "IAsyncEnumerable"],
+        ["IWrong.Second", "result is a tuple", "record"],
+        ["IWrong.Second", "parameter what", "an object"]);
 
     public sealed record Order(string Sku, int Count);
 

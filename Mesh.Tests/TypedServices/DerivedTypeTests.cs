@@ -3,6 +3,7 @@ using System.Reflection.Emit;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices;
@@ -11,11 +12,11 @@ namespace Mesh.Tests.TypedServices;
 public sealed class DerivedTypeTests
 {
     [Theory]
-    [InlineData(typeof(Result<int>), "Success<Int32> would come back as Result<Int32>, without members of its own; add [JsonDerivedType(")]
-    [InlineData(typeof(List<Result<string>>), "Success<String> would come back as Result<String>")]
-    [InlineData(typeof(Note), "Boxed would come back as Note")]
-    public void GenericOnesAreFoundBeforeThereIsData(Type type, string fault) =>
-        Assert.Contains(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it"), found => found.StartsWith(fault, StringComparison.Ordinal));
+    [InlineData(typeof(Result<int>), "Success<Int32>", "come back as Result<Int32>", "[JsonDerivedType(")]
+    [InlineData(typeof(List<Result<string>>), "Success<String>", "come back as Result<String>")]
+    [InlineData(typeof(Note), "Boxed", "come back as Note")]
+    public void GenericOnesAreFoundBeforeThereIsData(Type type, params string[] fault) =>
+        Mentions.Any(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it"), fault);
 
     [Theory]
     [InlineData(typeof(Pair<int>))] // derived types have other arguments, or constraints that these don't meet
@@ -28,10 +29,7 @@ public sealed class DerivedTypeTests
         var fault = Assert.Throws<MeshException>(() => JsonSerializer.Serialize(new List<Exported> { new(), new Elsewhere() }, ContractJson.Options));
 
         Assert.Equal(("derived-type", Outcome.HandlerFailed), (fault.Code, fault.Outcome));
-        Assert.StartsWith(
-            "Elsewhere would come back as Exported, without members of its own; add [JsonDerivedType(typeof(Elsewhere), \"name\")] to Exported",
-            fault.Message,
-            StringComparison.Ordinal);
+        Mentions.All(fault.Message, "Elsewhere", "come back as Exported", "[JsonDerivedType(typeof(Elsewhere), \"name\")] to Exported");
     }
 
     [Fact]

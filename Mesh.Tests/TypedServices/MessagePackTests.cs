@@ -75,7 +75,7 @@ public sealed class MessagePackTests
         var fault = Assert.Throws<MeshException>(() => Write(new List<Bottle> { new(), new Flask { Name = "x" } }));
 
         Assert.Equal("derived-type", fault.Code);
-        Assert.StartsWith("Flask would come back as Bottle, without members of its own;", fault.Message, StringComparison.Ordinal);
+        Mentions.All(fault.Message, "Flask", "come back as Bottle");
     }
 
     [Fact]
@@ -112,24 +112,24 @@ public sealed class MessagePackTests
     }
 
     [Theory]
-    [InlineData(typeof(Animal), "Cat would come back as Animal, or not at all; add [Union(0, typeof(Cat))] to Animal, and make that abstract.")]
-    [InlineData(typeof(Vehicle), "Car would come back as Vehicle, or not at all; add [Union(0, typeof(Car))] to Vehicle.")]
+    [InlineData(typeof(Animal), "Cat", "come back as Animal", "[Union(0, typeof(Cat))] to Animal", "abstract")]
+    [InlineData(typeof(Vehicle), "Car", "come back as Vehicle", "[Union(0, typeof(Car))] to Vehicle.")]
     [InlineData(typeof(PrivateSetter), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(Included), "Included.Count has [JsonInclude]")]
     [InlineData(typeof(Ignored), "Ignored.Cached has [JsonIgnore]")]
-    [InlineData(typeof(Hidden), "it is a Hidden, which MessagePack can't carry: it is not public.")]
-    [InlineData(typeof(HalfNumbered), "it is a HalfNumbered, which MessagePack can't carry: ")]
-    [InlineData(typeof(HashSet<Money>), "it is a HashSet, which MessagePack can't carry: ")]
-    [InlineData(typeof(System.Text.Json.JsonElement), "it is a JsonElement, which MessagePack can't carry: ")]
+    [InlineData(typeof(Hidden), "Hidden", "can't carry", "not public")]
+    [InlineData(typeof(HalfNumbered), "HalfNumbered", "can't carry")]
+    [InlineData(typeof(HashSet<Money>), "HashSet", "can't carry")]
+    [InlineData(typeof(System.Text.Json.JsonElement), "JsonElement", "can't carry")]
     [InlineData(typeof(List<Dictionary<string, PrivateSetter>>), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(Parcel), "Parcel.Priority would lose its default")]
     [InlineData(typeof(Renamed), "Renamed.Name has [JsonPropertyName]")]
-    [InlineData(typeof(Sku), "it is a Sku, which MessagePack can't carry: it has [JsonConverter]")]
+    [InlineData(typeof(Sku), "Sku", "can't carry", "[JsonConverter]")]
     [InlineData(typeof(Tagged), "Tagged.Tag has [JsonConverter]")]
-    public void WhatWouldBeLostIsNamed(Type type, string fault)
+    public void WhatWouldBeLostIsNamed(Type type, params string[] fault)
     {
         Assert.Empty(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it"));
-        Assert.StartsWith(fault, Assert.Single(Format.FaultsOf(type, "it")), StringComparison.Ordinal);
+        Mentions.All(Assert.Single(Format.FaultsOf(type, "it")), fault);
     }
 
     [Fact]

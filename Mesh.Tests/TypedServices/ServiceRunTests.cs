@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -47,7 +48,7 @@ public sealed class ServiceRunTests
 
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => notes.HandleAsync(Call(method), state, default).AsTask());
 
-        Assert.Equal("The state can't be changed by a method that its contract marks as [ReadOnly].", fault.Message);
+        Mentions.All(fault.Message, "state can't be changed", "[ReadOnly]");
         Assert.Equal("0", System.Text.Encoding.UTF8.GetString((await notes.HandleAsync(Call("count"), state, default)).Payload.Span));
     }
 

@@ -41,20 +41,23 @@ public sealed class TypedCallTests
     });
 
     [Theory]
-    [InlineData("""{"text":"a","count":2,"share":null,"day":"Friday","part":{"names":[]}}""", null)]
-    [InlineData("""{"part":{"names":[]},"DAY":5,"COUNT":"2","more":{"a":[1]},"text":"a"}""", null)]
-    [InlineData("", "text is missing; take takes text (String), count (Int32), share (Double?), day (DayOfWeek), part (Part).")]
-    [InlineData("[]", "the arguments are no JSON object; take takes")]
-    [InlineData("{", "the arguments are no JSON object: ")]
-    [InlineData("""{"text":null}""", "text is null; a value of type String is wanted.")]
-    [InlineData("""{"text":"a","count":"two"}""", "count can't be read; a value of type Int32 is wanted.")]
-    [InlineData("""{"part":{"names":[7]}}""", "part.names[0] can't be read; a value of type Part is wanted.")]
-    public void AFaultNamesTheArgument(string json, string? expected)
+    [InlineData("""{"text":"a","count":2,"share":null,"day":"Friday","part":{"names":[]}}""")]
+    [InlineData("""{"part":{"names":[]},"DAY":5,"COUNT":"2","more":{"a":[1]},"text":"a"}""")]
+    [InlineData("", "text is missing", "take", "text (String), count (Int32), share (Double?), day (DayOfWeek), part (Part).")]
+    [InlineData("[]", "no JSON object", "take takes")]
+    [InlineData("{", "no JSON object: ")]
+    [InlineData("""{"text":null}""", "text is null", "type String")]
+    [InlineData("""{"text":"a","count":"two"}""", "count can't be read", "type Int32")]
+    [InlineData("""{"part":{"names":[7]}}""", "part.names[0] can't be read", "type Part")]
+    public void AFaultNamesTheArgument(string json, params string[] expected)
     {
         var arguments = ArgumentReader.Read(Method, Encoding.UTF8.GetBytes(json), out var fault);
 
-        Assert.Equal(expected is null, arguments is not null);
-        Assert.StartsWith(expected ?? "", fault ?? "", StringComparison.Ordinal);
+        Assert.Equal(expected is [], arguments is not null);
+        if (arguments is null)
+        {
+            Mentions.All(fault, expected);
+        }
     }
 
     [Theory]

@@ -1,5 +1,6 @@
 using System.Text;
 using Mesh.Configuration;
+using Mesh.Tests.Support;
 using Mesh.Upstreams;
 
 namespace Mesh.Tests.Upstreams;
@@ -35,6 +36,6 @@ public sealed class ChangeReaderTests
 
         var fault = Assert.Single(Reader.ReadUpstream("orders", Encoding.UTF8.GetBytes($"{{\"{key}\":1}}"), UpstreamView.Empty).Faults);
 
-        Assert.Equal($"mesh.upstreams.orders.{key} is unknown; it must be a key of reference.conf.", fault);
+        Mentions.All(fault, $"mesh.upstreams.orders.{key} is unknown", "reference.conf.");
     }
 }

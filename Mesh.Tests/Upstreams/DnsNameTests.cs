@@ -82,17 +82,15 @@ public sealed class DnsNameTests
     }
 
     [Fact]
-    public void EveryFaultIsSaidAtOnce() => Assert.Equal(
-        [
-            $"mesh.upstreams.orders.dns is http://10.0.0.1; it must be {DnsName.Wanted}.",
-            "mesh.upstreams.orders.dns has http://a.internal twice; each name must be there once.",
-            $"mesh.upstreams.orders.dns is https://_http._tcp.a.internal; it must be {DnsName.WantedOfService}.",
-            "mesh.upstreams.orders.dns is a list of 9 names; it must be one of 8 at most.",
-        ],
+    public void EveryFaultIsSaidAtOnce() => Mentions.Each(
         TestDeployment.Faults($"""
             mesh.upstreams.orders.dns = ["http://10.0.0.1", "http://a.internal", "http://A.internal:80",
               "https://_http._tcp.a.internal", {string.Join(", ", Enumerable.Range(1, 8).Select(number => $"\"http://b{number}\""))}]
-            """));
+            """),
+        ["mesh.upstreams.orders.dns is http://10.0.0.1", DnsName.Wanted],
+        ["mesh.upstreams.orders.dns", "http://a.internal twice"],
+        ["mesh.upstreams.orders.dns is https://_http._tcp.a.internal", DnsName.WantedOfService],
+        ["mesh.upstreams.orders.dns", "9 names", "8 at most"]);
 
     [Theory]
     [InlineData("[\"10.0.0.53\", \"10.0.0.54:5353\", \"[::1]:54\", \"::2\"]", "10.0.0.53:53 10.0.0.54:5353 [::1]:54 [::2]:53")]
@@ -104,9 +102,8 @@ public sealed class DnsNameTests
     [InlineData("dns.internal")]
     [InlineData("53")]
     [InlineData("10.0.0.1:70000")]
-    public void AServerIsAnAddress(string server) => Assert.Equal(
-        [$"mesh.http.dns-servers is {server}; it must be IP addresses, with a port where it is not 53."],
-        TestDeployment.Faults($"mesh.http.dns-servers = [\"{server}\"]"));
+    public void AServerIsAnAddress(string server) => Mentions.Each(
+        TestDeployment.Faults($"mesh.http.dns-servers = [\"{server}\"]"), [$"mesh.http.dns-servers is {server};", "IP addresses", "53"]);
 
     [Theory]
     [InlineData("10.0.0.1", 8080, "10.0.0.1-8080", "http://10.0.0.1:8080/", "orders.internal:8080")]

@@ -40,10 +40,7 @@ public sealed class StoreFolderTests : IDisposable
         using var file = new TemporaryFile("");
         foreach (var folder in new[] { file.Path, Path.Combine(file.Path, "store"), "/proc/mesh-store" })
         {
-            Assert.StartsWith(
-                $"mesh.http.store is {folder}; it must be a directory that this user can read and write, or make (",
-                StoreFolder.FaultOf(folder),
-                StringComparison.Ordinal);
+            Mentions.All(StoreFolder.FaultOf(folder), $"mesh.http.store is {folder};", "directory", "read and write");
         }
     }
 

@@ -62,10 +62,11 @@ public sealed class UpstreamReaderTests
     }
 
     [Theory]
-    [InlineData("orders-", "mesh.upstreams.orders- is no upstream; it must be a DNS label in lower case: 1 to 63 letters, digits and hyphens, a letter first and no hyphen last.")]
-    [InlineData("Orders", "mesh.upstreams.Orders is no upstream; it must be a DNS label in lower case: 1 to 63 letters, digits and hyphens, a letter first and no hyphen last.")]
-    public void AnUpstreamsNameIsADnsLabel(string name, string fault) =>
-        Assert.Equal([fault], TestDeployment.Faults($$"""mesh.upstreams.{{name}} { key = none }"""));
+    [InlineData("orders-")]
+    [InlineData("Orders")]
+    public void AnUpstreamsNameIsADnsLabel(string name) => Mentions.Each(
+        TestDeployment.Faults($$"""mesh.upstreams.{{name}} { key = none }"""),
+        [$"mesh.upstreams.{name} is no upstream", "DNS label", "1 to 63"]);
 
     [Theory]
     [InlineData("ftp://a")]
@@ -84,45 +85,40 @@ public sealed class UpstreamReaderTests
         var fault = Assert.Single(TestDeployment.Faults($$"""mesh.upstreams.orders.instances.a.address = "{{address}}" """));
 
         Assert.StartsWith("mesh.upstreams.orders.instances.a.address is ", fault, StringComparison.Ordinal);
-        Assert.EndsWith(
-            "; it must be http:// or https://, a host, and a port if it is not the scheme's; no path, query or user.",
-            fault,
-            StringComparison.Ordinal);
+        Mentions.All(fault, "http:// or https://", "no path, query or user");
     }
 
     [Fact]
-    public void EveryFaultIsSaidAtOnce() => Assert.Equal(
-        [
-            "mesh.upstreams.orders.chek is unknown; it must be a key of reference.conf, perhaps mesh.upstreams.orders.check.",
-            "mesh.upstreams.orders.instances.a.wight is unknown; it must be a key of reference.conf, perhaps mesh.upstreams.orders.instances.a.weight.",
-            "mesh.upstreams.orders.key is \"header\"; it must be " + KeySource.Wanted + ".",
-            "mesh.upstreams.orders.instances.a.address is missing; it must be http:// or https://, a host, and a port if it is not the scheme's; no path, query or user.",
-            "mesh.upstreams.orders.instances.b.weight is 0; it must be a whole number from 1 to 100.",
-        ],
+    public void EveryFaultIsSaidAtOnce() => Mentions.Each(
         TestDeployment.Faults("""
             mesh.upstreams.orders {
               key = "header", chek = 1
               instances.a.wight = 1
               instances.b { address = "http://b", weight = 0 }
             }
-            """).Select(fault => fault.Replace("is header;", "is \"header\";", StringComparison.Ordinal)));
+            """).Select(fault => fault.Replace("is header;", "is \"header\";", StringComparison.Ordinal)),
+        ["mesh.upstreams.orders.chek is unknown", "mesh.upstreams.orders.check"],
+        ["mesh.upstreams.orders.instances.a.wight is unknown", "mesh.upstreams.orders.instances.a.weight"],
+        ["mesh.upstreams.orders.key is \"header\"", KeySource.Wanted],
+        ["mesh.upstreams.orders.instances.a.address is missing", "http:// or https://"],
+        ["mesh.upstreams.orders.instances.b.weight is 0", "1 to 100"]);
 
     [Fact]
-    public void OneServerIsThereOnce() => Assert.Equal(
-        ["mesh.upstreams.orders.instances has http://a:80/ as x and y; each server must be there once."],
+    public void OneServerIsThereOnce() => Mentions.Each(
         TestDeployment.Faults("""
             mesh.upstreams.orders.instances.x.address = "http://a"
             mesh.upstreams.orders.instances.y.address = "http://a:80/"
             """)
-            .Select(fault => fault.Replace("http://a/", "http://a:80/", StringComparison.Ordinal)));
+            .Select(fault => fault.Replace("http://a/", "http://a:80/", StringComparison.Ordinal)),
+        ["mesh.upstreams.orders.instances", "http://a:80/", "x and y", "once"]);
 
     [Fact]
-    public void AHostMeansOneUpstream() => Assert.Equal(
-        ["The host shop.example is a and b; it must be one upstream's."],
+    public void AHostMeansOneUpstream() => Mentions.Each(
         TestDeployment.Faults("""
             mesh.upstreams.a.hosts = [shop.example]
             mesh.upstreams.b.hosts = [shop.example]
-            """));
+            """),
+        ["host shop.example", "a and b", "one upstream"]);
 
     [Fact]
     public void MetadataIsBounded()

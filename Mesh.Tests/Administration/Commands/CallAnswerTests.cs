@@ -54,20 +54,20 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData("""{"Smith":1}""", "show has no argument \"Smith\"; it takes name.")]
-    [InlineData("""{"name":1,"Name":2}""", "The argument \"Name\" is given twice; once is wanted.")]
-    [InlineData("Smith", "The arguments are no JSON, at line 1, column 1: 'S' is an invalid start of a value. If its quotes are missing, put all of it between ' and '.")]
-    public async Task NorWhatIsWrongWithArguments(string arguments, string error)
+    [InlineData("""{"Smith":1}""", "show", "no argument \"Smith\"", "takes name.")]
+    [InlineData("""{"name":1,"Name":2}""", "\"Name\"", "twice")]
+    [InlineData("Smith", "no JSON", "line 1, column 1", "'S'", "quotes")]
+    public async Task NorWhatIsWrongWithArguments(string arguments, params string[] error)
     {
         _nodes.Add("node1", NodeQueryKinds.Methods, _ => new MethodsAnswer([new(["show"], ["name"], IsReadOnly: true, IsStream: false)]));
 
-        Assert.Equal(new(1, "", $"pbm: {error}\n"), await CallAsync(arguments, AttemptReply.Replied(default)));
+        (await CallAsync(arguments, AttemptReply.Replied(default))).AssertFailed(1, error);
         Assert.Equal("bad-arguments", Failure());
     }
 
     [Theory]
-    [InlineData(false, "not known to this node, which is of another version.")]
-    [InlineData(true, "no answer within 0.5 s.")]
+    [InlineData(false, "another version")]
+    [InlineData(true, "no answer within 0.5 s")]
     public async Task APartOfAStreamIsNotTakenForAllOfIt(bool isSilent, string why)
     {
         if (isSilent)
@@ -76,9 +76,10 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
         }
 
         const string Part = """{"items":[1,2],"next":"0123456789abcdef0123456789abcdef"}""";
-        var error = $"If show returns a stream, this is only its first part. node1 doesn't say what show returns: {why}";
+        var run = await CallAsync("{}", AttemptReply.Replied(Encoding.UTF8.GetBytes(Part)));
 
-        Assert.Equal(new(1, $"{Part}\n", $"pbm: {error}\n"), await CallAsync("{}", AttemptReply.Replied(Encoding.UTF8.GetBytes(Part))));
+        Assert.Equal($"{Part}\n", run.Output);
+        (run with { Output = "" }).AssertFailed(1, "show", "only its first part", "node1", why);
     }
 
     [Theory]

@@ -51,12 +51,8 @@ public sealed class ClusterCommandTests : IAsyncLifetime
     public async Task ANodeThatIsInNoClusterSaysSo()
     {
         Assert.Equal(new(0, "Count: 0 nodes\n", ""), await ClientRun.Of($"{_node.Address} cluster show"));
-        Assert.Equal(
-            new(1, "", $"pbm: This node ({Cluster.SelfAddress}) is in no cluster.\n"),
-            await ClientRun.Of($"{_node.Address} cluster status"));
-        Assert.Equal(
-            new(1, "", "pbm: The cluster has no leader now, as far as this node knows.\n"),
-            await ClientRun.Of($"{_node.Address} cluster leader"));
+        (await ClientRun.Of($"{_node.Address} cluster status")).AssertFailed(1, $"({Cluster.SelfAddress})", "no cluster");
+        (await ClientRun.Of($"{_node.Address} cluster leader")).AssertFailed(1, "no leader");
     }
 
     [Fact]

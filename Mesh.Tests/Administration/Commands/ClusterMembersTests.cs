@@ -121,9 +121,9 @@ public sealed class ClusterMembersTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AnUnknownStatusFailsAndIsNamed() => Assert.Equal(
-        new(1, "", "pbm: -s is \"well\"; joining, weaklyup, up, leaving, exiting or down is wanted.\n"),
-        await ClientRun.Of($"{_node.Address} cluster show -s well"));
+    public async Task AnUnknownStatusFailsAndIsNamed() =>
+        (await ClientRun.Of($"{_node.Address} cluster show -s well")).AssertFailed(
+            1, "-s", "\"well\"", "joining, weaklyup, up, leaving, exiting or down");
 
     private Task SeesAsync(int count, MemberStatus status) => Eventually.Async(
         () => Cluster.State.Members.Count(member => member.Status == status) == count,

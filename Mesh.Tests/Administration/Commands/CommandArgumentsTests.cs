@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Inspection;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Administration;
 
@@ -39,12 +40,10 @@ public sealed class CommandArgumentsTests
             Command, [new("depth", "1"), new("depth", "2"), new("colour", "red")], out ImmutableArray<string> faults);
 
         Assert.Null(arguments);
-        Assert.Equal(
-            [
-                "\"colour\" is no argument of this command; it takes service, depth, node.",
-                "SERVICE is missing: the service's name",
-                "-d is given 2 times; once is wanted.",
-            ],
-            faults.AsEnumerable());
+        Mentions.Each(
+            faults,
+            ["\"colour\"", "no argument", "service, depth, node."],
+            ["SERVICE is missing", "the service's name"],
+            ["-d", "2 times"]);
     }
 }

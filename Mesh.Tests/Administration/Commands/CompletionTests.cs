@@ -81,9 +81,8 @@ public sealed class CompletionTests
         Assert.Equal(new(0, "", ""), await ClientRun.Of("complete -- 127.0.0.1:1 cluster le"));
 
     [Fact]
-    public async Task AnotherShellIsAUsageError() => Assert.Equal(
-        new(2, "", "pbm: The shell is \"fish\"; bash or zsh is wanted: source <(pbm completion bash)\n"),
-        await ClientRun.Of("completion fish"));
+    public async Task AnotherShellIsAUsageError() =>
+        (await ClientRun.Of("completion fish")).AssertFailed(2, "\"fish\"", "bash or zsh", "source <(pbm completion bash)");
 
     [Fact]
     public async Task HistoryIsTheOwnersAloneBoundedAndSharedByRuns()

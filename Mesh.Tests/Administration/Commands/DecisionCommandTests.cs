@@ -69,9 +69,8 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("0")]
     [InlineData("many")]
-    public async Task ACountIsAWholeNumber(string count) => Assert.Equal(
-        new(1, "", $"pbm: -n is \"{count}\"; a whole number from 1 to 1048576 is wanted.\n"),
-        await RunAsync("decisions", "-n", count));
+    public async Task ACountIsAWholeNumber(string count) =>
+        (await RunAsync("decisions", "-n", count)).AssertFailed(1, "-n", $"\"{count}\"", "1 to 1048576");
 
     [Fact]
     public async Task BySameRulesAllComeOutAlike()

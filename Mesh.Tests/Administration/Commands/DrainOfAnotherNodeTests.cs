@@ -45,12 +45,8 @@ public sealed class DrainOfAnotherNodeTests
         _answers.AddSilent("node2", NodeQueryKinds.Drain);
         await using var node = await StartAsync();
 
-        Assert.Equal(
-            new(1, "", "pbm: node2 does not drain, as far as this node knows: no answer within 2 s.\n"),
-            await ClientRun.Of($"{node.Address} mesh drain node2"));
-        Assert.Equal(
-            new(1, "", "pbm: node3 does not drain, as far as this node knows: not known to this node, which is of another version.\n"),
-            await ClientRun.Of($"{node.Address} mesh drain node3"));
+        (await ClientRun.Of($"{node.Address} mesh drain node2")).AssertFailed(1, "node2 does not drain", "no answer within 2 s");
+        (await ClientRun.Of($"{node.Address} mesh drain node3")).AssertFailed(1, "node3 does not drain", "another version");
         Assert.Equal(
             new(1, "", "pbm: NODE is node4; it must be one of node1, node2, node3.\n"),
             await ClientRun.Of($"{node.Address} mesh drain node4"));

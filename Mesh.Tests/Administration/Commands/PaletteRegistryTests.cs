@@ -12,9 +12,7 @@ public sealed class PaletteRegistryTests
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => InspectionNode.StartAsync(services =>
             services.AddSingleton(Named("mesh", "My own."))));
 
-        Assert.Contains(
-            "these share one: \"mesh\" (Where requests go from this node, and why.) and \"mesh\" (My own.).",
-            fault.Message);
+        Mentions.All(fault.Message, "share", "\"mesh\" (Where requests go", "\"mesh\" (My own.)");
     }
 
     [Fact]

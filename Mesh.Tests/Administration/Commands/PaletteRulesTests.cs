@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Inspection;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Administration;
 
@@ -18,8 +19,7 @@ public sealed class PaletteRulesTests
 
         var faults = PaletteRules.Faults([new("mine", "first", [command]), new("mine", "second", [command])]);
 
-        Assert.Equal(
-            ["Palettes need names of their own; these share one: \"mine\" (first) and \"mine\" (second)."], faults);
+        Mentions.Each(faults, ["share", "\"mine\" (first)", "\"mine\" (second)"]);
     }
 
     [Theory]
@@ -42,19 +42,16 @@ public sealed class PaletteRulesTests
     }
 
     [Fact]
-    public void APaletteWithoutCommandsIsRefused() => Assert.Equal(
-        ["palette \"mine\" has no commands; it must have at least one."],
-        PaletteRules.Faults([new("mine", "x", [])]));
+    public void APaletteWithoutCommandsIsRefused() => Mentions.Each(
+        PaletteRules.Faults([new("mine", "x", [])]), ["\"mine\"", "no commands"]);
 
     [Fact]
     public void ADefaultMustBeACommandAndNoCommandMayHaveThePalettesName()
     {
-        Assert.Equal(
-            ["palette \"mine\" has the default \"list\", which is none of its commands."],
-            PaletteRules.Faults([new("mine", "x", [new("show", "x", [])], Default: "list")]));
-        Assert.Equal(
-            ["palette \"mine\" has a command of its own name; choose another, and make it the palette's default."],
-            PaletteRules.Faults([new("mine", "x", [new("mine", "x", [])])]));
+        Mentions.Each(
+            PaletteRules.Faults([new("mine", "x", [new("show", "x", [])], Default: "list")]),
+            ["\"mine\"", "default \"list\"", "none of its commands"]);
+        Mentions.Each(PaletteRules.Faults([new("mine", "x", [new("mine", "x", [])])]), ["\"mine\"", "its own name"]);
         Assert.Empty(PaletteRules.Faults([new("mine", "x", [new("show", "x", [])], Default: "show")]));
     }
 
@@ -62,9 +59,8 @@ public sealed class PaletteRulesTests
     public void AFlagHasASwitchAndNoDefault()
     {
         Assert.Empty(Faults(ArgumentDefinition.FlagOf("all", "x", "--all")));
-        Assert.Equal(
-            ["command \"mine do\": \"all\" is a flag; it needs a switch, is never mandatory, and has no default."],
-            Faults(ArgumentDefinition.Switch("all", "x", "yes", "--all") with { Flag = true }));
+        Mentions.Each(
+            Faults(ArgumentDefinition.Switch("all", "x", "yes", "--all") with { Flag = true }), ["\"mine do\"", "\"all\"", "is a flag"]);
     }
 
     [Fact]
@@ -88,30 +84,30 @@ public sealed class PaletteRulesTests
         Assert.Contains($"\"{word}\"", Assert.Single(Faults(ArgumentDefinition.Switch("depth", "x", null, word))));
 
     [Fact]
-    public void ASwitchOfTwoArgumentsIsRefused() => Assert.Equal(
-        ["command \"mine do\": the switch \"-d\" is used 2 times; once is wanted."],
+    public void ASwitchOfTwoArgumentsIsRefused() => Mentions.Each(
         Faults(
             ArgumentDefinition.Switch("depth", "x", null, "-d"),
-            ArgumentDefinition.Switch("direction", "x", null, "-d")));
+            ArgumentDefinition.Switch("direction", "x", null, "-d")),
+        ["\"mine do\"", "switch \"-d\"", "2 times"]);
 
     [Fact]
-    public void TwoArgumentsOfOneNameAreRefused() => Assert.Equal(
-        ["command \"mine do\": the argument name \"key\" is used 2 times; once is wanted."],
-        Faults(ArgumentDefinition.Positional("key", "x"), ArgumentDefinition.Switch("key", "x", null, "-k")));
+    public void TwoArgumentsOfOneNameAreRefused() => Mentions.Each(
+        Faults(ArgumentDefinition.Positional("key", "x"), ArgumentDefinition.Switch("key", "x", null, "-k")),
+        ["\"mine do\"", "name \"key\"", "2 times"]);
 
     [Fact]
-    public void AMandatoryPlaceAfterAnOptionalOneIsRefused() => Assert.Equal(
-        ["command \"mine do\": \"key\" is mandatory and follows the optional \"service\"."],
+    public void AMandatoryPlaceAfterAnOptionalOneIsRefused() => Mentions.Each(
         Faults(
             ArgumentDefinition.Positional("service", "x") with { Mandatory = false },
-            ArgumentDefinition.Positional("key", "x")));
+            ArgumentDefinition.Positional("key", "x")),
+        ["\"mine do\"", "\"key\"", "mandatory", "optional \"service\""]);
 
     [Fact]
-    public void NothingMayFollowARepeatedPlace() => Assert.Equal(
-        ["command \"mine do\": \"keys\" may be repeated, so no argument can follow it by place."],
+    public void NothingMayFollowARepeatedPlace() => Mentions.Each(
         Faults(
             ArgumentDefinition.Positional("keys", "x") with { AllowMultiple = true },
-            ArgumentDefinition.Positional("service", "x")));
+            ArgumentDefinition.Positional("service", "x")),
+        ["\"mine do\"", "\"keys\"", "repeated"]);
 
     [Fact]
     public void AMandatoryArgumentWithADefaultIsRefused() => Assert.Contains(

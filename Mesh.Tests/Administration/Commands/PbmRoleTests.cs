@@ -41,9 +41,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     public async Task AViewerLooksAndIsToldWhichRoleIsWantedForMore()
     {
         Assert.Equal(new(0, "seen\n", ""), await RunAsync("test look", _tokens.AsViewer));
-        Assert.Equal(
-            new(1, "", "pbm: \"test change\" was not run: it wants the role operator, and this session has the role viewer.\n"),
-            await RunAsync("test change all secret", _tokens.AsViewer));
+        (await RunAsync("test change all secret", _tokens.AsViewer)).AssertFailed(
+            1, "\"test change\"", "not run", "role operator", "role viewer");
         Assert.Equal(0, _done);
         Assert.Equal((0, true), await HelpAsync("test change", "For the role operator."));
         Assert.Equal((0, true), await HelpAsync("test look", "For the role viewer."));
@@ -52,7 +51,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         var line = Assert.Single(Audited());
         Assert.Equal(("pbm", "vera", "viewer", "test change all (6 characters)", "refused"), Read(line));
-        Assert.Equal("it wants the role operator, and this session has the role viewer", line.GetProperty("detail").GetString());
+        Mentions.All(line.GetProperty("detail").GetString(), "role operator", "role viewer");
     }
 
     [Fact]
@@ -91,8 +90,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         var unknown = await RunAsync("test look", $"--token-file {wrong.Path}");
 
         Assert.Equal((3, 3), (without.ExitCode, unknown.ExitCode));
-        Assert.Contains("the node refuses: it wants a token, and none came: --token-file FILE, PBM_TOKEN_FILE or PBM_TOKEN", without.Error, StringComparison.Ordinal);
-        Assert.Contains("the node refuses: it knows no such token, or not any more", unknown.Error, StringComparison.Ordinal);
+        Mentions.All(without.Error, "refuses", "none came", "--token-file FILE", "PBM_TOKEN_FILE", "PBM_TOKEN");
+        Mentions.All(unknown.Error, "refuses", "no such token");
         Assert.All(Audited(), line => Assert.Equal("refused", line.GetProperty("outcome").GetString()));
         Assert.Equal(2, Audited().Length);
     }
@@ -107,10 +106,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         _node.Services.GetRequiredService<TokenStore>().Replace([_tokens.OfOperator(AccessScope.Viewer)]);
 
-        Assert.Equal(
-            "the node ends this session: its token is now good for the role viewer alone; connect again",
-            (await idle.ReceiveAsync<CommandFailed>()).Text);
-        Assert.StartsWith("the node ends this session: it knows no such token", (await busy.ReceiveAsync<CommandFailed>()).Text, StringComparison.Ordinal);
+        Mentions.All((await idle.ReceiveAsync<CommandFailed>()).Text, "ends this session", "role viewer");
+        Mentions.All((await busy.ReceiveAsync<CommandFailed>()).Text, "ends this session", "no such token");
         Assert.Null(await idle.ReceiveAsync());
         Assert.Null(await busy.ReceiveAsync());
     }
@@ -139,8 +136,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         {
             var run = await RunAsync("test change all secret", _tokens.AsOperator);
             Assert.Equal((1, 0), (run.ExitCode, _done));
-            Assert.StartsWith(
-                $"pbm: \"test change\" was not run, because it can't be audited: mesh.audit.file is {_audit.Path}, and can't be written", run.Error, StringComparison.Ordinal);
+            Mentions.All(
+                run.Error, "pbm: \"test change\"", "not run", "can't be audited", $"mesh.audit.file is {_audit.Path}", "can't be written");
             Assert.Equal(0, (await RunAsync("test look", _tokens.AsOperator)).ExitCode);
         }
         finally

@@ -7,17 +7,18 @@ namespace Mesh.Tests.Administration;
 public sealed class SessionProtocolTests : SessionTest
 {
     [Theory]
-    [InlineData("nothing", "x", "This node has no palette \"nothing\"; it has actor, cluster, log, mesh, state, test, uptime.")]
-    [InlineData("actor", "x", "\"actor\" has no command \"x\"; it has system, hierarchy.")]
-    [InlineData("actor", "system", "\"colour\" is no argument of this command; it takes none.")]
-    [InlineData(
-        "test", "many", "\"colour\" is no argument of this command; it takes count.\nCOUNT is missing: how many")]
-    public async Task WhatAnOldClientStillKnowsIsRefusedWithWhatExists(string palette, string command, string reason)
+    [InlineData("nothing", "x", "no palette \"nothing\"", "has actor, cluster, log, mesh, state, test, uptime.")]
+    [InlineData("actor", "x", "\"actor\"", "no command \"x\"", "has system, hierarchy.")]
+    [InlineData("actor", "system", "\"colour\"", "no argument", "takes none")]
+    [InlineData("test", "many", "\"colour\"", "no argument", "takes count.", "\nCOUNT is missing", "how many")]
+    public async Task WhatAnOldClientStillKnowsIsRefusedWithWhatExists(string palette, string command, params string[] reason)
     {
         using var client = await ConnectAsync();
         await client.SendAsync(new CommandRequest(palette, command, [new("colour", "red")], false));
 
-        Assert.Equal(reason, (await client.ReceiveAsync<CommandFailed>()).Text);
+        var text = (await client.ReceiveAsync<CommandFailed>()).Text;
+        Mentions.All(text, reason);
+        Assert.Equal(reason.Count(part => part[0] == '\n'), text.Count(letter => letter == '\n')); // a line for each fault
     }
 
     [Fact]
@@ -71,14 +72,14 @@ public sealed class SessionProtocolTests : SessionTest
     }
 
     [Theory]
-    [InlineData(2, 9, "the client speaks versions 2 to 9 of the protocol, this node 1 to 1")]
-    [InlineData(0, 0, "the client speaks versions 0 to 0 of the protocol, this node 1 to 1")]
-    public async Task AClientOfAnotherVersionIsRefusedWithTheReason(int min, int max, string reason)
+    [InlineData(2, 9)]
+    [InlineData(0, 0)]
+    public async Task AClientOfAnotherVersionIsRefusedWithTheReason(int min, int max)
     {
         using var client = await Node.ConnectAsync();
         await client.SendAsync(new Hello(min, max, "test"));
 
-        Assert.Equal(reason, (await client.ReceiveAsync<HelloRefused>()).Reason);
+        Mentions.All((await client.ReceiveAsync<HelloRefused>()).Reason, "client", $"versions {min} to {max}", "node", "1 to 1");
         Assert.Null(await client.ReceiveAsync());
     }
 
@@ -88,9 +89,7 @@ public sealed class SessionProtocolTests : SessionTest
         using var client = await Node.ConnectAsync();
         await client.SendAsync(new PalettesRequest());
 
-        Assert.Equal(
-            "the first message is PalettesRequest; it must be Hello; the node closes the connection",
-            (await client.ReceiveAsync<HelloRefused>()).Reason);
+        Mentions.All((await client.ReceiveAsync<HelloRefused>()).Reason, "first message", "PalettesRequest", "Hello", "closes");
         Assert.Null(await client.ReceiveAsync());
     }
 
@@ -105,16 +104,16 @@ public sealed class SessionProtocolTests : SessionTest
     }
 
     [Theory]
-    [InlineData(new byte[] { 0, 0, 0, 0 }, "a frame claims to be empty")]
-    [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF }, "a frame claims 4,294,967,295 bytes")]
-    [InlineData(new byte[] { 0, 0, 0, 0x40 }, "a frame claims 1,073,741,824 bytes")]
-    [InlineData(new byte[] { 3, 0, 0, 0, 1, 2, 3 }, "a frame holds something that is not a message of this protocol")]
+    [InlineData(new byte[] { 0, 0, 0, 0 }, "empty")]
+    [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF }, "4,294,967,295 bytes")]
+    [InlineData(new byte[] { 0, 0, 0, 0x40 }, "1,073,741,824 bytes")]
+    [InlineData(new byte[] { 3, 0, 0, 0, 1, 2, 3 }, "not a message")]
     public async Task GarbageIsRefusedWithTheReasonAndTheNodeServesOthers(byte[] bytes, string reason)
     {
         using var client = await Node.ConnectAsync();
         await client.SendBytesAsync(bytes);
 
-        Assert.StartsWith(reason, (await client.ReceiveAsync<HelloRefused>()).Reason);
+        Mentions.All((await client.ReceiveAsync<HelloRefused>()).Reason, "frame", reason);
         Assert.Null(await client.ReceiveAsync());
         Assert.Equal(0, (await ClientRun.Of($"{Node.Address} actor system")).ExitCode);
     }

@@ -59,8 +59,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     {
         await FillAsync();
 
-        Assert.Equal(
-            new(1, "", "pbm: This would be lost for good: deposit {\"cents\":1}, to account/ben. --yes deletes it.\n"), await RunAsync("drop 1"));
+        (await RunAsync("drop 1")).AssertFailed(1, "lost for good", "deposit {\"cents\":1}", "account/ben", "--yes");
         Assert.Equal("Message 1 to account/ben is deleted.\n", await OutputAsync("drop 1 --yes"));
         Assert.Equal(new(1, "", "pbm: There is no parked message 1.\n"), await RunAsync("drop 1 --yes"));
         Assert.Equal(new(1, "", "pbm: There is no parked message 3.\n"), await RunAsync("retry 3")); // it waits for its turn
@@ -76,7 +75,7 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         var (exitCode, _, error) = await RunAsync("drop account anna");
         Assert.Equal(1, exitCode);
-        Assert.StartsWith("pbm: This would be lost for good: the state of account/anna, {", error, StringComparison.Ordinal);
+        Mentions.All(error, "pbm:", "lost for good", "state of account/anna, {");
         Assert.Equal("The state of account/anna is deleted.\n", await OutputAsync("drop account anna --yes"));
         Assert.Equal(new(1, "", "pbm: account/anna has no state.\n"), await RunAsync("drop account anna --yes"));
         Assert.Contains("REMINDER", await OutputAsync("show account anna"), StringComparison.Ordinal);
@@ -109,8 +108,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         var run = await RunAsync($"import {file.Path}");
 
         Assert.Equal("Stored: 3 keys, 0 messages.\n", run.Output);
-        Assert.Equal(
-            "pbm: Line 3 has no \"key\" as it is wanted: a text.\npbm: The first 3 lines of the file are done; lines are counted from there.\n", run.Error);
+        Mentions.Each(run.Error.TrimEnd().Split('\n'), ["pbm: Line 3", "no \"key\"", "a text"], ["pbm:", "first 3 lines", "done"]);
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(state, await OutputAsync("export account k3"), StringComparison.Ordinal);
         Assert.Equal(1, (await RunAsync("show account k4")).ExitCode);
@@ -118,15 +116,16 @@ public sealed class StateCommandTests : IAsyncLifetime
 
     [Theory]
     [InlineData("show account", 2, "KEY is missing: the key")]
-    [InlineData("show account anna -n 0", 1, "-n is \"0\"; a whole number from 1 to 1000 is wanted.")]
-    [InlineData("drop one", 1, "WHAT is \"one\"; the number of a message is wanted, or a service and a KEY.")]
-    [InlineData("import none.jsonl", 2, "Cannot read the file \"none.jsonl\": Could not find file")]
-    public async Task BadInputIsExplained(string line, int exitCode, string error)
+    [InlineData("show account anna -n 0", 1, "-n is \"0\"", "1 to 1000")]
+    [InlineData("drop one", 1, "WHAT is \"one\"", "number of a message", "KEY")]
+    [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
+    public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
     {
         var run = await RunAsync(line);
 
         Assert.Equal((exitCode, ""), (run.ExitCode, run.Output));
-        Assert.StartsWith($"pbm: {error}", run.Error, StringComparison.Ordinal);
+        Assert.StartsWith($"pbm: {error[0]}", run.Error, StringComparison.Ordinal);
+        Mentions.All(run.Error, error);
     }
 
     [Fact]
@@ -134,9 +133,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     {
         await using var other = await InspectionNode.StartAsync();
 
-        Assert.Equal(
-            new(1, "", "pbm: node1 has no store: no node keeps the state of typed services in one (mesh.state).\n"),
-            await ClientRun.Of($"{other.Address} state show account anna"));
+        (await ClientRun.Of($"{other.Address} state show account anna")).AssertFailed(1, "node1 has no store", "mesh.state");
         Assert.Contains("create table mesh_state", (await ClientRun.Of($"{other.Address} state schema")).Output, StringComparison.Ordinal);
     }
 

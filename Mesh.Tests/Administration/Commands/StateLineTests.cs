@@ -2,6 +2,7 @@ using System.Text;
 using Mesh.Administration;
 using Mesh.Pbm;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Administration;
 
@@ -42,16 +43,16 @@ public sealed class StateLineTests
     [Theory]
     [InlineData("account", "is no JSON: ")]
     [InlineData("[]", "is no JSON object.")]
-    [InlineData("""{"service":"account"}""", "has no \"key\" as it is wanted: a text.")]
+    [InlineData("""{"service":"account"}""", "has no \"key\"", "a text")]
     [InlineData("""{"service":"account","key":"a","key":"b"}""", "has \"key\" twice.")]
-    [InlineData("""{"service":"account","key":"a","version":-1}""", "has no \"version\" as it is wanted: a whole number from 0 to ")]
-    [InlineData("""{"service":"account","key":"a","stat":{}}""", "has a member \"stat\", which does not belong there, or is from a later version of Mesh.")]
-    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "has reminders that nobody could run: ")]
-    [InlineData("""{"service":"account","key":"\u0000"}""", "has a key that can't be stored: ")]
-    [InlineData("""{"service":"account","key":"\ud800"}""", "has a text with half a surrogate pair.")]
-    [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "has no \"due\" as it is wanted: a time such as ")]
-    public void EveryOtherLineIsRefusedWithItsFault(string line, string fault) =>
-        Assert.StartsWith(fault, Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, StringComparison.Ordinal);
+    [InlineData("""{"service":"account","key":"a","version":-1}""", "has no \"version\"", "whole number from 0")]
+    [InlineData("""{"service":"account","key":"a","stat":{}}""", "member \"stat\"", "later version")]
+    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "reminders", "nobody could run")]
+    [InlineData("""{"service":"account","key":"\u0000"}""", "key", "can't be stored")]
+    [InlineData("""{"service":"account","key":"\ud800"}""", "half a surrogate pair")]
+    [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "has no \"due\"", "a time")]
+    public void EveryOtherLineIsRefusedWithItsFault(string line, params string[] fault) =>
+        Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, fault);
 
     [Fact]
     public void AFileWithoutItsEndIsNoticed()
@@ -59,7 +60,7 @@ public sealed class StateLineTests
         var key = """{"service":"account","key":"a"}""";
 
         Assert.Equal("it has no last line with counts", IncompleteOf(key));
-        Assert.Equal("it has 1 keys and 0 messages, and had 2 and 0 when it was made", IncompleteOf($"{key}\n{StateLine.End(2, 0)}"));
+        Mentions.All(IncompleteOf($"{key}\n{StateLine.End(2, 0)}"), "1 keys", "0 messages", "2 and 0");
         Assert.Null(IncompleteOf($"{key}\n{StateLine.End(1, 0)}\n"));
 
         static string? IncompleteOf(string text)

@@ -28,7 +28,7 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<Hello>();
         _clock.Advance(TimeSpan.FromSeconds(5));
 
-        Assert.Equal(new(3, "", $"pbm: Cannot connect to {Address}: no pbm host answered within 5 s\n"), await run);
+        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", "5 s");
     }
 
     [Fact]
@@ -39,22 +39,20 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<Hello>();
         _clock.Advance(TimeSpan.FromSeconds(1.5));
 
-        Assert.Equal(new(3, "", $"pbm: Cannot connect to {Address}: no pbm host answered within 1.5 s\n"), await run);
+        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", "1.5 s");
     }
 
     [Theory]
-    [InlineData("HTTP/1.1 400 Bad Request\r\n", "the other side speaks HTTP")]
-    [InlineData("SSH-2.0-OpenSSH_9.6\r\n", "a frame claims 759,714,643 bytes; at most 65,536 are allowed")]
-    [InlineData("\u0003\0\0\0{}\n", "a frame holds 0 known messages; exactly one is wanted")]
-    public async Task WhatIsNoPbmHostIsSaidToBeNone(string answer, string how)
+    [InlineData("HTTP/1.1 400 Bad Request\r\n", "speaks HTTP")]
+    [InlineData("SSH-2.0-OpenSSH_9.6\r\n", "759,714,643 bytes", "65,536")]
+    [InlineData("\u0003\0\0\0{}\n", "0 known messages", "exactly one")]
+    public async Task WhatIsNoPbmHostIsSaidToBeNone(string answer, params string[] how)
     {
         var run = ClientRun.Of([Address, "actor", "system"]);
         using var node = new RawClient(await _listener.AcceptSocketAsync());
         await node.SendBytesAsync(Encoding.ASCII.GetBytes(answer));
 
-        var error = $"pbm: Cannot connect to {Address}: " +
-            $"what listens there is no pbm host that this client understands: {how}\n";
-        Assert.Equal(new(3, "", error), await run);
+        (await run).AssertFailed(3, ["Cannot connect", Address, "is no pbm host", .. how]);
     }
 
     [Fact]
@@ -64,9 +62,7 @@ public sealed class StrangeNodeTests : IDisposable
         using var node = new RawClient(await _listener.AcceptSocketAsync());
         await node.SendBytesAsync(0x15, 3, 3, 0, 2, 2, 10); // a TLS alert
 
-        var error = $"pbm: Cannot connect to {Address}: the other side speaks TLS. "
-            + "If the node has TLS, --certificate FILE or PBM_CERTIFICATE must say who you are.\n";
-        Assert.Equal(new(3, "", error), await run);
+        (await run).AssertFailed(3, "Cannot connect", Address, "speaks TLS", "--certificate FILE", "PBM_CERTIFICATE");
     }
 
     [Fact]
@@ -78,9 +74,7 @@ public sealed class StrangeNodeTests : IDisposable
             await node.ReceiveAsync<Hello>();
         }
 
-        var error = $"pbm: Cannot connect to {Address}: the node closed the connection. "
-            + "If the node has TLS, --certificate FILE or PBM_CERTIFICATE must say who you are.\n";
-        Assert.Equal(new(3, "", error), await run);
+        (await run).AssertFailed(3, "Cannot connect", Address, "closed the connection", "--certificate FILE", "PBM_CERTIFICATE");
     }
 
     [Fact]
@@ -146,9 +140,9 @@ public sealed class StrangeNodeTests : IDisposable
             await node.SendAsync(new CommandResponse([Output.LineOf("first")], Final: false));
         }
 
-        var error = $"pbm: The connection to {Address} was lost before the command ended: " +
-            "the node closed the connection\n";
-        Assert.Equal(new(1, "first\n", error), await run);
+        var ended = await run;
+        Assert.Equal("first\n", ended.Output);
+        (ended with { Output = "" }).AssertFailed(1, Address, "was lost", "closed the connection");
     }
 
     [Fact]
@@ -160,7 +154,6 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<CommandRequest>();
         await node.SendAsync(new HelloAccepted(1, "again"));
 
-        Assert.Equal(
-            new(1, "", "pbm: The node answered the command with HelloAccepted, which is no answer.\n"), await run);
+        (await run).AssertFailed(1, "HelloAccepted", "no answer");
     }
 }

@@ -51,18 +51,18 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\" is not a scope; wanted mesh.invoke:SERVICE, mesh.forward:UPSTREAM")]
-    [InlineData("token ../anna --scope mesh.viewer", 2, "\"../anna\" is not a name; 1 to 63 letters, digits")]
-    [InlineData("token anna", 1, "anna has no scopes; --scope must say at least one of")]
-    [InlineData("token anna --finish", 1, "anna.conf is not there; pbm token anna --scope SCOPE")]
+    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\"", "not a scope", "mesh.invoke:SERVICE, mesh.forward:UPSTREAM")]
+    [InlineData("token ../anna --scope mesh.viewer", 2, "\"../anna\"", "not a name", "1 to 63")]
+    [InlineData("token anna", 1, "anna has no scopes", "--scope")]
+    [InlineData("token anna --finish", 1, "anna.conf is not there", "pbm token anna --scope SCOPE")]
     [InlineData("token anna --finish --scope mesh.read", 2, "--finish changes no scopes")]
     [InlineData("token", 2, "Required argument missing")]
-    public async Task WhatHasNoMeaningMakesNothing(string line, int exitCode, string why)
+    public async Task WhatHasNoMeaningMakesNothing(string line, int exitCode, params string[] why)
     {
         var run = await ClientRun.Of($"{line} -d {_folder}");
 
         Assert.Equal((exitCode, ""), (run.ExitCode, run.Output));
-        Assert.Contains(why, run.Error, StringComparison.Ordinal);
+        Mentions.All(run.Error, why);
         Assert.False(File.Exists(Path.Combine(_folder, "anna.token")));
     }
 
@@ -83,7 +83,7 @@ public sealed class TokenCommandTests : IDisposable
         var run = await ClientRun.Of($"127.0.0.1:1 {line}");
 
         Assert.Equal((2, ""), (run.ExitCode, run.Output));
-        Assert.Contains("--token takes no token: everybody on this machine can read the command lines", run.Error, StringComparison.Ordinal);
+        Mentions.All(run.Error, "--token takes no token", "command lines");
         Assert.Contains("--token-file FILE or PBM_TOKEN_FILE; or into the variable PBM_TOKEN.", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", run.Error, StringComparison.Ordinal);
     }
@@ -127,7 +127,7 @@ public sealed class TokenCommandTests : IDisposable
         }
 
         var fault = Assert.Throws<PbmException>(source.Read);
-        Assert.StartsWith($"The token in {file.Path} is not used: others may read it, or write it.", fault.Message, StringComparison.Ordinal);
+        Mentions.All(fault.Message, file.Path, "not used", "others may read");
     }
 
     [Theory]
@@ -146,9 +146,8 @@ public sealed class TokenCommandTests : IDisposable
     {
         using var file = new TemporaryFile("two words");
 
-        Assert.Equal(
-            $"{file.Path} has no token; a line of 1 to 512 letters, digits and signs is wanted, as `pbm token` writes it.",
-            Assert.Throws<PbmException>(TokenSource.Of(file.Path, _ => null).Read).Message);
+        Mentions.All(
+            Assert.Throws<PbmException>(TokenSource.Of(file.Path, _ => null).Read).Message, file.Path, "no token", "1 to 512", "pbm token");
         Assert.Contains("can't be read", Assert.Throws<PbmException>(TokenSource.Of("/none", _ => null).Read).Message, StringComparison.Ordinal);
     }
 

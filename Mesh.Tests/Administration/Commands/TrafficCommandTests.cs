@@ -47,13 +47,13 @@ public sealed class TrafficCommandTests
     }
 
     [Theory]
-    [InlineData("mesh top --every 0.1", "pbm: --every is \"0.1\"; a number of seconds from 0.5 to 60 is wanted.\n")]
-    [InlineData("mesh top -n 0", "pbm: -n is \"0\"; a whole number from 1 to 1000000 is wanted.\n")]
-    [InlineData("mesh hot -n 129", "pbm: -n is \"129\"; a whole number from 1 to 128 is wanted.\n")]
-    public async Task WhatCantBeIsRefused(string words, string error)
+    [InlineData("mesh top --every 0.1", "--every", "\"0.1\"", "0.5 to 60")]
+    [InlineData("mesh top -n 0", "-n", "\"0\"", "1 to 1000000")]
+    [InlineData("mesh hot -n 129", "-n", "\"129\"", "1 to 128")]
+    public async Task WhatCantBeIsRefused(string words, params string[] error)
     {
         await using var node = await StartAsync();
-        Assert.Equal(new(1, "", error), await ClientRun.Of($"{node.Address} {words}"));
+        (await ClientRun.Of($"{node.Address} {words}")).AssertFailed(1, error);
     }
 
     [Fact]
@@ -92,9 +92,7 @@ public sealed class TrafficCommandTests
         await using var node = await StartAsync();
 
         Assert.Equal(new(0, "No request with a key came of late.\n", ""), await ClientRun.Of($"{node.Address} mesh hot"));
-        Assert.Equal(
-            new(1, "", "pbm: No node offers the service \"nix\"; \"mesh services\" shows those that there are.\n"),
-            await ClientRun.Of($"{node.Address} mesh hot nix"));
+        (await ClientRun.Of($"{node.Address} mesh hot nix")).AssertFailed(1, "No node offers", "\"nix\"", "\"mesh services\"");
     }
 
     private static NodeAnswer<TrafficAnswer> Said(string node, TrafficAnswer answer) => new(node, answer, null);

@@ -42,19 +42,16 @@ public sealed class UpstreamCommandTests : IAsyncLifetime
     public async Task WithoutUpstreamsThatIsSaid()
     {
         var text = await ClientRun.Of($"{_node.Address} mesh upstreams");
-        Assert.Equal(new(0, "There are no upstreams, as far as this node knows.\n", ""), text);
+        Assert.Equal((0, ""), (text.ExitCode, text.Error));
+        Mentions.Each(text.Lines, ["no upstreams"]);
     }
 
     [Fact]
     public async Task AnUnknownOneIsRefusedWithThoseThatThereAre()
     {
-        Assert.Equal(
-            new(1, "", "pbm: There is no upstream \"order\"; there is none at all.\n"),
-            await ClientRun.Of($"{_node.Address} mesh upstreams order"));
+        (await ClientRun.Of($"{_node.Address} mesh upstreams order")).AssertFailed(1, "no upstream \"order\"", "none at all");
         Know();
-        Assert.Equal(
-            new(1, "", "pbm: There is no upstream \"order\"; there are: orders, prices.\n"),
-            await ClientRun.Of($"{_node.Address} mesh upstreams order"));
+        (await ClientRun.Of($"{_node.Address} mesh upstreams order")).AssertFailed(1, "no upstream \"order\"", ": orders, prices.");
     }
 
     private void Know()

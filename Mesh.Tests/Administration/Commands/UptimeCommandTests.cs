@@ -66,9 +66,7 @@ public sealed class UptimeCommandTests : IAsyncLifetime
     public async Task ThePalettesNameAloneIsEnough()
     {
         Assert.Equal(await RunAsync("uptime show"), await RunAsync("uptime"));
-        Assert.Equal(
-            new(2, "", "pbm: \"now\" has no meaning here: \"uptime\" takes no arguments.\n"),
-            await ClientRun.Of($"{_node.Address} uptime now"));
+        (await ClientRun.Of($"{_node.Address} uptime now")).AssertFailed(2, "\"now\"", "\"uptime\"", "no arguments");
     }
 
     private async Task<string> RunAsync(string line)

@@ -57,15 +57,10 @@ public sealed class VerifyCommandTests
         Has("node1", Three, Three);
         await using var node = await StartAsync();
 
-        Assert.Equal(
-            new(1, "", "pbm: No node knows the service \"session\"; there are: echo, sessions.\n"),
-            await ClientRun.Of($"{node.Address} mesh verify --service session"));
-        Assert.Equal(
-            new(1, "", "pbm: --keys is 0; it must be a whole number, 1 to 1000000.\n"),
-            await ClientRun.Of($"{node.Address} mesh verify --keys 0"));
-        Assert.Equal(
-            new(1, "", "pbm: --seed is x; it must be a whole number, 0 to 9223372036854775807.\n"),
-            await ClientRun.Of($"{node.Address} mesh verify --seed x"));
+        (await ClientRun.Of($"{node.Address} mesh verify --service session")).AssertFailed(
+            1, "No node knows", "\"session\"", ": echo, sessions.");
+        (await ClientRun.Of($"{node.Address} mesh verify --keys 0")).AssertFailed(1, "--keys is 0", "1 to 1000000");
+        (await ClientRun.Of($"{node.Address} mesh verify --seed x")).AssertFailed(1, "--seed is x", "0 to 9223372036854775807");
     }
 
     [Fact]

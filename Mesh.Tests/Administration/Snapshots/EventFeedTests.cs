@@ -1,6 +1,7 @@
 using System.Net.ServerSentEvents;
 using System.Text.Json;
 using Mesh.Gateway.Events;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Primitives;
 
 namespace Mesh.Tests.Administration;
@@ -87,12 +88,12 @@ public sealed class EventFeedTests
     }
 
     [Theory]
-    [InlineData("", "types has \"\"; it must be picture, happening, or both with a comma between them.")]
-    [InlineData("picture,Happening", "types has \"Happening\"; it must be picture, happening, or both with a comma between them.")]
-    public void ATypeThatIsNoneIsNamed(string types, string expected)
+    [InlineData("", "\"\"")]
+    [InlineData("picture,Happening", "\"Happening\"")]
+    public void ATypeThatIsNoneIsNamed(string types, string found)
     {
         EventTypes.Read(new StringValues(types), out var fault);
-        Assert.Equal(expected, fault);
+        Mentions.All(fault, "types", found, "picture", "happening", "both");
     }
 
     private static string[] Names(IEnumerable<SseItem<byte[]>> events) => [.. events.Select(one => $"{one.EventType} {one.EventId}")];

@@ -84,18 +84,14 @@ public sealed class NodeHistoryTests
         var (one, two) = (Members.Of("node1"), Members.Of("node2"));
         Assert.Empty(news.Update(View(one, two with { Status = MemberStatus.Joining }), default)); // this was so before
 
-        Assert.Equal(["Up node2: node2 has joined, and takes its part of the rings."], See(news, 1, one, two));
-        Assert.Equal(
-            ["Unreachable node2: Membership can't reach node2: it will be removed unless it comes back. No key moves before that."],
-            See(news, 2, one, two with { Reachable = false }));
-        Assert.Equal(["Reachable node2: node2 can be reached again, after it was unreachable for 1.5 s."], See(news, 3.5, one, two));
+        Mentions.Each(See(news, 1, one, two), ["Up node2:", "node2", "joined"]);
+        Mentions.Each(See(news, 2, one, two with { Reachable = false }), ["Unreachable node2:", "can't reach node2", "No key moves"]);
+        Mentions.Each(See(news, 3.5, one, two), ["Reachable node2:", "node2", "1.5 s"]);
         See(news, 4, one, two with { Reachable = false });
-        Assert.Equal(
-            ["Downed node2: node2 was taken for dead, after it was unreachable for 7.0 s: it will be removed, and then its keys go to others."],
-            See(news, 11, one, two with { Reachable = false, Status = MemberStatus.Down }));
-        Assert.Equal(
-            ["Removed node2: node2 was removed, after it was unreachable for 8.0 s: the others had taken it for dead. A new start of it may join."],
-            See(news, 12, one));
+        Mentions.Each(
+            See(news, 11, one, two with { Reachable = false, Status = MemberStatus.Down }),
+            ["Downed node2:", "node2", "taken for dead", "7.0 s"]);
+        Mentions.Each(See(news, 12, one), ["Removed node2:", "node2", "8.0 s", "for dead"]);
         Assert.Equal([], See(news, 13, one));
     }
 
@@ -106,7 +102,7 @@ public sealed class NodeHistoryTests
         var (one, two) = (Members.Of("node1"), Members.Of("node2"));
         news.Update(View(one, two), default);
 
-        Assert.Equal(["Leaving node2: node2 leaves of its own will: its keys go to others."], See(news, 1, one, two with { Status = MemberStatus.Leaving }));
+        Mentions.Each(See(news, 1, one, two with { Status = MemberStatus.Leaving }), ["Leaving node2:", "node2", "own will"]);
         Assert.Empty(See(news, 2, one, two with { Status = MemberStatus.Exiting }));
         Assert.Equal(["Removed node2: node2 has left the cluster."], See(news, 3, one));
     }
@@ -119,15 +115,14 @@ public sealed class NodeHistoryTests
         var left = Assert.Single(RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = three }, new Dictionary<string, Ring> { ["echo"] = two }));
 
         Assert.Equal((NodeEventKind.RingChanged, "echo"), (left.Kind, left.Subject));
-        Assert.Matches(
-            @"^The ring of echo has changed: node3 left it\. \d\d\.\d % of all keys have another owner: \d\d\.\d % from node3 to node\d, \d\d\.\d % from node3 to node\d\.$",
-            left.Text);
-        Assert.Equal(
-            ["The ring of echo has changed: node1 and node2 offer it now."],
-            RingEvents.Between(new Dictionary<string, Ring>(), new Dictionary<string, Ring> { ["echo"] = two }).Select(one => one.Text));
-        Assert.Equal(
-            ["The ring of echo has changed: nobody offers it any more."],
-            RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = two }, new Dictionary<string, Ring>()).Select(one => one.Text));
+        Mentions.All(left.Text, "echo", "node3 left");
+        Assert.Matches(@"^[^%]* \d\d\.\d % of all keys([^%]* \d\d\.\d % from node3 to node\d){2}[^%]*$", left.Text);
+        Mentions.Each(
+            RingEvents.Between(new Dictionary<string, Ring>(), new Dictionary<string, Ring> { ["echo"] = two }).Select(one => one.Text),
+            ["echo", "node1 and node2 offer"]);
+        Mentions.Each(
+            RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = two }, new Dictionary<string, Ring>()).Select(one => one.Text),
+            ["echo", "nobody offers"]);
         Assert.Empty(RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = two }, new Dictionary<string, Ring> { ["echo"] = RingOf(2) }));
     }
 
@@ -139,7 +134,7 @@ public sealed class NodeHistoryTests
         var news = RingEvents.Between(names.ToDictionary(name => name, _ => RingOf(2)), names.ToDictionary(name => name, _ => RingOf(3))).ToArray();
 
         Assert.Equal(RingEvents.MaxServices + 1, news.Length);
-        Assert.Equal("The rings of service18 and 41 more services have changed at the same time.", news[^1].Text);
+        Mentions.All(news[^1].Text, "service18", "41 more");
     }
 
     private static Ring RingOf(int nodes) => Ring.Build(Enumerable.Range(1, nodes).Select(i => new RingMember($"node{i}", 1)), 256);

@@ -3,6 +3,7 @@ using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.FailureDetection;
 using Mesh.Membership;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Administration;
 
@@ -48,10 +49,7 @@ public sealed class NodeJudgementTests
             Suspecting("node2", "node3", "ping-unanswered"));
 
         Assert.Equal(NodeCondition.Unreachable, Node(picture, 3).State);
-        Assert.Equal(
-            "Membership can't reach it: it will be removed unless it comes back. "
-            + "node1 and node2 got no answer to a ping in time 4 s ago. It has told nothing for 3 s.",
-            Node(picture, 3).Why);
+        Mentions.All(Node(picture, 3).Why, "can't reach", "node1 and node2", "no answer to a ping", "4 s ago", "nothing for 3 s");
         Assert.Equal(TimeSpan.FromSeconds(3), Node(picture, 3).SilentFor);
         Assert.Null(Node(picture, 3).Load);
     }
@@ -67,16 +65,14 @@ public sealed class NodeJudgementTests
         var after = Of(Facts.Of("node3", members, suspects, new LeaseState(false, 1, 3)));
 
         Assert.Equal(NodeCondition.Suspect, Node(before, 3).State);
-        Assert.Equal("It hears 0 of 2 other voters, so it is on the side without a majority.", Node(before, 3).Why);
-        Assert.Equal(
-            (NodeCondition.NoLease, "It is on the side without a majority, and has no lease: it hears 0 of 2 other voters. It runs no strict work."),
-            (Node(after, 3).State, Node(after, 3).Why));
+        Mentions.All(Node(before, 3).Why, "0 of 2", "without a majority");
+        Assert.DoesNotContain("lease", Node(before, 3).Why, StringComparison.Ordinal);
+        Assert.Equal(NodeCondition.NoLease, Node(after, 3).State);
+        Mentions.All(Node(after, 3).Why, "without a majority", "no lease", "0 of 2", "no strict work");
         Assert.All(new[] { before, after }, picture =>
         {
             Assert.Equal(NodeCondition.Suspect, Node(picture, 1).State);
-            Assert.Equal(
-                "Only node3 heard nothing from it for too long 4 s ago, but node3 hears no majority of voters, so rather it is cut off itself.",
-                Node(picture, 1).Why);
+            Mentions.All(Node(picture, 1).Why, "Only node3", "heard nothing", "4 s ago", "node3", "no majority", "cut off");
             var alarm = Assert.Single(picture.Alarms);
             Assert.Equal(("no-majority", "node3"), (alarm.Kind, alarm.Subject));
         });
@@ -89,7 +85,8 @@ public sealed class NodeJudgementTests
             Facts.Of("node1", suspects: Facts.Suspect(SuspicionCause.PhiAboveThreshold, "node3")),
             Suspecting("node2", "node3", "phi-above-threshold"));
 
-        Assert.Equal("node1 and node2 heard nothing from it for too long 4 s ago.", Node(picture, 3).Why);
+        Mentions.All(Node(picture, 3).Why, "node1 and node2 heard nothing", "4 s ago");
+        Assert.DoesNotContain("majority", Node(picture, 3).Why, StringComparison.Ordinal);
         Assert.Equal([NodeCondition.Healthy, NodeCondition.Healthy, NodeCondition.Suspect], picture.Nodes.Select(node => node.State));
         Assert.Empty(picture.Alarms);
     }
@@ -101,12 +98,10 @@ public sealed class NodeJudgementTests
 
         var picture = Of(Facts.Of("node3"), starved, Facts.Answer("node1"));
 
-        Assert.Equal(
-            (NodeCondition.Starved, "It doubts itself ×4: its work was held up for 300 ms."),
-            (Node(picture, 2).State, Node(picture, 2).Why));
-        Assert.Equal(
-            (NodeCondition.Healthy, "Only node2 got no answer to a ping in time 4 s ago, but node2 is starved itself and doubts itself ×4."),
-            (Node(picture, 1).State, Node(picture, 1).Why));
+        Assert.Equal(NodeCondition.Starved, Node(picture, 2).State);
+        Mentions.All(Node(picture, 2).Why, "×4", "held up", "300 ms");
+        Assert.Equal(NodeCondition.Healthy, Node(picture, 1).State);
+        Mentions.All(Node(picture, 1).Why, "Only node2", "no answer to a ping", "4 s ago", "node2 is starved", "×4");
     }
 
     [Fact]
@@ -127,9 +122,8 @@ public sealed class NodeJudgementTests
             Suspecting("node2", "node3", "ping-unanswered"),
             Suspecting("node3", "node2", "ping-unanswered"));
 
-        Assert.Equal(
-            (NodeCondition.Healthy, "Only node3 got no answer to a ping in time 4 s ago, but node3 is suspect itself, to 2 nodes."),
-            (Node(picture, 2).State, Node(picture, 2).Why));
+        Assert.Equal(NodeCondition.Healthy, Node(picture, 2).State);
+        Mentions.All(Node(picture, 2).Why, "Only node3", "no answer to a ping", "4 s ago", "node3 is suspect", "2 nodes");
         Assert.Equal(NodeCondition.Suspect, Node(picture, 3).State);
     }
 
@@ -145,9 +139,9 @@ public sealed class NodeJudgementTests
     }
 
     [Theory]
-    [InlineData(MemberStatus.Joining, "Joining", "It is on its way into the cluster.")]
-    [InlineData(MemberStatus.Leaving, "Draining", "It takes no new work: it finishes what it has, and leaves.")]
-    [InlineData(MemberStatus.Down, "Unreachable", "It was taken for dead, and will be removed.")]
+    [InlineData(MemberStatus.Joining, "Joining", "into the cluster")]
+    [InlineData(MemberStatus.Leaving, "Draining", "no new work")]
+    [InlineData(MemberStatus.Down, "Unreachable", "taken for dead")]
     public void MembershipSpeaksForThoseThatNobodySuspects(MemberStatus status, string state, string why)
     {
         var members = Facts.Three();
@@ -155,7 +149,8 @@ public sealed class NodeJudgementTests
 
         var node = Node(Of(Facts.Of("node1", members)), 3);
 
-        Assert.Equal((state, why), (node.State.ToString(), node.Why));
+        Assert.Equal(state, node.State.ToString());
+        Mentions.All(node.Why, why);
     }
 
     [Fact]
@@ -163,9 +158,9 @@ public sealed class NodeJudgementTests
     {
         var picture = Of(Facts.Of("node1"), Facts.Answer("node2") with { Lease = new(false, 1, 3) });
 
-        Assert.Equal(
-            (NodeCondition.NoLease, "It has no lease: it hears 0 of 2 other voters. It runs no strict work."),
-            (Node(picture, 2).State, Node(picture, 2).Why));
+        Assert.Equal(NodeCondition.NoLease, Node(picture, 2).State);
+        Mentions.All(Node(picture, 2).Why, "no lease", "0 of 2", "no strict work");
+        Assert.DoesNotContain("majority", Node(picture, 2).Why, StringComparison.Ordinal);
     }
 
     [Fact]

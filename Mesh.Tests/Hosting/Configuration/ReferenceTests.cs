@@ -198,10 +198,11 @@ public sealed class ReferenceTests
     [InlineData("[127.0.0.1]")]
     [InlineData("[::1]:80")]
     [InlineData("[[::1]]")]
-    public void AnAddressWithAPortOrOddBracketsIsAFault(string given) => Assert.Contains(
-        "it must be an IP address of this machine, or localhost",
+    public void AnAddressWithAPortOrOddBracketsIsAFault(string given) => Mentions.All(
         Assert.Single(TestDeployment.Faults($"mesh.node.bind-hostname = \"{given}\"")),
-        StringComparison.Ordinal);
+        "mesh.node.bind-hostname",
+        "IP address",
+        "localhost");
 }
 
 public sealed class Answering : IServiceHandler

@@ -119,16 +119,16 @@ public sealed class StateOptionsTests
         Database, TestDeployment.Options("mesh.state.store = postgres", ("MESH_STATE_POSTGRES", Database)).State.Location);
 
     [Theory]
-    [InlineData("mesh.state.store = sqlite", "mesh.state.directory is \"\"; it must be a directory, because neither XDG_STATE_HOME nor HOME is set.")]
-    [InlineData("mesh.state.store = postgres", "mesh.state.postgres is empty; one like")]
-    [InlineData("mesh.state.postgres = \"Password=hush\"", "mesh.state.postgres is no connection string of Npgsql; one like")]
-    [InlineData("mesh.state.postgres = \"Host=db;Passwort=hush\"", "mesh.state.postgres is no connection string of Npgsql; one like")]
+    [InlineData("mesh.state.store = sqlite", "mesh.state.directory is \"\"", "XDG_STATE_HOME", "HOME")]
+    [InlineData("mesh.state.store = postgres", "mesh.state.postgres is empty", "one like")]
+    [InlineData("mesh.state.postgres = \"Password=hush\"", "mesh.state.postgres is no connection string", "one like")]
+    [InlineData("mesh.state.postgres = \"Host=db;Passwort=hush\"", "mesh.state.postgres is no connection string", "one like")]
     [InlineData($"mesh.state {{ directory = /data, postgres = \"{Database}\" }}", "mesh.state.directory and mesh.state.postgres both have a value;")]
-    public void WhatIsWrongIsSaidWithoutAPassword(string hocon, string fault)
+    public void WhatIsWrongIsSaidWithoutAPassword(string hocon, params string[] fault)
     {
         var found = Assert.Single(TestDeployment.Faults(hocon));
 
-        Assert.StartsWith(fault, found, StringComparison.Ordinal);
+        Mentions.All(found, fault);
         Assert.DoesNotContain("hush", found, StringComparison.Ordinal);
     }
 

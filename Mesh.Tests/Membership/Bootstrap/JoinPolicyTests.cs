@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Membership;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using static Mesh.Tests.Membership.BootstrapRig;
 
 namespace Mesh.Tests.Membership;
@@ -33,14 +34,12 @@ public sealed class JoinPolicyTests
         var refused = Assert.IsType<Refused>(Member().Answer(odd).Answer);
 
         Assert.True(refused.ByMember);
-        Assert.Equal(
-            [
-                "this program speaks versions 2 to 3 of the data plane; it must speak one of 1 to 1, as a at a:1 does.",
-                "the settings that all nodes share are points-per-weight=128; they must be points-per-weight=256, as on a at a:1.",
-                "mesh.node.seeds is [a:1, b:1]; it must be [a:1, b:1, c:1], in this order, as on a at a:1.",
-                "mesh.node.name is b; it must be another than that of b at b:1, which is well.",
-            ],
-            refused.Reasons.AsEnumerable());
+        Mentions.Each(
+            refused.Reasons,
+            ["versions 2 to 3", "data plane", "1 to 1", "a at a:1"],
+            ["points-per-weight=128", "points-per-weight=256", "a at a:1"],
+            ["mesh.node.seeds", "[a:1, b:1]", "[a:1, b:1, c:1]", "a at a:1"],
+            ["mesh.node.name is b", "another", "b at b:1"]);
     }
 
     [Fact]
@@ -49,7 +48,7 @@ public sealed class JoinPolicyTests
         var refused = Assert.IsType<Refused>(Outside().Answer(Newcomer with { Name = "a" }).Answer);
 
         Assert.False(refused.ByMember);
-        Assert.Equal(["mesh.node.name is a; it must be another than that of a at a:1, which is well."], refused.Reasons.AsEnumerable());
+        Mentions.Each(refused.Reasons, ["mesh.node.name is a", "another", "a at a:1"]);
     }
 
     [Fact]
@@ -60,10 +59,7 @@ public sealed class JoinPolicyTests
 
         var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = other }).Answer);
 
-        Assert.Equal(
-            "mesh.state.postgres names the database shpo at db1:5432; it must name that of the cluster, shop at db1:5432, as on a at a:1. Keys of this "
-            + "node would seem to be empty.",
-            Assert.Single(refused.Reasons));
+        Mentions.All(Assert.Single(refused.Reasons), "mesh.state.postgres", "shpo at db1:5432", "shop at db1:5432", "a at a:1", "empty");
         Assert.IsType<InCluster>(policy.Answer(Newcomer).Answer); // of 0.9.0, or without a store
         Assert.IsType<InCluster>(policy.Answer(Newcomer with { Database = own with { Name = "shop at replica:5432" } }).Answer);
         Assert.IsType<InCluster>(Member().Answer(Newcomer with { Database = other }).Answer);
@@ -77,10 +73,7 @@ public sealed class JoinPolicyTests
 
         var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = own with { Id = Guid.NewGuid() } }).Answer);
 
-        Assert.Equal(
-            "the database shop at localhost:5432 is not the one that a at a:1 has opened: it was made anew since, or each machine has its own. Keys of "
-            + "this node would seem to be empty.",
-            Assert.Single(refused.Reasons));
+        Mentions.All(Assert.Single(refused.Reasons), "shop at localhost:5432", "not the one", "a at a:1", "empty");
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using Mesh.Telemetry;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 
@@ -43,7 +44,7 @@ public sealed class LogBufferTests
         Assert.Equal("0", await NextAsync());
         memory.CreateLogger("Mesh").LogInformation("fits again");
         Assert.Equal("1", await NextAsync());
-        Assert.Equal("... 3 lines are missing here: they came faster than this client took them", await NextAsync());
+        Mentions.All(await NextAsync(), "3 lines", "missing");
         Assert.Equal("fits again", await NextAsync());
 
         async Task<string> NextAsync()

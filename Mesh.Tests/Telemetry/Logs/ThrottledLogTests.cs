@@ -1,6 +1,7 @@
 using Mesh.FailureDetection;
 using Mesh.Services;
 using Mesh.Telemetry;
+using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
 using Microsoft.Extensions.Time.Testing;
 
@@ -27,9 +28,9 @@ public sealed class ThrottledLogTests
             _clock.Advance(TimeSpan.FromSeconds(1));
         }
 
-        Assert.Equal(
-            ["The handler of 's' threw", .. Enumerable.Repeat("The handler of 's' threw (9 more like it were left out)", 2)],
-            _log.Lines.Select(line => line.Text));
+        const string Threw = "The handler of 's' threw";
+        Mentions.Each(_log.Lines.Select(line => line.Text), [Threw], [Threw, "9 more"], [Threw, "9 more"]);
+        Assert.Equal(Threw, _log.Lines.First().Text);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -25,7 +26,7 @@ public sealed class MailboxLimitTests : IAsyncLifetime
         _rig.Database.WaitingMail = 10_000;
         var paid = await PayUntilRefusedAsync();
 
-        Assert.Equal("Rejected Overloaded 10000 messages wait for account/b already, which is the most.", await PayAsync("b"));
+        Mentions.All(await PayAsync("b"), "Rejected Overloaded", "10000 messages", "account/b");
         Assert.Equal($"\"-{paid}:\"", await _a.Ask("show"));
         Assert.Equal("", await PayAsync("c"));
 

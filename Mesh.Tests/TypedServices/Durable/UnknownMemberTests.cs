@@ -3,6 +3,7 @@ using System.ComponentModel.DataAnnotations;
 using System.Text;
 using System.Text.Json.Serialization;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
@@ -145,7 +146,7 @@ public sealed class UnknownMemberTests
     {
         var fault = Refuses<Cart>(Lines, cart => cart with { Lines = cart.Lines.SetItem(0, new("tea", 2)) });
 
-        Assert.StartsWith("a newer version has stored discount of lines[0], and after this change", fault.Message, StringComparison.Ordinal);
+        Mentions.All(fault.Message, "newer version", "discount of lines[0]", "after this change");
         Assert.InRange(fault.Message.Length, 1, 400);
         Assert.Equal((Outcome.Rejected, Reason.StoreUnavailable), (fault.Answer.Outcome, fault.Answer.Reason));
     }

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Serialization;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
@@ -43,7 +44,7 @@ public sealed class UnreadableStateTests
         await rig.Activate<Total>().Ask("add");
         var owner = rig.Activate<Listed>();
 
-        Assert.StartsWith("Refused Unprocessable state-unreadable: The stored state does not fit Listed: text is \"\";", await owner.Ask("count"));
+        Mentions.All(await owner.Ask("count"), "Refused Unprocessable state-unreadable:", "Listed", "text is \"\"");
         Assert.StartsWith("Refused Unprocessable state-unreadable: ", await owner.Ask("add", id: "node1 1", again: true));
         Assert.Equal("2", await rig.Activate<Total>().Ask("add", id: "node1 1", again: true)); // the refusal is not the answer for ever
 

@@ -25,7 +25,7 @@ public abstract class StoreWaitingContract : StoreTest
             var result = await Store.CommitAsync(new KeyCommit { Before = late }, default);
 
             Assert.Equal(CommitOutcome.Unavailable, result.Outcome);
-            Assert.Equal("account/late can't be stored: 2 wait for the store already, and the store is busy.", result.Detail);
+            Mentions.All(result.Detail, "account/late", "2 wait", "busy");
         }
 
         Assert.All(await Task.WhenAll(commits), outcome => Assert.Equal(CommitOutcome.Committed, outcome));

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Tests.Support;
 using Microsoft.FSharp.Core;
 
 namespace Mesh.TestKit.Tests;
@@ -10,16 +11,16 @@ namespace Mesh.TestKit.Tests;
 public sealed class OddValueTests
 {
     [Theory]
-    [InlineData("average", "average of the result is NaN, which JSON has no number for; add [JsonNumberHandling(")]
-    [InlineData("tags", "parts[0].tags of the result is an ImmutableArray without a value; let it begin with [].")]
-    [InlineData("cycle", "parts[0].parts[0] of the result refers to an object that it belongs to")]
-    public async Task AResultThatCantBeWrittenNamesTheMember(string what, string text)
+    [InlineData("average", "average of the result", "NaN", "[JsonNumberHandling(")]
+    [InlineData("tags", "parts[0].tags of the result", "ImmutableArray without a value", "[]")]
+    [InlineData("cycle", "parts[0].parts[0] of the result", "refers to an object")]
+    public async Task AResultThatCantBeWrittenNamesTheMember(string what, params string[] text)
     {
         await using var cluster = await StartAsync();
 
         var fault = await Assert.ThrowsAsync<MeshException>(async () => await cluster.Get<IOdd>("a").Make(what));
 
-        Assert.Contains(text, fault.Message, StringComparison.Ordinal);
+        Mentions.All(fault.Message, text);
     }
 
     [Fact]

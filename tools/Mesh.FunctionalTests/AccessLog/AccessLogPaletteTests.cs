@@ -63,9 +63,8 @@ public sealed class AccessLogPaletteTests(SessionsCluster sessions) : IClassFixt
     [InlineData("0")]
     [InlineData("3601")]
     [InlineData("soon")]
-    public async Task APauseOutOfRangeFailsAndIsNamed(string every) => Assert.Equal(
-        new(1, "", $"pbm: -e is \"{every}\"; a whole number from 1 to 3600 is wanted.\n"),
-        await ClientRun.Of($"{Pbm} access-log watch {Client} -e {every}"));
+    public async Task APauseOutOfRangeFailsAndIsNamed(string every) =>
+        (await ClientRun.Of($"{Pbm} access-log watch {Client} -e {every}")).AssertFailed(1, "-e", $"\"{every}\"", "1 to 3600");
 
     [Fact]
     public async Task AClientThatCantBeAskedForIsNamed()

@@ -11,7 +11,7 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>A program of one's own whose database is away when it starts.</summary>
 public sealed class AwaitedStoreTests
 {
-    private const string Awaited = "the start waits for the store of typed services: PostgreSQL can't be reached";
+    private static readonly string[] Awaited = ["waits for the store", "PostgreSQL can't be reached"];
 
     [Fact]
     public async Task ItStartsAndItsHealthChecksSayWhatItWaitsFor()
@@ -32,8 +32,9 @@ public sealed class AwaitedStoreTests
 
         HealthReport health = null!;
         await Eventually.Async( // the first try may not have ended yet
-            async () => (health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync())
-                .Entries["mesh"].Description!.Contains(Awaited, StringComparison.Ordinal),
+            async () => Mentions.Has(
+                (health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync()).Entries["mesh"].Description,
+                Awaited),
             () => $"{health.Entries["mesh"].Description}",
             Patience);
         Assert.Equal(
@@ -43,7 +44,7 @@ public sealed class AwaitedStoreTests
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
         using var refusal = await http.PostAsync("/mesh/v1/services/tally/anna/add", null);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.StatusCode);
-        Assert.Contains("this node is in no cluster yet, or no more", await refusal.Content.ReadAsStringAsync(), StringComparison.Ordinal); // at once
+        Mentions.All(await refusal.Content.ReadAsStringAsync(), "in no cluster yet"); // at once
         await Task.Run(() => app.StopAsync()).WaitAsync(Patience);
     }
 

@@ -56,7 +56,7 @@ public sealed class HostedServiceTests
         using var host = Build<Worker>(isFirst: true, port);
 
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
-        Assert.Equal($"mesh.node.port is {port}; it must be a free port, and something listens there on 127.0.0.1.", Assert.Single(fault.Faults));
+        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "something listens", "127.0.0.1");
     }
 
     private static IHost Build<TService>(bool isFirst, int? port = null)

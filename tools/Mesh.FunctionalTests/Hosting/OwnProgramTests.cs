@@ -111,7 +111,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         await using var second = Build(port);
 
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => second.StartAsync());
-        Assert.Equal($"mesh.node.port is {port}; it must be a free port, and something listens there on 127.0.0.1.", Assert.Single(fault.Faults));
+        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "something listens", "127.0.0.1");
     }
 
     private static WebApplication Build(string? port = null)

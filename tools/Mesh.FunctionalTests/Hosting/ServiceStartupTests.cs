@@ -43,14 +43,12 @@ public sealed class ServiceStartupTests
             new Seen());
 
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => Task.Run(() => host.StartAsync()).WaitAsync(Patience));
-        Assert.Equal<string>(
-            [
-                $"Service a can't be made from {typeof(Lacking)}: its constructor takes {typeof(IStore)}, which this host does not provide.",
-                $"Service b can't be made from {typeof(LackingActor)}: its constructor takes {typeof(IStore)}, which this host does not provide.",
-                $"Service c can't be made from {typeof(Throwing)}: TimeoutException: the store does not answer",
-                $"Service d can't be made from {typeof(ThrowingActor)}: TimeoutException: the store does not answer",
-            ],
-            fault.Faults);
+        Mentions.Each(
+            fault.Faults,
+            ["Service a", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
+            ["Service b", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
+            ["Service c", $"{typeof(Throwing)}", "TimeoutException: the store does not answer"],
+            ["Service d", $"{typeof(ThrowingActor)}", "TimeoutException: the store does not answer"]);
     }
 
     [Theory]

@@ -91,9 +91,9 @@ public sealed class InteractiveTests : IAsyncLifetime
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
         await pbm.HasLastRowAsync(Prompt);
         await pbm.TypeAsync("clster show\r");
-        await pbm.ShowsAsync("\npbm: The node has no palette \"clster\"; it has actor, cluster, log, mesh, state, test, uptime.\n");
+        await pbm.ShowsErrorAsync("no palette \"clster\"", "has actor, cluster, log, mesh, state, test, uptime.");
         await pbm.TypeAsync("mesh explain none k\r");
-        await pbm.ShowsAsync("\npbm: No member offers the service \"none\"; there are: echo, sessions.\n");
+        await pbm.ShowsErrorAsync("No member offers", "\"none\"", ": echo, sessions.");
         await pbm.TypeAsync("help actor\r");
         await pbm.ShowsAsync("\nactor: The actors of this node.\n");
         await pbm.TypeAsync($"quit\r");

@@ -68,6 +68,19 @@ internal sealed class PbmInTerminal : IAsyncDisposable
     public Task ShowsAsync(string text) => Eventually.Async(
         () => Shown.Contains(text, StringComparison.Ordinal), () => $"no \"{text}\" in:\n{Shown}", Patience);
 
+    /// <summary>Waits until a row of its own is an error that mentions the parts, and returns that row.</summary>
+    public async Task<string> ShowsErrorAsync(params string[] parts)
+    {
+        string? error = null;
+        await Eventually.Async(
+            () => (error = Shown.Split('\n').SkipLast(1).FirstOrDefault(IsWanted)) is not null, // the last row may be incomplete
+            () => $"no error with {string.Join(" … ", parts)} in:\n{Shown}",
+            Patience);
+        return error!;
+
+        bool IsWanted(string row) => row.StartsWith("pbm: ", StringComparison.Ordinal) && Mentions.Has(row, parts);
+    }
+
     /// <summary>Waits until this is the last row.</summary>
     public Task HasLastRowAsync(string row) => Eventually.Async(
         () => LastRow() == row, () => $"no \"{row}\" at the end of:\n{Shown}", Patience);

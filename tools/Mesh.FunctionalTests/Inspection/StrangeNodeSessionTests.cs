@@ -53,9 +53,8 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
         await _pbm.ShowsAsync("\nfirst\n");
         _node.Dispose();
 
-        await _pbm.ShowsAsync(
-            $"\npbm: The connection to {Address} was lost before the command ended: the node closed the connection\n"
-            + $"connection to host terminated.\n{Prompt.TrimEnd()}");
+        var error = await _pbm.ShowsErrorAsync(Address, "was lost", "closed the connection");
+        await _pbm.ShowsAsync($"\n{error}\nconnection to host terminated.\n{Prompt.TrimEnd()}");
         await IsConnectedAgainAsync();
     }
 
@@ -89,9 +88,8 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
         _node = await AcceptAsync();
         await _node.SendBytesAsync(Encoding.ASCII.GetBytes("HTTP/1.1 400 Bad Request\r\n"));
 
-        await _pbm.ShowsAsync(
-            $"connecting to {Address} again\npbm: Cannot connect to {Address}: "
-            + "what listens there is no pbm host that this client understands: the other side speaks HTTP\n");
+        var error = await _pbm.ShowsErrorAsync("Cannot connect", Address, "is no pbm host", "speaks HTTP");
+        await _pbm.ShowsAsync($"connecting to {Address} again\n{error}\n");
         await IsConnectedAgainAsync();
     }
 

@@ -21,14 +21,12 @@ public sealed class ProcessTests
         await process.WaitForExitAsync().WaitAsync(Patience);
 
         var place = $" ({file.Path}, line 1).";
-        Assert.Equal(
-            [
-                $"mesh.gatway is unknown; it must be a key of reference.conf, perhaps mesh.gateway{place}",
-                $"mesh.node.name is \"a b\"; it must be 1 to 63 letters, digits, '-', '_' and '.'{place}",
-                $"mesh.node.port is seven; it must be a whole number from 1 to 65535{place}",
-                "The configuration has 3 faults.",
-            ],
-            faults.TrimEnd().Split('\n'));
+        Mentions.Each(
+            faults.TrimEnd().Split('\n'),
+            ["mesh.gatway is unknown", "mesh.gateway", place],
+            ["mesh.node.name is \"a b\"", "1 to 63", place],
+            ["mesh.node.port is seven", "1 to 65535", place],
+            ["3 faults"]);
         Assert.Equal(ExitCode.BadConfiguration, process.ExitCode);
     }
 

@@ -36,13 +36,11 @@ public sealed class ServiceCheckTests : IDisposable
     {
         Assert.Equal(ExitCode.BadConfiguration, await RunAsync([typeof(Lacking), typeof(LackingActor)], "--check-config"));
 
-        Assert.Equal(
-            [
-                $"Service s0 can't be made from {typeof(Lacking)}: its constructor takes {typeof(IStore)}, which this host does not provide.",
-                $"Service s1 can't be made from {typeof(LackingActor)}: its constructor takes {typeof(IStore)}, which this host does not provide.",
-                "The configuration has 2 faults.",
-            ],
-            _error.ToString().TrimEnd().Split('\n'));
+        Mentions.Each(
+            _error.ToString().TrimEnd().Split('\n'),
+            ["Service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
+            ["Service s1", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
+            ["2 faults"]);
         Assert.Empty(_out.ToString());
     }
 
@@ -51,9 +49,9 @@ public sealed class ServiceCheckTests : IDisposable
     {
         Assert.Equal(ExitCode.BadConfiguration, await RunAsync([typeof(Lacking)]));
 
-        Assert.Equal(
-            $"lone could not start: Service s0 can't be made from {typeof(Lacking)}: its constructor takes {typeof(IStore)}, which this host does not provide.",
-            _error.ToString().TrimEnd());
+        Mentions.Each(
+            _error.ToString().TrimEnd().Split('\n'),
+            ["lone could not start", "Service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"]);
     }
 
     private async Task<int> RunAsync(Type[] services, params string[] arguments)

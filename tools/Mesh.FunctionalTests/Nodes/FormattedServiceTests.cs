@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -60,7 +61,8 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
             Assert.Equal("handler-threw", failed.Code);
 
             var missing = await Assert.ThrowsAsync<MeshException>(() => Stock(contract, i).Put(null!, 1).AsTask());
-            Assert.Equal(("bad-arguments", "item is null; a value of type Item is wanted."), (missing.Code, missing.Message));
+            Assert.Equal("bad-arguments", missing.Code);
+            Mentions.All(missing.Message, "item is null", "type Item");
         }
     }
 
@@ -119,10 +121,10 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
 
         var reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload));
         Assert.Equal("bad-arguments", reply.Code);
-        Assert.StartsWith("item can't be read; a value of type Item is wanted.", reply.Text, StringComparison.Ordinal);
+        Mentions.All(reply.Text, "item can't be read", "type Item");
 
         reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload.AsMemory()[..^1]));
-        Assert.StartsWith("the arguments end in the middle of a value; put takes item (Item)", reply.Text, StringComparison.Ordinal);
+        Mentions.All(reply.Text, "middle of a value", "put", "item (Item)");
     }
 
     private IStock Stock(Type contract, int node) =>

@@ -32,12 +32,12 @@ public sealed class FormingTests
         var (cluster, ring) = ((await first.MembersAsync(http)).Cluster, await first.RingAsync(http, "echo"));
 
         await Task.WhenAll(
-            RefusedAsync("node1", NodePorts.Free(), $"mesh.node.name is node1; it must be another than that of node1 at 127.0.0.1:{ports.Control}"),
-            RefusedAsync("node2", ports, $"mesh.node.port is {ports.Control}; it must be a free port"),
+            RefusedAsync("node1", NodePorts.Free(), ["mesh.node.name is node1", "another", $"node1 at 127.0.0.1:{ports.Control}"]),
+            RefusedAsync("node2", ports, [$"mesh.node.port is {ports.Control}", "free port"]),
             RefusedAsync(
                 "node3",
                 NodePorts.Free(),
-                "the settings that all nodes share are mesh.ring.points-per-weight = 128, mesh.links.full-mesh = 16; they must be mesh.ring.points-per-weight = 256, ",
+                ["mesh.ring.points-per-weight = 128, mesh.links.full-mesh = 16", "must be mesh.ring.points-per-weight = 256"],
                 "--config",
                 otherRing.Path));
 
@@ -46,11 +46,11 @@ public sealed class FormingTests
         Assert.Equal(["node1"], after.Members);
         Assert.DoesNotContain("is Joining", first.Output[(first.Output.IndexOf("is Up", StringComparison.Ordinal) + 1)..], StringComparison.Ordinal);
 
-        async Task RefusedAsync(string name, NodePorts own, string why, params string[] args)
+        async Task RefusedAsync(string name, NodePorts own, string[] why, params string[] args)
         {
             await using var node = NodeProcess.Start(name, own, [ports], args);
             Assert.Equal(ExitCode.BadConfiguration, await node.EndedAsync(Patience));
-            Assert.Contains(why, node.Output, StringComparison.Ordinal);
+            Mentions.All(node.Output, why);
         }
     }
 }

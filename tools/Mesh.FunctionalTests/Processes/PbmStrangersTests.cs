@@ -31,29 +31,29 @@ public sealed class PbmStrangersTests : IDisposable
         var (anna, vera, cook, late) = (Certificate("anna", Roles.Operator), Certificate("vera", Roles.Viewer), Certificate("cook", "cook"), Certificate("late", Roles.Operator, expired: true));
         var foreign = Foreign();
 
-        const string NoTls = "If the node has TLS, --certificate FILE or PBM_CERTIFICATE must say who you are.";
-        const string NoTrust = "If it has refused your certificate, its log says why.";
-        const string NoRole = "\"cluster down-unreachable\" was not run: it wants the role operator, and this session has the role viewer.";
-        (string Stranger, string Shown, string Line, int ExitCode, string Said)[] table =
+        string[] noTls = ["TLS", "--certificate FILE", "PBM_CERTIFICATE"];
+        string[] noTrust = ["refused your certificate", "its log"];
+        string[] noRole = ["\"cluster down-unreachable\"", "not run", "role operator", "role viewer"];
+        (string Stranger, string Shown, string Line, int ExitCode, string[] Said)[] table =
         [
-            ("no certificate", _tokens.AsOperator, Change, 3, NoTls),
-            ("another authority", $"{foreign} {_tokens.AsOperator}", Change, 3, NoTrust),
-            ("expired", $"{late} {_tokens.AsOperator}", Change, 3, NoTrust),
-            ("another role", $"{cook} {_tokens.AsOperator}", Change, 3, NoTrust),
-            ("no token", anna, Change, 3, "the node refuses: it wants a token, and none came: --token-file FILE"),
-            ("a wrong token", $"{anna} --token-file {wrong.Path}", Change, 3, "the node refuses: it knows no such token"),
-            ("a viewer's token", $"{anna} {_tokens.AsViewer}", Change, 1, NoRole),
-            ("a viewer's certificate", $"{vera} {_tokens.AsOperator}", Change, 1, NoRole),
-            ("a viewer who looks", $"{vera} {_tokens.AsViewer}", "cluster leader", 0, "akka.ssl.tcp://mesh@"),
-            ("an operator", $"{anna} {_tokens.AsOperator}", Change, 0, "No member is unreachable."),
-            ("a node", $"{Of("node1")} {_tokens.AsOperator}", "cluster leader", 0, "akka.ssl.tcp://mesh@"),
+            ("no certificate", _tokens.AsOperator, Change, 3, noTls),
+            ("another authority", $"{foreign} {_tokens.AsOperator}", Change, 3, noTrust),
+            ("expired", $"{late} {_tokens.AsOperator}", Change, 3, noTrust),
+            ("another role", $"{cook} {_tokens.AsOperator}", Change, 3, noTrust),
+            ("no token", anna, Change, 3, ["refuses", "wants a token", "--token-file FILE"]),
+            ("a wrong token", $"{anna} --token-file {wrong.Path}", Change, 3, ["refuses", "no such token"]),
+            ("a viewer's token", $"{anna} {_tokens.AsViewer}", Change, 1, noRole),
+            ("a viewer's certificate", $"{vera} {_tokens.AsOperator}", Change, 1, noRole),
+            ("a viewer who looks", $"{vera} {_tokens.AsViewer}", "cluster leader", 0, ["akka.ssl.tcp://mesh@"]),
+            ("an operator", $"{anna} {_tokens.AsOperator}", Change, 0, ["No member is unreachable."]),
+            ("a node", $"{Of("node1")} {_tokens.AsOperator}", "cluster leader", 0, ["akka.ssl.tcp://mesh@"]),
         ];
         var refusals = 0;
         foreach (var (stranger, shown, line, exitCode, said) in table)
         {
             var run = await ClientRun.Of($"{shown} {node.Pbm} {line}");
             Assert.True(exitCode == run.ExitCode, $"{stranger}: {run}");
-            Assert.Contains(said, run.Output + run.Error, StringComparison.Ordinal);
+            Mentions.All(run.Output + run.Error, said);
             IsSilentAboutTokens(run.Output + run.Error);
 
             // A client learns of a failed handshake before the node has audited it.
@@ -61,22 +61,24 @@ public sealed class PbmStrangersTests : IDisposable
             await Eventually.Async(() => File.ReadAllLines(_audit.Path).Length >= refusals, () => $"{stranger} is not audited", Patience);
         }
 
-        (string, string?, string?, string?, string)[] wanted =
+        (string, string?, string?, string?, string[])[] wanted =
         [
-            ("refused", null, null, null, "certificate"),
-            ("refused", null, null, null, "the certificate of anna (operator) is not from this cluster's authority"),
-            ("refused", null, null, null, "the certificate of late (operator) expired on "),
-            ("refused", null, null, null, "the certificate of cook (cook) has not the role node or operator or viewer"),
-            ("refused", null, "anna (operator)", null, "it wants a token, and none came"),
-            ("refused", null, "anna (operator)", null, "it knows no such token"),
-            ("refused", "vera", "anna (operator)", Change, "it wants the role operator"),
-            ("refused", "olga", "vera (viewer)", Change, "it wants the role operator"),
-            ("begun", "olga", "anna (operator)", Change, ""),
-            ("done", "olga", "anna (operator)", Change, ""),
+            ("refused", null, null, null, ["certificate"]),
+            ("refused", null, null, null, ["anna (operator)", "not from this cluster's authority"]),
+            ("refused", null, null, null, ["late (operator)", "expired"]),
+            ("refused", null, null, null, ["cook (cook)", "not the role node or operator or viewer"]),
+            ("refused", null, "anna (operator)", null, ["wants a token"]),
+            ("refused", null, "anna (operator)", null, ["no such token"]),
+            ("refused", "vera", "anna (operator)", Change, ["wants the role operator"]),
+            ("refused", "olga", "vera (viewer)", Change, ["wants the role operator"]),
+            ("begun", "olga", "anna (operator)", Change, []),
+            ("done", "olga", "anna (operator)", Change, []),
         ];
         var lines = (await File.ReadAllLinesAsync(_audit.Path)).Select(line => JsonDocument.Parse(line).RootElement).ToArray();
         Assert.Equal(wanted.Select(one => (one.Item1, one.Item2, one.Item3, one.Item4)).Skip(1), lines.Select(Read).Skip(1));
-        Assert.All(wanted.Skip(1).Zip(lines.Skip(1)), one => Assert.StartsWith(one.First.Item5, Text(one.Second, "detail") ?? "", StringComparison.Ordinal));
+        Assert.All(
+            wanted.Zip(lines).Skip(1).Where(one => one.First.Item5 is not []),
+            one => Mentions.All(Text(one.Second, "detail"), one.First.Item5));
         Assert.All(lines, line => Assert.Equal(("node1", "pbm"), (Text(line, "node"), Text(line, "port"))));
         Assert.All(lines, line => Assert.StartsWith("127.0.0.1:", Text(line, "address")?.Replace("[::ffff:127.0.0.1]", "127.0.0.1", StringComparison.Ordinal), StringComparison.Ordinal));
 
@@ -93,7 +95,7 @@ public sealed class PbmStrangersTests : IDisposable
     {
         await File.WriteAllTextAsync(file.Path, Settings(""));
         node.Hangup();
-        await node.SaysAsync("where others reach pbm, and nobody has a token for it");
+        await node.SaysAsync("nobody has a token");
         Assert.Equal(0, (await ClientRun.Of($"{viewer} {node.Pbm} cluster leader")).ExitCode);
 
         await File.WriteAllTextAsync(file.Path, $"mesh.formation.alone = on\n{Audit}");

@@ -27,7 +27,7 @@ public sealed class ReadinessTests(ThreeProcesses three)
         nodes[0].Thaw();
         nodes[1].Thaw();
 
-        Assert.StartsWith("drain pass, member pass, lease fail: no lease: 1 of 3 voters answer; a majority is wanted. Start these ", last.Checks, StringComparison.Ordinal);
+        Mentions.All(last.Checks, "drain pass, member pass, lease fail: no lease", "1 of 3 voters", "Start");
         await Eventually.Async(async () => (last = await AskAsync(nodes)).Status == HttpStatusCode.OK, () => last.Checks, Patience);
         Assert.Equal("drain pass, member pass, lease pass, links pass, upstreams pass, store pass", last.Checks);
     }

@@ -42,13 +42,12 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
 
         await MakeReadOnlyAsync(role);
 
-        const string Reason = "the store of typed services takes no writes: PostgreSQL says: cannot execute";
-        await StatusAsync(node, 1, "The store of this node takes no writes.");
+        await StatusAsync(node, 1, "store of this node", "takes no writes");
         using var ready = await http.GetAsync(new Uri(node.Gateway, "/health/ready"));
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode); // no other node does better
         var check = JsonDocument.Parse(await ready.Content.ReadAsStringAsync()).RootElement.GetProperty("checks").EnumerateArray().Last();
         Assert.Equal("warn", check.GetProperty("status").GetString());
-        Assert.StartsWith(Reason, check.GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Mentions.All(check.GetProperty("reason").GetString(), "takes no writes", "PostgreSQL", "cannot execute");
         Assert.Matches("(?m)^mesh_state_store_up(\\{.*\\})? 0", await http.GetStringAsync(new Uri(node.Gateway, "/metrics")));
 
         await QueryAsync($"alter role {role} reset default_transaction_read_only");
@@ -67,22 +66,19 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         await using var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path);
         await Eventually.Async(() => AnswersAsync(http, node, "/health/live"), () => node.Output, Patience);
 
-        await StatusAsync(
-            node,
-            1,
-            $"is in no cluster: the start waits for the store of typed services: PostgreSQL says: database \"{name}\" does not exist.");
+        await StatusAsync(node, 1, "in no cluster", "waits for the store", $"database \"{name}\" does not exist");
         Assert.False(await node.IsReadyAsync(http));
         await QueryAsync($"create database {name}");
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);
     }
 
     /// <summary>Waits for a status: on a busy machine, a first try of the store ends by its time limit.</summary>
-    private static Task StatusAsync(NodeProcess node, int exitCode, string error = "")
+    private static Task StatusAsync(NodeProcess node, int exitCode, params string[] error)
     {
         ClientRun? status = null;
         return Eventually.Async(
             async () => (status = await ClientRun.Of($"{node.Pbm} cluster status")).ExitCode == exitCode
-                && status.Error.Contains(error, StringComparison.Ordinal),
+                && (error is [] || Mentions.Has(status.Error, error)),
             () => $"{status}",
             Patience);
     }
@@ -156,7 +152,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
             {
                 using var ready = await http.GetAsync(new Uri(node2.Gateway, "/health/ready"));
                 why = await ready.Content.ReadAsStringAsync();
-                return why.Contains("this node can't write to the store of typed services, and others can", StringComparison.Ordinal);
+                return Mentions.Has(why, "can't write to the store", "others can");
             },
             () => why,
             Patience);

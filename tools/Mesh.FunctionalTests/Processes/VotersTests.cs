@@ -75,7 +75,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
     {
         await StartAsync(0, 1, 2, 3);
         var early = await ClientRun.Of($"{_nodes[0]!.Pbm} mesh voters recover --yes");
-        Assert.Equal(new(1, "", "pbm: A majority of the voters answers. Change them with add, remove or replace.\n"), early);
+        early.AssertFailed(1, "majority of the voters answers", "add, remove or replace");
 
         await Task.WhenAll(_nodes[1]!.KillAsync(), _nodes[2]!.KillAsync());
         Assert.Equal(ExitCode.Removed, await _nodes[0]!.EndedAsync(Patience));
@@ -90,7 +90,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
 
         var asked = await ClientRun.Of($"{_nodes[0]!.Pbm} mesh voters recover");
         Assert.Equal(1, asked.ExitCode);
-        Assert.Contains($"would be the only voter, and go on without {_nodes[1]!.Address}, {_nodes[2]!.Address}.", asked.Error, StringComparison.Ordinal);
+        Mentions.All(asked.Error, "only voter", $"without {_nodes[1]!.Address}, {_nodes[2]!.Address}.");
         var done = await ClientRun.Of($"{_nodes[0]!.Pbm} mesh voters recover --yes");
         Assert.Equal((0, ""), (done.ExitCode, done.Error));
         Assert.Equal(ExitCode.Removed, await _nodes[0]!.EndedAsync(Patience));

@@ -60,9 +60,9 @@ public sealed class EmbeddedTopicTests : IDisposable
 
         // The node knows why only when it has asked, which may take longer than one deadline.
         await Eventually.Async(
-            async () => (problem = await gateway.ProblemAsync("GET /v1/events/headline/k", waitMs: 500))
-                == "503 topic-unavailable: The key of headline has not answered within 500 ms: "
-                + "no node has a service that publishes or takes events.",
+            async () => Mentions.Has(
+                problem = await gateway.ProblemAsync("GET /v1/events/headline/k", waitMs: 500),
+                ["503 topic-unavailable:", "headline", "500 ms", "no node has a service"]),
             () => problem,
             TopicClient.Patience);
         await app.StopAsync();

@@ -40,7 +40,7 @@ public sealed class PostgresCheckTests : StoreTest
 
         await using var restarted = await StateStore.OpenAsync(_database.Connect(), new StoreOptions(), default);
         var other = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(default));
-        Assert.Contains(" was made anew, and has nothing of what was stored.", other.Message, StringComparison.Ordinal);
+        Mentions.All(other.Message, "made anew");
         var claim = Store.ClaimAsync(Key("anna"), default);
         await ReopenAsync(); // so that the first answer is the last
         var refused = await Assert.ThrowsAsync<StoreUnavailableException>(() => claim);

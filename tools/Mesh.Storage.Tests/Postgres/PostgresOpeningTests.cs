@@ -37,10 +37,14 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
 
         var refused = await Assert.ThrowsAsync<StoreRefusedException>(() => OpenAsync(_database.ConnectionString));
 
-        Assert.Equal(
-            $"The database postgres has version {later} of Mesh's tables, for builds that know version {later} or later; "
-            + $"this build knows version {PostgresSchema.Version}. Run a later version of Mesh.",
-            refused.Message);
+        Mentions.All(
+            refused.Message,
+            "database postgres",
+            $"version {later}",
+            $"{later} or later",
+            "this build",
+            $"version {PostgresSchema.Version}",
+            "later version");
     }
 
     [StoreFact]

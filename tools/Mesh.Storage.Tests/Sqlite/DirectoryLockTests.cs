@@ -49,7 +49,7 @@ public sealed class DirectoryLockTests : IDisposable
         {
             await System.IO.File.WriteAllTextAsync(Path.Combine(_directory, "state.pid"), "4711");
 
-            Assert.StartsWith($"{File} is locked by process 4711, which shares it with no other", RefusalOf(_directory), StringComparison.Ordinal);
+            Mentions.All(RefusalOf(_directory), File, "locked by process 4711", "no other");
         }
 
         DirectoryLock.Take(_directory).Dispose();

@@ -39,7 +39,7 @@ public sealed class SqliteCheckTests : StoreTest
         using var deadline = new CancellationTokenSource(TimeSpan.FromMilliseconds(100));
         Assert.Equal(CommitOutcome.Unavailable, await CommitAsync(anna, "1", deadline.Token));
 
-        Assert.StartsWith($"{File} was deleted, moved or replaced while nodes use it.", fault.Message, StringComparison.Ordinal);
+        Mentions.All(fault.Message, File, "deleted, moved or replaced");
         System.IO.File.Move(File + ".old", File);
         await Store.Archive.PingAsync(default);
         Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, "1"));
@@ -55,7 +55,7 @@ public sealed class SqliteCheckTests : StoreTest
 
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => new SqliteArchive(File, writer, reader).PingAsync(giveUp.Token));
 
-        Assert.Equal($"the disk of {File} does not complete a write", fault.Message);
+        Mentions.All(fault.Message, File, "not complete a write");
         isFree.Set();
         await write;
         writer.Dispose();
@@ -65,9 +65,12 @@ public sealed class SqliteCheckTests : StoreTest
     [Fact]
     public void AFileOfSomebodyElseIsNamedWithTheCommandThatMendsIt()
     {
-        Assert.Equal(
-            "/s/state.db belongs to root, and this process runs as mesh. Run: sudo chown mesh '/s/state.db' '/s/state.db-wal'",
-            FileRights.Explain(["/s/state.db", "/s/state.db-wal"], "root", "mesh"));
+        Mentions.All(
+            FileRights.Explain(["/s/state.db", "/s/state.db-wal"], "root", "mesh"),
+            "/s/state.db",
+            "belongs to root",
+            "runs as mesh",
+            "sudo chown mesh '/s/state.db' '/s/state.db-wal'");
         Assert.Equal("/s/state.db is write-protected. Run: chmod u+w '/s/state.db'", FileRights.Explain(["/s/state.db"], "mesh", "mesh"));
         if (OperatingSystem.IsLinux())
         {

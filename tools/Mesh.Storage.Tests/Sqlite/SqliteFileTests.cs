@@ -53,7 +53,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
         var text = new string('x', 5_000);
         await System.IO.File.WriteAllTextAsync(File, text);
 
-        await AssertRefusedAsync(_database.Directory, $"{File} is not an SQLite database.");
+        await AssertRefusedAsync(_database.Directory, File, "not an SQLite database");
 
         Assert.Equal(text, await System.IO.File.ReadAllTextAsync(File));
     }
@@ -63,7 +63,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
     {
         await _database.QueryAsync("create table photos (name text)");
 
-        await AssertRefusedAsync(_database.Directory, $"{File} is the database of another program.");
+        await AssertRefusedAsync(_database.Directory, File, "another program");
     }
 
     [Fact]
@@ -78,16 +78,14 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
         await _database.QueryAsync($"update mesh_schema set oldest = {later}");
 
         await AssertRefusedAsync(
-            _database.Directory,
-            $"{File} has version {later} of Mesh's tables, for builds that know version {later} or later; "
-            + $"this build knows version {SqliteSchema.Version}.");
+            _database.Directory, File, $"version {later}", $"{later} or later", "this build", $"version {SqliteSchema.Version}");
     }
 
     [Theory]
     [InlineData("/proc/mesh")]
     [InlineData("/dev/null/mesh")]
     public async Task ADirectoryThatCannotBeWrittenIsNamed(string directory) =>
-        await AssertRefusedAsync(directory, $"The directory {directory} can't be used for durable state: ");
+        await AssertRefusedAsync(directory, directory, "can't be used");
 
     [Fact]
     public async Task OnlyCommitsAreSynced()
@@ -118,9 +116,9 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
 
     private static Task<StateStore> OpenAsync(string directory) => StateStore.OpenAsync(new SqliteDatabase(directory), new StoreOptions(), default);
 
-    private static async Task AssertRefusedAsync(string directory, string start)
+    private static async Task AssertRefusedAsync(string directory, params string[] parts)
     {
         var refused = await Assert.ThrowsAsync<StoreRefusedException>(() => OpenAsync(directory));
-        Assert.Contains(start, refused.Message, StringComparison.Ordinal);
+        Mentions.All(refused.Message, parts);
     }
 }

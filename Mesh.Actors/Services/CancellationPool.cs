@@ -10,7 +10,7 @@ internal static class CancellationPool
 {
     private const int MaxShared = 1_024;
 
-    private static readonly ConcurrentBag<CancellationTokenSource> Shared = [];
+    private static readonly ConcurrentQueue<CancellationTokenSource> Shared = new(); // a bag's Count would lock out all other threads
 
     [ThreadStatic]
     private static CancellationTokenSource? _local; // the last one returned on this thread
@@ -23,7 +23,7 @@ internal static class CancellationPool
             return source;
         }
 
-        return Shared.TryTake(out source) ? source : new CancellationTokenSource();
+        return Shared.TryDequeue(out source) ? source : new CancellationTokenSource();
     }
 
     /// <summary>Takes back a source that nobody will cancel any more.</summary>
@@ -39,7 +39,7 @@ internal static class CancellationPool
         }
         else if (Shared.Count < MaxShared)
         {
-            Shared.Add(source);
+            Shared.Enqueue(source);
         }
     }
 }

@@ -38,6 +38,18 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
         }
     }
 
+    /// <summary>Reads a text that most often is the same as the last one, which then is returned without a copy.</summary>
+    public string ReadString(int bytes, string? last)
+    {
+        if (last?.Length != bytes || bytes > _rest.Length || !Ascii.Equals(_rest[..bytes], last))
+        {
+            return ReadString(bytes);
+        }
+
+        Take(bytes);
+        return last;
+    }
+
     /// <summary>Reads a monotonic time in microseconds.</summary>
     public TimeSpan ReadTimestamp()
     {
@@ -57,7 +69,7 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
     {
         var bytes = ReadUInt16();
         var text = bytes <= maxBytes ? ReadString(bytes) : "";
-        return bytes <= maxBytes && !text.Any(char.IsControl)
+        return bytes <= maxBytes && !HasControl(text)
             ? text
             : throw new WireProtocolException(
                 $"a text of {bytes} bytes has control characters, or more than {maxBytes} bytes");
@@ -74,4 +86,7 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
         _rest = _rest[bytes..];
         return taken;
     }
+
+    private static bool HasControl(ReadOnlySpan<char> text) =>
+        text.ContainsAnyInRange('\u0000', '\u001F') || text.ContainsAnyInRange('\u007F', '\u009F');
 }

@@ -14,6 +14,7 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
     private RequestBatch? _batch;
     private int _batchSize = 16; // of the previous batch
     private int _unanswered;
+    private string? _lastService;
 
     /// <summary>Decides whether the sender can vouch for this node's lease.</summary>
     public Voucher Voucher { get; } = new(plane.Leases.Own);
@@ -24,7 +25,8 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
     /// <exception cref="WireProtocolException">Its payload doesn't have the announced length.</exception>
     public void OnRequest(ref EntryReader entry)
     {
-        var request = RequestEntry.Read(ref entry, this, CountFrom, out var payload);
+        var request = RequestEntry.Read(ref entry, this, CountFrom, out var payload, _lastService);
+        _lastService = request.Service;
         if (request.IsConfirmed && !Voucher.Counts)
         {
             request = request with { IsConfirmed = false };

@@ -74,13 +74,15 @@ internal static class RequestEntry
     /// <param name="sink">Gets the reply.</param>
     /// <param name="frameOpenedAt">What the time left is relative to, on this node's clock.</param>
     /// <param name="payload">The length of the payload, and whether it follows in entries of its own.</param>
+    /// <param name="lastService">The service of the request before, whose name it shares if it is the same.</param>
     /// <returns>The request, which is confirmed if its sender has vouched for it.</returns>
-    public static IncomingRequest Read(ref EntryReader entry, IReplySink sink, TimeSpan frameOpenedAt, out (int Bytes, bool InParts) payload)
+    public static IncomingRequest Read(
+        ref EntryReader entry, IReplySink sink, TimeSpan frameOpenedAt, out (int Bytes, bool InParts) payload, string? lastService = null)
     {
         var id = entry.ReadUInt64();
         var flags = (EntryFlags)entry.ReadByte();
         var timeLeft = entry.ReadUInt32();
-        var service = entry.ReadString(entry.ReadByte());
+        var service = entry.ReadString(entry.ReadByte(), lastService);
         var key = entry.ReadText();
         var requestId = flags.HasFlag(EntryFlags.HasRequestId)
             ? entry.ReadPlainText(RequestOptions.MaxRequestIdLength)

@@ -103,11 +103,11 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="commit">The changes.</param>
     /// <param name="giveUp">Cancels the wait.</param>
     /// <param name="isBrief">Whether the caller's continuation is brief, so that it may run on the thread that committed.</param>
-    public async Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken giveUp, bool isBrief = false)
+    public Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken giveUp, bool isBrief = false)
     {
         if (commit.Fault(_options.MaxStateBytes) is { } fault)
         {
-            return new CommitResult(CommitOutcome.Refused, fault);
+            return Task.FromResult(new CommitResult(CommitOutcome.Refused, fault));
         }
 
         if (commit.Sent.Count > 0 && !Older.AreThere)
@@ -116,7 +116,7 @@ internal sealed class StateStore : IAsyncDisposable
         }
 
         var entry = new CommitEntry(commit, isBrief ? TaskCreationOptions.None : _options.Resumption, giveUp);
-        return await RunAsync(_commits, entry, entry.Result).ConfigureAwait(false);
+        return RunAsync(_commits, entry, entry.Result);
     }
 
     /// <summary>

@@ -26,8 +26,13 @@ public sealed class PeerCheckTests : IDisposable
         Mentions.All(FaultOf(_theirs.Issue("node1", Roles.Node)), "node1 (node)", "not from this cluster's authority");
 
     [Fact]
-    public void AnotherRoleIsTold() =>
-        Mentions.All(FaultOf(_ours.Issue("anna", Roles.Viewer)), "anna (viewer)", "not the role node");
+    public void AnotherRoleIsTold()
+    {
+        var fault = FaultOf(_ours.Issue("anna", Roles.Viewer));
+
+        Mentions.All(fault, "anna (viewer)", "not the role node");
+        Assert.DoesNotContain("operator", fault, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void WhatIsOverIsTold() => Assert.StartsWith(

@@ -29,7 +29,7 @@ internal static class Golden
 
     /// <summary>Asserts that the file has each input, and below it what the input is answered with.</summary>
     public static void Table(string name, string[] inputs, Func<string, string> answer, [CallerFilePath] string test = "") =>
-        Lines(name, inputs.Select(input => Row(input, answer(input))), test);
+        Lines(name, inputs.Select(input => Row(input, AnswerTo(input, answer))), test);
 
     /// <inheritdoc cref="Table"/>
     public static async Task TableAsync(string name, string[] inputs, Func<string, Task<string>> answer, [CallerFilePath] string test = "")
@@ -37,11 +37,32 @@ internal static class Golden
         List<string> rows = [];
         foreach (var input in inputs)
         {
-            rows.Add(Row(input, await answer(input)));
+            try
+            {
+                rows.Add(Row(input, await answer(input)));
+            }
+            catch (Exception fault)
+            {
+                throw Unanswered(input, fault);
+            }
         }
 
         Lines(name, rows, test);
     }
+
+    private static string AnswerTo(string input, Func<string, string> answer)
+    {
+        try
+        {
+            return answer(input);
+        }
+        catch (Exception fault)
+        {
+            throw Unanswered(input, fault);
+        }
+    }
+
+    private static InvalidOperationException Unanswered(string input, Exception fault) => new($"The input was: {input}", fault);
 
     // With a NUL in it, git would take the file for binary and show no changes.
     private static string Row(string input, string answer) =>

@@ -41,8 +41,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     public async Task AViewerLooksAndIsToldWhichRoleIsWantedForMore()
     {
         Assert.Equal(new(0, "seen\n", ""), await RunAsync("test look", _tokens.AsViewer));
-        (await RunAsync("test change all secret", _tokens.AsViewer)).AssertFailed(
-            1, "\"test change\"", "not run", "role operator", "role viewer");
+        var refused = await RunAsync("test change all secret", _tokens.AsViewer);
+        refused.AssertFailed(1, "\"test change\"", "not run", "role operator", "role viewer");
         Assert.Equal(0, _done);
         Assert.Equal((0, true), await HelpAsync("test change", "For the role operator."));
         Assert.Equal((0, true), await HelpAsync("test look", "For the role viewer."));
@@ -52,6 +52,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         var line = Assert.Single(Audited());
         Assert.Equal(("pbm", "vera", "viewer", "test change all (6 characters)", "refused"), Read(line));
         Mentions.All(line.GetProperty("detail").GetString(), "role operator", "role viewer");
+        Assert.DoesNotContain("secret", refused.Error + File.ReadAllText(_audit.Path), StringComparison.Ordinal);
     }
 
     [Fact]

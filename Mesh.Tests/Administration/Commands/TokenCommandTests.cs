@@ -146,8 +146,10 @@ public sealed class TokenCommandTests : IDisposable
     {
         using var file = new TemporaryFile("two words");
 
-        Mentions.All(
-            Assert.Throws<PbmException>(TokenSource.Of(file.Path, _ => null).Read).Message, file.Path, "no token", "1 to 512", "pbm token");
+        var message = Assert.Throws<PbmException>(TokenSource.Of(file.Path, _ => null).Read).Message;
+
+        Mentions.All(message, file.Path, "no token", "1 to 512", "pbm token");
+        Assert.DoesNotContain("two words", message, StringComparison.Ordinal);
         Assert.Contains("can't be read", Assert.Throws<PbmException>(TokenSource.Of("/none", _ => null).Read).Message, StringComparison.Ordinal);
     }
 

@@ -101,7 +101,7 @@ public sealed class TlsTests
         certificates.Issue("node2", Roles.Viewer);
         await using var viewer = NodeProcess.Start("node2", ports, [ports], certificates.Directory, []);
         Assert.Equal(78, await viewer.EndedAsync(Patience));
-        Mentions.All(viewer.Output, "node2 (viewer)", "not the role node", "peers would refuse");
+        Mentions.All(viewer.Output, "node2 (viewer)", "not the role node;", "peers would refuse");
     }
 
     private static async Task RereadAsync(NodeProcesses nodes, int times)

@@ -4,8 +4,8 @@ namespace Mesh.Tests.Support;
 
 /// <summary>Asserts the names and values in a message, so that the words between them may change.</summary>
 /// <remarks>
-/// Parts count in their order, which tells the value found from the value wanted. They count only whole: <c>100</c> is not in
-/// <c>1000</c>, nor <c>mesh.node</c> in <c>mesh.node.port</c>. Whole sentences belong in golden files.
+/// Parts must appear in order, so that the actual and the expected value can't be swapped. They match whole tokens only: <c>100</c>
+/// does not match <c>1000</c>, nor <c>mesh.node</c> <c>mesh.node.port</c>. Whole sentences belong in golden files.
 /// </remarks>
 internal static class Mentions
 {

@@ -120,7 +120,10 @@ internal sealed class RequestSweeps(
                 EndCancelled(request);
             }
         }
-        else if (IsWaiting(request) && request.Retry is { } retryState && retryState.NotBefore <= now)
+        else if (IsWaiting(request)
+            && request.Retry is { } retryState
+            && retryState.NotBefore <= now
+            && RetryPolicy.IsWorthSending(request.Deadline - now, wasOnlyRefused: retryState.Waits > 0 && !request.MayHaveRun))
         {
             SendWaiting(request, generation);
         }

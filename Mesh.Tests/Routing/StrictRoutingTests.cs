@@ -71,6 +71,31 @@ public sealed class StrictRoutingTests
         Assert.Equal(Owner.Name, (await sent).Node);
     }
 
+    [Theory]
+    [InlineData(989, Outcome.Unknown, Reason.DeadlineExceeded, 2)]
+    [InlineData(991, Outcome.Unreachable, Reason.NoLease, 1)]
+    public async Task ARefusedRequestIsNotSentAgainWhenNoAnswerCouldComeInTime(int passed, Outcome outcome, Reason reason, int attempts)
+    {
+        var sent = _rig.Send();
+        _rig.Reply(Owner, new AttemptReply(Outcome.Unreachable, Reason.NoLease, default, "not now"));
+        _rig.Pass(passed);
+        _rig.PassDeadline();
+
+        Assert.Equal((outcome, reason, attempts), EndOf(await sent));
+    }
+
+    [Fact]
+    public async Task WhatMayHaveRunTakesEvenTheLastMoment()
+    {
+        var sent = _rig.Send(idempotent: true);
+        _rig.Reply(Owner, new AttemptReply(Outcome.Unknown, Reason.StoreUnavailable, default, "not known"));
+        _rig.Pass(999);
+        _rig.Reply(Owner, AttemptReply.Replied(default));
+        _rig.PassDeadline();
+
+        Assert.Equal((Outcome.Replied, 2), ((await sent).Outcome, (await sent).Attempts));
+    }
+
     [Fact]
     public void AMovedRequestIsSentAgainWhenThisNodesViewChanges()
     {

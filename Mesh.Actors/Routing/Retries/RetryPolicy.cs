@@ -12,6 +12,9 @@ internal static class RetryPolicy
     /// <summary>A request that has lost this many connections is not sent again.</summary>
     public const int MaxLosses = 2;
 
+    /// <summary>The least time that an answer is given to arrive.</summary>
+    private static readonly TimeSpan TimeForAnswer = TimeSpan.FromMilliseconds(10);
+
     public static NextStep Judge(in AttemptEnd end, RetryOptions options)
     {
         if (end.MayHaveRun && !end.Idempotent)
@@ -35,6 +38,15 @@ internal static class RetryPolicy
     /// <param name="idempotent">Whether the request may run twice without harm.</param>
     /// <param name="losses">Attempts that may have run and whose connection was lost.</param>
     public static bool MayLeaveSuspect(bool idempotent, int losses) => idempotent && losses < MaxLosses - 1;
+
+    /// <summary>Whether a request whose pause is over is sent again.</summary>
+    /// <remarks>
+    /// Not in the last moment, if nodes have only refused it: the attempt would be under way at the deadline, and the caller would be
+    /// told that it may have run instead of why it did not.
+    /// </remarks>
+    /// <param name="timeLeft">Until its deadline.</param>
+    /// <param name="wasOnlyRefused">Whether an answer made it wait, and no attempt may have run.</param>
+    public static bool IsWorthSending(TimeSpan timeLeft, bool wasOnlyRefused) => !wasOnlyRefused || timeLeft >= TimeForAnswer;
 
     /// <summary>
     /// The pause before a further attempt: longer each time, and random, so that many requests do not retry in step.

@@ -39,11 +39,16 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
             Chain = request.Chain,
         };
         var onCallersThread = request.IsOnCallersThread;
+        var hadNoLease = request is PendingRequest { Retry.LastReason: Reason.NoLease };
         Interlocked.Increment(ref _inFlight);
         request.PublishInFlight();
         if (onCallersThread)
         {
             services.Accept(incoming);
+        }
+        else if (hadNoLease && services.RefusalWithoutLease(incoming) is { } refusal)
+        {
+            incoming.Answer(refusal); // in the pool's queue it would count as one that may have run, if its deadline passed there
         }
         else
         {

@@ -120,10 +120,7 @@ internal sealed class RequestSweeps(
                 EndCancelled(request);
             }
         }
-        else if (IsWaiting(request)
-            && request.Retry is { } retryState
-            && retryState.NotBefore <= now
-            && RetryPolicy.IsWorthSending(request.Deadline - now, wasOnlyRefused: retryState.Waits > 0 && !request.MayHaveRun))
+        else if (IsWaiting(request) && request.Retry is { } retryState && retryState.NotBefore <= now)
         {
             SendWaiting(request, generation);
         }
@@ -131,7 +128,8 @@ internal sealed class RequestSweeps(
 
     private void SendWaiting(PendingRequest request, long generation)
     {
-        if (request.TryClaim(generation))
+        var wasOnlyRefused = request is { Retry.Waits: > 0, MayHaveRun: false };
+        if (RetryPolicy.IsWorthSending(request.Deadline - clock.Monotonic(), wasOnlyRefused) && request.TryClaim(generation))
         {
             waiting.AttemptEnded();
             dispatcher.Dispatch(request);

@@ -51,6 +51,12 @@ internal sealed class ServiceHosts(
     /// <summary>Whether this node offers the service as strict.</summary>
     public bool IsStrict(string service) => _hosts.TryGetValue(service, out var host) && host.Definition.IsStrict;
 
+    /// <summary>The answer to a strict request while this node has no lease; otherwise null. Runs no code of a service.</summary>
+    public AttemptReply? RefusalWithoutLease(in IncomingRequest request) =>
+        request.Key is { } key && _hosts.GetValueOrDefault(request.Service) is KeyedHost { HasLostLease: true } host
+            ? host.RefusalOf(host.PositionOf(key), out _)
+            : null;
+
     /// <summary>Announces the requests that come next to the service of the first one; see <see cref="ServiceHost.Prefetch"/>.</summary>
     public void Prefetch(ReadOnlySpan<IncomingRequest> next)
     {

@@ -79,6 +79,7 @@ public sealed class StrictRoutingTests
         var sent = _rig.Send();
         _rig.Reply(Owner, new AttemptReply(Outcome.Unreachable, Reason.NoLease, default, "not now"));
         _rig.Pass(passed);
+        _rig.Router.WakeWaiting();
         _rig.PassDeadline();
 
         Assert.Equal((outcome, reason, attempts), EndOf(await sent));

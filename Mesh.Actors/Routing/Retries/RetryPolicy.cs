@@ -39,7 +39,7 @@ internal static class RetryPolicy
     /// <param name="losses">Attempts that may have run and whose connection was lost.</param>
     public static bool MayLeaveSuspect(bool idempotent, int losses) => idempotent && losses < MaxLosses - 1;
 
-    /// <summary>Whether a request whose pause is over is sent again.</summary>
+    /// <summary>Whether a request whose wait is over is sent again.</summary>
     /// <remarks>
     /// Not in the last moment, if nodes have only refused it: the attempt would be under way at the deadline, and the caller would be
     /// told that it may have run instead of why it did not.

@@ -55,22 +55,13 @@ internal static class NetworkScenarios
         context.Promise("the minority ends", 20, ended ? took : null);
         context.Promise("exit code 70", exitCode == 70, exitCode is { } code ? $"{code}" : "none");
         context.Promise("back in the ring after the heal", 20, back);
-        var minorityAnswers = AreRefusals(other.Failed(one => one.Began > cut.After(6) && one.Ended < healed), theirs);
+        var minorityAnswers = other.Failed(one => one.Began > cut.After(6) && one.Ended < healed).All(one =>
+            one.Outcome is OutcomeNames.Unreachable or OutcomeNames.Rejected or OutcomeNames.Unsent or OutcomeNames.GatewayLost);
         context.Promise("the minority refuses from +6 s", minorityAnswers, other.Failures(one => one.Began > cut.After(6) && one.Ended < healed));
         context.Promise("all dashboards name node3", 6, pages.TimeUntilBlamed(theirs, cut, cluster.Nodes));
         context.ReportFigure("node1's says", pages.HeadlinesSince(cluster[1], cut));
         context.ReportFigure("node3's says", pages.HeadlinesSince(theirs, cut));
         context.PromiseStrict(await context.CheckAsync(cluster, history.With(other)));
-    }
-
-    /// <summary>
-    /// Whether a node refused all of these. It asks itself again and again for each, so a stall of its process can leave an attempt
-    /// under way at the deadline, which rightly ends as unknown. That excuses two requests, and none that went to another node.
-    /// </summary>
-    private static bool AreRefusals(IEnumerable<RequestRecord> failed, FaultyNode node)
-    {
-        var others = failed.Where(one => !OutcomeNames.MeansItNeverRan(one.Outcome) && one.Outcome != OutcomeNames.GatewayLost).ToList();
-        return others.Count <= 2 && others.All(one => one is { Outcome: OutcomeNames.Unknown, Attempts: > 1 } && one.Node == node.Name);
     }
 
     private static async Task OneWayAsync(ScenarioContext context)

@@ -12,6 +12,7 @@ internal sealed class HandMadeRun
     private readonly List<Span> _stalls = [];
     private readonly List<(string Node, Span Span)> _freezes = [];
     private readonly List<(string Gateway, Span Span)> _frozenGateways = [];
+    private readonly List<(string Gateway, Span Span)> _stalledGateways = [];
     private readonly List<RingSpan> _rings = [];
 
     /// <summary>The requests per second that the load offered, for one second.</summary>
@@ -66,6 +67,12 @@ internal sealed class HandMadeRun
         return this;
     }
 
+    public HandMadeRun GatewayStalled(int node, int from, int to)
+    {
+        _stalledGateways.Add(($"gateway{node}", new(Ns(from), Ns(to))));
+        return this;
+    }
+
     public HandMadeRun Frozen(int node, int from, int to)
     {
         _freezes.Add(($"node{node}", new(Ns(from), Ns(to))));
@@ -89,6 +96,7 @@ internal sealed class HandMadeRun
             KilledGateways = [KilledGateway],
             Freezes = [.. _freezes],
             FrozenGateways = [.. _frozenGateways],
+            StalledGateways = [.. _stalledGateways],
             Rings = [.. _rings],
         }).Select(violation => violation.Invariant).Distinct(),
     ];

@@ -52,6 +52,17 @@ public sealed class InvariantsTests
             new HandMadeRun().Request(1, ended: ended).Ran(1).Stalled(500, 500 + stalled).Broken());
 
     [Theory]
+    [InlineData(1, 700, true)]
+    [InlineData(1, 550, true)]
+    [InlineData(1, 549, false)] // time in which both stood still counts once
+    [InlineData(1, 1_351, false)] // more than half of it after the outcome
+    [InlineData(2, 700, false)]
+    public void AnOutcomeMayBeAsLateAsItsOwnGatewayStoodStill(int gateway, int from, bool isInTime) =>
+        Assert.Equal(
+            isInTime ? [] : [OneOutcome.Name],
+            new HandMadeRun().Request(1, ended: 1_400).Ran(1).Stalled(500, 600).GatewayStalled(gateway, from, from + 100).Broken());
+
+    [Theory]
     [InlineData(OutcomeNames.Replied, 0)]
     [InlineData(OutcomeNames.Refused, 0)]
     [InlineData(OutcomeNames.HandlerFailed, 0)]

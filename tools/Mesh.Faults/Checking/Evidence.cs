@@ -21,6 +21,9 @@ internal sealed record Evidence(History History, IReadOnlyList<Execution> Execut
     /// <summary>When the run froze a gateway, which sends no answers meanwhile.</summary>
     internal ImmutableArray<(string Gateway, Span Span)> FrozenGateways { get; init; } = [];
 
+    /// <summary>When the process of a gateway stood still, by its own record.</summary>
+    internal ImmutableArray<(string Gateway, Span Span)> StalledGateways { get; init; } = [];
+
     /// <summary>The rings that nodes were seen to use; empty if no node was observed.</summary>
     internal ImmutableArray<RingSpan> Rings { get; init; } = [];
 

@@ -48,7 +48,7 @@ internal static class OneOutcome
                 return null; // no gateway was there to report an outcome
             case OutcomeNames.Replied or OutcomeNames.Refused or OutcomeNames.HandlerFailed
                 or OutcomeNames.Rejected or OutcomeNames.Unreachable or OutcomeNames.Unknown:
-                var took = evidence.History.TookWithoutStalls(request);
+                var took = request.Took - StalledFor(evidence, request.Gateway, underWay);
                 return took.TotalMilliseconds <= request.Deadline + Grace.TotalMilliseconds
                     ? null
                     : new(Name, $"{request.Number} took {took.TotalMilliseconds:0} of {request.Deadline} ms");
@@ -56,4 +56,8 @@ internal static class OneOutcome
                 return new(Name, $"{request.Number} ended as {request.Outcome} {request.Reason} at {request.Gateway}");
         }
     }
+
+    /// <summary>How long the load, the gateway or both stood still.</summary>
+    private static TimeSpan StalledFor(Evidence evidence, string gateway, Span underWay) => Monotonic.Duration(underWay.CoveredBy(
+        evidence.History.Stalls.Concat(evidence.StalledGateways.Where(stall => stall.Gateway == gateway).Select(stall => stall.Span))));
 }

@@ -27,6 +27,7 @@ internal static class NodeVerb
         using var file = Environment.GetEnvironmentVariable("MESH_FAULTS_RECORD") is { Length: > 0 } path
             ? new RecordFile(path)
             : null;
+        using var stalls = file is null ? null : new StallWatch(file);
         var extras = new NodeCustomization(
             SafeguardNames.Without(Environment.GetEnvironmentVariable("MESH_FAULTS_WITHOUT")),
             services => services

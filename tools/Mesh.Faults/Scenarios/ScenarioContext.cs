@@ -256,6 +256,11 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
             KilledGateways = [.. _killedGateways],
             Freezes = [.. _freezes],
             FrozenGateways = [.. _frozenGateways],
+            StalledGateways =
+            [
+                .. cluster.Nodes.SelectMany(node =>
+                    RecordFile.ReadStalls(node.RecordPath).Select(stall => (node.Address.Gateway.Authority, stall))),
+            ],
             Rings = cluster.Watch.Rings,
         });
         Promise(Invariants.Name, violations.IsEmpty, Invariants.Sum(violations));
@@ -294,7 +299,14 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
 
     private async Task CheckFootprintsAsync(Cluster cluster)
     {
+        const string What = "memory and handles as before";
+        if (!cluster.Running.Any(node => node.Footprint() is { } now && _before.Any(before => before.Process == now.Process)))
+        {
+            ReportFigure(What, "no process that still runs has a baseline");
+            return;
+        }
+
         var (_, grown) = await WaitForBaselineAsync(cluster, 60).ConfigureAwait(false);
-        Promise("memory and handles as before", grown.Length == 0, grown.Length == 0 ? "so" : grown);
+        Promise(What, grown.Length == 0, grown.Length == 0 ? "so" : grown);
     }
 }

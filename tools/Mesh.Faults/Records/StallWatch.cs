@@ -9,8 +9,8 @@ internal sealed class StallWatch : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ShortestStall = TimeSpan.FromMilliseconds(50);
 
+    private readonly ManualResetEvent _over = new(false);
     private readonly Thread _thread;
-    private volatile bool _isOver;
 
     internal StallWatch(RecordFile file)
     {
@@ -20,16 +20,21 @@ internal sealed class StallWatch : IDisposable
 
     public void Dispose()
     {
-        _isOver = true;
+        _over.Set();
         _thread.Join();
+        _over.Dispose();
     }
 
     private void Watch(RecordFile file)
     {
-        while (!_isOver)
+        while (true)
         {
             var due = Monotonic.Now + Interval.Nanoseconds();
-            Thread.Sleep(Interval);
+            if (_over.WaitOne(Interval))
+            {
+                return;
+            }
+
             var woken = Monotonic.Now;
             if (Monotonic.Duration(woken - due) > ShortestStall)
             {

@@ -265,6 +265,11 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         });
         Promise(Invariants.Name, violations.IsEmpty, Invariants.Sum(violations));
         await CheckFootprintsAsync(cluster).ConfigureAwait(false);
+        if (history.StalledShare > 0.1)
+        {
+            ReportFigure("the machine", $"too busy: the load stood still for {history.StalledShare:P0} of its time. --short asks less");
+        }
+
         return violations;
     }
 

@@ -14,6 +14,9 @@ internal sealed record History(
 {
     private const char Comment = '#';
 
+    /// <summary>The share of its time for which the load was stalled, from 0 to 1.</summary>
+    internal double StalledShare => To > From ? (double)new Span(From, To).CoveredBy(Stalls) / (To - From) : 0;
+
     /// <summary>How long a request took, without the time for which the load itself was stalled.</summary>
     internal TimeSpan TookWithoutStalls(RequestRecord request) => Monotonic.Duration(
         request.Ended - request.Began - Stalls.Sum(stall => stall.Overlap(new(request.Began, request.Ended))));

@@ -124,6 +124,20 @@ public sealed class LeaseTests
     }
 
     [Fact]
+    public void AVoterThatRevokesItsGrantIsSilentFromThenOnAndNotSinceTheStart()
+    {
+        var (lease, paused) = (LeaseOf(3, 5001), TimeSpan.FromSeconds(6));
+        lease.Granted(1, At(100), At(100));
+        lease.Refused(1, paused, At(101));
+        lease.Refused(1, paused, At(102));
+        lease.Refused(2, paused, At(102)); // it has never granted
+
+        Assert.Equal([At(2), null], lease.SilentAt(At(103)).Select(voter => voter.For));
+        lease.Granted(1, At(103), At(103));
+        Assert.Equal([At(1), null], lease.SilentAt(At(108)).Select(voter => voter.For));
+    }
+
+    [Fact]
     public void ItsLossAndItsReturnAreToldOnceEach()
     {
         var lease = LeaseOf(3, 5001);

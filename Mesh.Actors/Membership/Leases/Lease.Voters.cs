@@ -6,6 +6,7 @@ namespace Mesh.Membership;
 /// </content>
 internal sealed partial class Lease
 {
+    private readonly Dictionary<int, TimeSpan> _revokedAt = []; // by a voter's index, when a refusal last ended its grant
     private SeriesOfVoter?[] _series = []; // by a voter's index, the series of its last grant
     private int _grantsVersion;
 
@@ -28,6 +29,11 @@ internal sealed partial class Lease
         lock (_gate)
         {
             EnsureCapacity(voter);
+            if (_granted[voter] != TimeSpan.MinValue)
+            {
+                _revokedAt[voter] = now;
+            }
+
             _granted[voter] = TimeSpan.MinValue;
             var newest = MajoritySentAt();
             var (end, reads) = (Later(now, EndOf(newest, _options.Duration)), Later(now, EndOf(newest, _options.ReadDuration)));
@@ -69,6 +75,11 @@ internal sealed partial class Lease
                 && IsMajority(others: 1);
         }
     }
+
+    /// <summary>When a voter's last grant ends or was revoked; <see cref="TimeSpan.MinValue"/> if it has given none.</summary>
+    private TimeSpan EndOfGrant(int voter) => LastGrantOf(voter) is var sentAt && sentAt != TimeSpan.MinValue
+        ? EndOf(sentAt, _options.Duration)
+        : _revokedAt.GetValueOrDefault(voter, TimeSpan.MinValue);
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 

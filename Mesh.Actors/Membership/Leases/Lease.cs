@@ -136,7 +136,7 @@ internal sealed partial class Lease
             [
                 .. _voters.Now.Indexes
                     .Where(voter => voter != _voters.Self)
-                    .Select(voter => (address: _voters.Now.Known[voter], End: EndOf(LastGrantOf(voter), _options.Duration)))
+                    .Select(voter => (address: _voters.Now.Known[voter], End: EndOfGrant(voter)))
                     .Where(voter => now >= voter.End)
                     .Select(voter => new SilentVoter(voter.address, voter.End == TimeSpan.MinValue ? null : now - voter.End)),
             ];

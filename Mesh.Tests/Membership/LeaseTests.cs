@@ -135,6 +135,8 @@ public sealed class LeaseTests
         Assert.Equal([At(2), null], lease.SilentAt(At(103)).Select(voter => voter.For));
         lease.Granted(1, At(103), At(103));
         Assert.Equal([At(1), null], lease.SilentAt(At(108)).Select(voter => voter.For));
+        lease.Refused(1, paused, At(200)); // that grant had ended long before
+        Assert.Equal([At(93), null], lease.SilentAt(At(200)).Select(voter => voter.For));
     }
 
     [Fact]

@@ -6,7 +6,7 @@ namespace Mesh.Membership;
 /// </content>
 internal sealed partial class Lease
 {
-    private readonly Dictionary<int, TimeSpan> _revokedAt = []; // by a voter's index, when a refusal last ended its grant
+    private readonly Dictionary<int, TimeSpan> _revokedAt = []; // by a voter's index, when the last grant ended that it has revoked
     private SeriesOfVoter?[] _series = []; // by a voter's index, the series of its last grant
     private int _grantsVersion;
 
@@ -31,7 +31,7 @@ internal sealed partial class Lease
             EnsureCapacity(voter);
             if (_granted[voter] != TimeSpan.MinValue)
             {
-                _revokedAt[voter] = now;
+                _revokedAt[voter] = Earlier(now, EndOfGrant(voter));
             }
 
             _granted[voter] = TimeSpan.MinValue;
@@ -80,6 +80,8 @@ internal sealed partial class Lease
     private TimeSpan EndOfGrant(int voter) => LastGrantOf(voter) is var sentAt && sentAt != TimeSpan.MinValue
         ? EndOf(sentAt, _options.Duration)
         : _revokedAt.GetValueOrDefault(voter, TimeSpan.MinValue);
+
+    private static TimeSpan Earlier(TimeSpan one, TimeSpan other) => one < other ? one : other;
 
     private static TimeSpan Later(TimeSpan one, TimeSpan other) => one > other ? one : other;
 

@@ -39,16 +39,16 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
             Chain = request.Chain,
         };
         var onCallersThread = request.IsOnCallersThread;
-        var hadNoLease = request is PendingRequest { Retry.LastReason: Reason.NoLease };
+        var refusal = MayBeRefusedHere(request, incoming) ? services.RefusalWithoutLease(incoming) : null;
         Interlocked.Increment(ref _inFlight);
         request.PublishInFlight();
         if (onCallersThread)
         {
             services.Accept(incoming);
         }
-        else if (hadNoLease && services.RefusalWithoutLease(incoming) is { } refusal)
+        else if (refusal is { } answer)
         {
-            incoming.Answer(refusal); // in the pool's queue it would count as one that may have run, if its deadline passed there
+            incoming.Answer(answer); // in the pool's queue it would count as one that may have run, if its deadline passed there
         }
         else
         {
@@ -63,6 +63,10 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
     public void AttemptEnded() => Interlocked.Decrement(ref _inFlight);
 
     public void Cancel(ulong id) => services.Cancel(sink, id);
+
+    /// <summary>Whether it was last refused for a missing lease, and no answer can be remembered under its id.</summary>
+    private static bool MayBeRefusedHere(InFlightRequest request, in IncomingRequest incoming) =>
+        request is PendingRequest { Retry.LastReason: Reason.NoLease, MayHaveRun: false } && incoming.CallersId is null;
 
     private sealed class Acceptance(ServiceHosts services, IncomingRequest request) : IThreadPoolWorkItem
     {

@@ -42,10 +42,12 @@ public sealed class FormatTests
             foreach (var process in (int[])[1, 2])
             {
                 using var file = new RecordFile(path);
+                file.AddStall(new(process, 9));
                 file.Add(Run with { Process = process });
             }
 
             Assert.Equal([Run with { Process = 1 }, Run with { Process = 2 }], RecordFile.Read([path, path + ".missing"]));
+            Assert.Equal([new(1, 9), new(2, 9)], RecordFile.ReadStalls(path));
         }
         finally
         {

@@ -52,15 +52,18 @@ public sealed class InvariantsTests
             new HandMadeRun().Request(1, ended: ended).Ran(1).Stalled(500, 500 + stalled).Broken());
 
     [Theory]
-    [InlineData(1, 700, true)]
-    [InlineData(1, 550, true)]
-    [InlineData(1, 549, false)] // time in which both stood still counts once
-    [InlineData(1, 1_351, false)] // more than half of it after the outcome
-    [InlineData(2, 700, false)]
+    [InlineData(1, 0, true)] // before it read the request
+    [InlineData(1, 500, false)] // while the request waited anyway
+    [InlineData(1, 950, true)]
+    [InlineData(1, 949, false)] // too little of it after the deadline
+    [InlineData(1, 1_150, true)]
+    [InlineData(1, 1_149, false)] // time in which both stood still counts once
+    [InlineData(1, 1_351, false)] // too little of it before the outcome
+    [InlineData(2, 1_000, false)]
     public void AnOutcomeMayBeAsLateAsItsOwnGatewayStoodStill(int gateway, int from, bool isInTime) =>
         Assert.Equal(
             isInTime ? [] : [OneOutcome.Name],
-            new HandMadeRun().Request(1, ended: 1_400).Ran(1).Stalled(500, 600).GatewayStalled(gateway, from, from + 100).Broken());
+            new HandMadeRun().Request(1, ended: 1_400).Ran(1).Stalled(1_100, 1_200).GatewayStalled(gateway, from, from + 100).Broken());
 
     [Theory]
     [InlineData(OutcomeNames.Replied, 0)]

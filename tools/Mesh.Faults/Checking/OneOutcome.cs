@@ -48,7 +48,7 @@ internal static class OneOutcome
                 return null; // no gateway was there to report an outcome
             case OutcomeNames.Replied or OutcomeNames.Refused or OutcomeNames.HandlerFailed
                 or OutcomeNames.Rejected or OutcomeNames.Unreachable or OutcomeNames.Unknown:
-                var took = request.Took - StalledFor(evidence, request.Gateway, underWay);
+                var took = request.Took - StalledFor(evidence, request);
                 return took.TotalMilliseconds <= request.Deadline + Grace.TotalMilliseconds
                     ? null
                     : new(Name, $"{request.Number} took {took.TotalMilliseconds:0} of {request.Deadline} ms");
@@ -57,7 +57,17 @@ internal static class OneOutcome
         }
     }
 
-    /// <summary>How long the load, the gateway or both stood still.</summary>
-    private static TimeSpan StalledFor(Evidence evidence, string gateway, Span underWay) => Monotonic.Duration(underWay.CoveredBy(
-        evidence.History.Stalls.Concat(evidence.StalledGateways.Where(stall => stall.Gateway == gateway).Select(stall => stall.Span))));
+    /// <summary>
+    /// How long the load stood still, or the gateway when that could delay the outcome: before it had read the request, or from the
+    /// deadline on.
+    /// </summary>
+    private static TimeSpan StalledFor(Evidence evidence, RequestRecord request)
+    {
+        var read = request.Began + Grace.Nanoseconds();
+        var deadline = request.Began + TimeSpan.FromMilliseconds(request.Deadline).Nanoseconds();
+        var ofGateway = evidence.StalledGateways
+            .Where(stall => stall.Gateway == request.Gateway)
+            .Select(stall => stall.Span.From < read ? stall.Span : stall.Span with { From = Math.Max(stall.Span.From, deadline) });
+        return Monotonic.Duration(new Span(request.Began, request.Ended).CoveredBy(evidence.History.Stalls.Concat(ofGateway)));
+    }
 }

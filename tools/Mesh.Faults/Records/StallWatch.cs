@@ -1,8 +1,8 @@
 namespace Mesh.Faults.Records;
 
 /// <summary>
-/// Records when this process stood still. It has a thread of its own, so that a late timer or a blocked thread pool, which would be the
-/// node's fault, is no stall.
+/// Records when this process stood still. What would be the node's own fault is no stall: a late timer or a blocked thread pool don't
+/// hold up this thread, and garbage collections are subtracted.
 /// </summary>
 internal sealed class StallWatch : IDisposable
 {
@@ -29,13 +29,14 @@ internal sealed class StallWatch : IDisposable
     {
         while (true)
         {
-            var due = Monotonic.Now + Interval.Nanoseconds();
+            var (began, collecting) = (Monotonic.Now, GC.GetTotalPauseDuration());
             if (_over.WaitOne(Interval))
             {
                 return;
             }
 
             var woken = Monotonic.Now;
+            var due = began + (Interval + GC.GetTotalPauseDuration() - collecting).Nanoseconds();
             if (Monotonic.Duration(woken - due) > ShortestStall)
             {
                 file.AddStall(new(due, woken));

@@ -7,11 +7,13 @@ internal static class OtherBuild
 {
     /// <summary>
     /// Compiled ahead of time, as <c>.ci/faults</c> does with the present version. Build servers would go on taking a part of a processor, and
-    /// analyzers know generated code only by its place in the project.
+    /// analyzers know generated code only by its place in the project. Where <c>CI</c> is set, a locked restore would refuse a publish for
+    /// one runtime, because the lock files are for all of them.
     /// </summary>
     private const string Options =
         "--configuration Release --use-current-runtime --self-contained false --verbosity quiet --disable-build-servers "
-        + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false";
+        + "-p:PublishReadyToRun=true -p:RunAnalyzers=false -p:GenerateDocumentationFile=false -p:NuGetAudit=false "
+        + "-p:RestoreLockedMode=false -p:ContinuousIntegrationBuild=false";
 
     private const string PublishCommit = $$"""
         rm -rf "$1.source" "$1.part" && mkdir -p "$1.source"

@@ -34,7 +34,7 @@ public sealed class InstanceProberTests : IDisposable
     [Fact]
     public async Task TheConnectTimeoutIsNamedWhenItIsOverFirst()
     {
-        var result = await ProbeAsync("https", connectTimeout: "50ms").WaitAsync(Patience); // the handshake is part of connecting
+        var result = await ProbeAsync("https", connectTimeout: "50ms").WaitAsync(Patience); // ConnectTimeout includes the TLS handshake
 
         Assert.Equal(ProbeOutcome.TimedOut, result.End);
         Assert.Contains("connect timeout", result.Found, StringComparison.Ordinal);

@@ -41,8 +41,8 @@ internal static class RetryPolicy
 
     /// <summary>Whether a request whose wait is over is sent again.</summary>
     /// <remarks>
-    /// Not in the last moment, if nodes have only refused it: the attempt would be under way at the deadline, and the caller would be
-    /// told that it may have run instead of why it did not.
+    /// Not in the last moment, if nodes have only refused it: the attempt would be in flight at the deadline, and the request would
+    /// end as <see cref="Outcome.Unknown"/> instead of <see cref="Outcome.Unreachable"/>.
     /// </remarks>
     /// <param name="timeLeft">Until its deadline.</param>
     /// <param name="wasOnlyRefused">Whether an answer made it wait, and no attempt may have run.</param>

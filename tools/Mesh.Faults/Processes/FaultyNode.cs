@@ -95,6 +95,13 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
         }
     }
 
+    /// <summary>Whether it says that it is starved, or is too slow to say anything.</summary>
+    internal async Task<bool> IsStarvedAsync() =>
+        await GetJsonAsync("/v1/members").ConfigureAwait(false) is not { } answer
+        || answer.GetProperty("members").EnumerateArray().Any(member =>
+            member.GetProperty("name").ValueEquals(Name)
+            && member.TryGetProperty("doubt", out var doubt) && doubt.ValueKind == JsonValueKind.Number && doubt.GetInt32() > 1);
+
     /// <summary>
     /// Sends a few requests through its gateway, one after the other, and returns the longest time, whatever the answers are.
     /// </summary>

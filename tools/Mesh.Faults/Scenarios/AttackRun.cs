@@ -68,7 +68,7 @@ internal sealed class AttackRun(ScenarioContext context, Cluster cluster, Cluste
             context.ReportFigure($"{target.Name}: the node held at most", most);
             var rate = (LogLines().Count() - linesBefore) / seconds;
             context.Promise($"{target.Name}: lines in all logs ≤ {LinesPerSecond} a second", rate <= LinesPerSecond, $"{rate:0.0}");
-            var (took, grown) = await context.WaitForBaselineAsync(cluster, BackWithin);
+            var (took, grown) = await context.Baseline.WaitForReturnAsync(cluster, BackWithin, context.Patience);
             context.Promise(
                 $"{target.Name}: memory and handles as before ≤ {BackWithin} s",
                 grown.Length == 0,

@@ -19,7 +19,7 @@ internal static class CrashScenarios
     {
         var cluster = await context.StartAsync(3);
         var pages = context.WatchDashboards(cluster[1], cluster[2]);
-        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 500), "echo");
+        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 250), "echo");
         await context.RecordBaselineAsync(cluster);
 
         var killed = await context.KillAsync(cluster[3]);
@@ -40,7 +40,7 @@ internal static class CrashScenarios
     private static async Task CountersAsync(ScenarioContext context)
     {
         var cluster = await context.StartAsync(3);
-        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 500), "counter", load => load with { IdempotentPercent = 50 });
+        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 250), "counter", load => load with { IdempotentPercent = 50 });
         await context.RecordBaselineAsync(cluster);
 
         var killed = await context.KillAsync(cluster[3]);

@@ -26,7 +26,7 @@ internal static class LeaveScenarios
     {
         var shut = Path.Combine(context.Folder, "shut");
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup with { Variables = setup.Variables.SetItem(Store.Variable, shut) });
-        var load = context.Load(cluster.Nodes, context.FullOrShort(2_000, 400), "echo,effect,counter", load => load with
+        var load = context.Load(cluster.Nodes, context.FullOrShort(2_000, 250), "echo,effect,counter", load => load with
         {
             IdempotentPercent = 50,
             Deadline = TimeSpan.FromSeconds(5),
@@ -81,7 +81,7 @@ internal static class LeaveScenarios
     private static async Task RestartAllAsync(ScenarioContext context, string services, Func<LoadOptions, LoadOptions> with)
     {
         var cluster = await context.StartAsync(3);
-        var load = context.Load(cluster.Nodes, context.FullOrShort(2_000, 400), services, with);
+        var load = context.Load(cluster.Nodes, context.FullOrShort(2_000, 250), services, with);
         await context.RecordBaselineAsync(cluster);
 
         var began = Monotonic.Now;

@@ -20,7 +20,7 @@ internal static class PauseScenarios
         var cluster = await context.StartAsync(3);
         var pages = context.WatchDashboards(cluster[1], cluster[2]);
         var ring = await cluster[1].RingAsync();
-        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 500), "echo");
+        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 250), "echo");
         await context.RecordBaselineAsync(cluster);
 
         var frozen = await context.FreezeAsync(cluster[3], seconds);
@@ -54,7 +54,7 @@ internal static class PauseScenarios
     private static async Task CountersAsync(ScenarioContext context)
     {
         var cluster = await context.StartAsync(3);
-        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 500), "counter", load => load with { IdempotentPercent = 50 });
+        var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 250), "counter", load => load with { IdempotentPercent = 50 });
         await context.RecordBaselineAsync(cluster);
 
         context.AllowExit(cluster[3]);

@@ -32,12 +32,14 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     private readonly ConcurrentQueue<(string Node, Span Span)> _freezes = [];
     private readonly ConcurrentQueue<(string Gateway, Span Span)> _frozenGateways = [];
     private readonly ConcurrentQueue<string> _killedGateways = [];
-    private ImmutableArray<Footprint> _before = [];
     private int _loads;
 
     internal ImmutableArray<Expectation> Promises => [.. _promises];
 
     internal bool IsShort => isShort;
+
+    /// <summary>The nodes as they were before the fault.</summary>
+    internal Baseline Baseline { get; private set; } = Baseline.None;
 
     internal HttpClient Http => _http;
 
@@ -136,39 +138,13 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <summary>Waits for a while without doing anything.</summary>
     internal Task DelayAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), _patience.Token);
 
-    /// <summary>
-    /// Waits before the fault, and records the baseline: the most that the nodes use in this time, between garbage collections.
-    /// </summary>
+    /// <summary>Waits before the fault until the nodes are calm, and records what they use.</summary>
     internal async Task RecordBaselineAsync(Cluster cluster)
     {
-        _before = [];
-        for (var second = 0; second < FullOrShort(10, 4); second++)
+        Baseline = await Baseline.RecordAsync(cluster, FullOrShort(10, 4), Patience).ConfigureAwait(false);
+        if (!Baseline.IsCalm)
         {
-            await DelayAsync(1).ConfigureAwait(false);
-            _before = [.. cluster.Running.Select(node => node.Footprint()).OfType<Footprint>().Select(now =>
-                _before.FirstOrDefault(before => before.Process == now.Process)?.Crest(now) ?? now)];
-        }
-    }
-
-    /// <summary>Waits until memory, handles and threads are back at the baseline.</summary>
-    /// <returns>How long it took, and what was still above the baseline when the time was up, or nothing.</returns>
-    internal async Task<(TimeSpan Took, string Grown)> WaitForBaselineAsync(Cluster cluster, double seconds)
-    {
-        var began = Monotonic.Now;
-        while (true)
-        {
-            var now = cluster.Running.Select(node => node.Footprint()).OfType<Footprint>();
-            var grown = now.Join(_before, one => one.Process, one => one.Process, (after, before) => (after, before))
-                .Where(pair => !pair.after.IsBackTo(pair.before))
-                .Select(pair => $"{pair.before} became {pair.after}")
-                .ToArray();
-            var took = Monotonic.Duration(Monotonic.Now - began);
-            if (grown.Length == 0 || took.TotalSeconds > seconds)
-            {
-                return (took, string.Join("; ", grown));
-            }
-
-            await DelayAsync(1).ConfigureAwait(false);
+            ReportFigure("before the fault", $"a node was still starved after {Baseline.CalmWithin} s more: the machine is too busy");
         }
     }
 
@@ -267,7 +243,7 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         await CheckFootprintsAsync(cluster).ConfigureAwait(false);
         if (history.StalledShare > 0.1)
         {
-            ReportFigure("the machine", $"too busy: the load stood still for {history.StalledShare:P0} of its time. --short asks less");
+            ReportFigure("the machine", $"too busy: the load stood still for {history.StalledShare:P0} of its time{(isShort ? "" : ". --short asks less")}");
         }
 
         return violations;
@@ -305,13 +281,13 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     private async Task CheckFootprintsAsync(Cluster cluster)
     {
         const string What = "memory and handles as before";
-        if (!cluster.Running.Any(node => node.Footprint() is { } now && _before.Any(before => before.Process == now.Process)))
+        if (!Baseline.CanCompare(cluster))
         {
             ReportFigure(What, "no process that still runs has a baseline");
             return;
         }
 
-        var (_, grown) = await WaitForBaselineAsync(cluster, 60).ConfigureAwait(false);
+        var (_, grown) = await Baseline.WaitForReturnAsync(cluster, 60, Patience).ConfigureAwait(false);
         Promise(What, grown.Length == 0, grown.Length == 0 ? "so" : grown);
     }
 }

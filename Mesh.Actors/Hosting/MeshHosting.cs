@@ -280,13 +280,20 @@ public static class MeshHosting
         }
     }
 
-    /// <summary>Drains the node before Akka begins to leave the cluster, whatever caused the shutdown.</summary>
+    /// <summary>
+    /// Drains the node before Akka begins to leave the cluster, whatever caused the shutdown. One that can't drain answers the requests that
+    /// wait for an owner: they would hold up its gateway, and then lose their connections without an outcome.
+    /// </summary>
     private static void DrainBeforeLeaving(CoordinatedShutdown shutdown, MeshRuntime runtime) => shutdown.AddTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind,
         "mesh-drain",
         async () =>
         {
-            if (runtime.Node.Safeguards.Drain && DrainPlan.AppliesTo(shutdown.ShutdownReason))
+            if (!DrainPlan.AppliesTo(shutdown.ShutdownReason))
+            {
+                runtime.Router.GiveUpWaiting();
+            }
+            else if (runtime.Node.Safeguards.Drain)
             {
                 await runtime.Managed.Drain.RunAsync(DrainPlan.InWords(shutdown.ShutdownReason)).ConfigureAwait(false);
             }

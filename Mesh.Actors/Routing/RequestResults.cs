@@ -88,6 +88,11 @@ internal static class RequestResults
 
     public static RequestResult Stopped(PendingRequest request) => Cancelled(request, "this node stopped");
 
+    /// <summary>The request waited on this node, which is out of its cluster for good.</summary>
+    public static RequestResult Removed(PendingRequest request) => request.MayHaveRun
+        ? Failed(request) ?? Stopped(request)
+        : Unreachable(request, Reason.NoCandidate, "this node is in no cluster any more, and stops: ask another one.");
+
     public static RequestResult NoNodeLeft(PendingRequest request) => Failed(request) ?? Of(request) with
     {
         Outcome = request.MayHaveRun ? Outcome.Unknown

@@ -201,6 +201,9 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     /// <inheritdoc cref="RequestSweeps.EndOverdue"/>
     public void EndOverdue() => _sweeps.EndOverdue();
 
+    /// <inheritdoc cref="RequestSweeps.GiveUpWaiting"/>
+    public void GiveUpWaiting() => _sweeps.GiveUpWaiting();
+
     /// <summary>Stops sending, and ends all requests in flight.</summary>
     public void Stop()
     {

@@ -14,6 +14,7 @@ internal sealed class RequestSweeps(
     RequestTable requests, WaitingRequests waiting, Dispatcher dispatcher, Delivery delivery, TimeProvider clock)
 {
     private int _scanning; // 1 while a thread scans for overdue requests
+    private volatile bool _isWaitingInVain;
 
     /// <summary>
     /// Handles the requests that were in flight on a lost connection. A request that was certainly not sent, or that may run twice, goes
@@ -69,6 +70,11 @@ internal sealed class RequestSweeps(
         Volatile.Write(ref _scanning, 0);
     }
 
+    /// <summary>
+    /// From now on each scan ends the requests that wait here: this node is out of its cluster for good, and learns of no other owner.
+    /// </summary>
+    public void GiveUpWaiting() => _isWaitingInVain = true;
+
     /// <summary>Ends all of them, because this node stops.</summary>
     public void EndAll() =>
         requests.ForEachInFlight(this, static (request, generation, _) =>
@@ -118,6 +124,14 @@ internal sealed class RequestSweeps(
             if (request.TryClaim(generation))
             {
                 EndCancelled(request);
+            }
+        }
+        else if (IsWaiting(request) && _isWaitingInVain)
+        {
+            if (request.TryClaim(generation))
+            {
+                Abandon(request, "cancelled", LoadOutcome.Withdrawn);
+                request.Complete(RequestResults.Removed(request));
             }
         }
         else if (IsWaiting(request) && request.Retry is { } retryState && retryState.NotBefore <= now)

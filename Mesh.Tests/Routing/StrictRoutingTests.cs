@@ -171,6 +171,27 @@ public sealed class StrictRoutingTests
     }
 
     [Fact]
+    public async Task ARemovedNodeLetsNothingWaitAndStillTakesAnswers()
+    {
+        var ran = _rig.Send(idempotent: true);
+        Owner.IsSuspect = true;
+        _rig.Router.OnConnectionLost(Owner, RoutingRig.Taken, "reset");
+        var before = _rig.Send();
+        _rig.Router.GiveUpWaiting();
+        var after = _rig.Send();
+        Owner.IsSuspect = false;
+        var underWay = _rig.Send();
+        _rig.Pass(5);
+        Assert.Equal(0, _rig.Router.Waiting);
+        _rig.Reply(Owner, AttemptReply.Replied(default));
+
+        Assert.Equal((Outcome.Unknown, Reason.Cancelled, 1), EndOf(await ran));
+        Assert.Equal((Outcome.Unreachable, Reason.NoCandidate, 0), EndOf(await before));
+        Assert.Equal((Outcome.Unreachable, Reason.NoCandidate, 0), EndOf(await after));
+        Assert.Equal(Outcome.Replied, (await underWay).Outcome);
+    }
+
+    [Fact]
     public void OwnIdsDifferAndCannotBeACallers()
     {
         _ = _rig.Send(idempotent: true);

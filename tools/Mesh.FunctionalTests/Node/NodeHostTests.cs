@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
+using Mesh.FunctionalTests.Processes;
 using Mesh.Node.Startup;
 using Mesh.Tests.Support;
 
@@ -105,6 +106,32 @@ public sealed class NodeHostTests
         {
             StuckActor.Release.Set();
         }
+    }
+
+    [Fact]
+    public async Task ARemovedNodeTellsTheCallersWhoWaitForAnOwnerThatNothingRan()
+    {
+        await using var host = await StartAsync(Ports.Deployment(out var gatewayPort));
+        var cluster = await UpAsync(host);
+        var seed = NodePorts.Free() with { Control = cluster.SelfAddress.Port!.Value };
+        await using var owner = NodeProcess.StartWithServices("owner", NodePorts.Free(), [seed]);
+        await Eventually.Async(() => Task.FromResult(IsOwnerSuspect() == false), () => $"it never joined: {owner.Output}", Patience);
+        await owner.KillAsync();
+        await Eventually.Async(() => Task.FromResult(IsOwnerSuspect() == true), () => "its end was not noticed", Patience);
+        using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{gatewayPort}/") };
+        using var payload = new StringContent("hello");
+        var call = http.PostAsync(new Uri("v1/services/counter/a-key", UriKind.Relative), payload);
+        await Eventually.Async(() => Task.FromResult(host.Runtime.Router.Waiting == 1 || call.IsCompleted), () => "no request waits", Patience);
+        Assert.False(call.IsCompleted, call.IsCompleted ? await (await call).Content.ReadAsStringAsync() : "");
+
+        cluster.Down(cluster.SelfAddress);
+
+        using var answer = await call.WaitAsync(Patience);
+        Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
+        Mentions.All(await answer.Content.ReadAsStringAsync(), "no cluster any more", "\"outcome\":\"unreachable\"");
+        await host.Ended.WaitAsync(Patience);
+
+        bool? IsOwnerSuspect() => host.Runtime.Router.Routes.Services.GetValueOrDefault("counter")?.Peers.FirstOrDefault()?.IsSuspect;
     }
 
     private static async Task<NodeHost> StartAsync(string? hocon = null)

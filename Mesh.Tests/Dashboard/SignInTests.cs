@@ -1,7 +1,9 @@
 using System.Net;
 using Mesh.Administration;
+using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.Tests.Dashboard;
 
@@ -26,6 +28,24 @@ public sealed class SignInTests
         Assert.Contains("All 3 nodes are well.", html, StringComparison.Ordinal);
         Assert.Contains("<span class=\"who\">reader</span>", html, StringComparison.Ordinal);
         Assert.DoesNotContain("action=\"drain\"", html, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ACookieFromBeforeARestartIsReplacedAndIsNoError()
+    {
+        using var log = new LogBuffer(1_000, TimeProvider.System);
+        await using var before = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        await using var after = await DashboardGateway.StartAsync(DashboardGateway.Tokens, services => services.AddSingleton<ILoggerProvider>(log));
+        using var first = await before.Browser.GetAsync("/sign-in");
+        var old = first.Headers.GetValues("Set-Cookie").Single().Split(';')[0];
+        using var again = new HttpRequestMessage(HttpMethod.Get, "/sign-in") { Headers = { { "Cookie", old } } };
+
+        using var second = await after.Browser.SendAsync(again);
+
+        var renewed = second.Headers.GetValues("Set-Cookie").Single();
+        Assert.Equal(old.Split('=')[0], renewed.Split('=')[0]);
+        Assert.DoesNotContain(old, renewed, StringComparison.Ordinal);
+        Assert.DoesNotContain(log.Last(1_000, LogFilter.None), line => line.Level >= LogLevel.Warning);
     }
 
     [Fact]

@@ -35,7 +35,7 @@ internal sealed partial class DashboardGateway : IAsyncDisposable
 
     public HttpClient Browser { get; private init; } = null!;
 
-    public static async Task<DashboardGateway> StartAsync(string hocon = "")
+    public static async Task<DashboardGateway> StartAsync(string hocon = "", Action<IServiceCollection>? configure = null)
     {
         var (source, asked) = (new SampleSnapshotSource(SampleSnapshots.Of(3)), new RecordingQueryClient());
         var host = await GatewayHost.StartAsync(hocon: hocon, configure: services =>
@@ -43,6 +43,7 @@ internal sealed partial class DashboardGateway : IAsyncDisposable
             services.AddSingleton<IClusterSnapshotSource>(source);
             services.AddSingleton<IMeshState>(new SampleState(() => source.Latest));
             services.AddSingleton<INodeQueryClient>(asked);
+            configure?.Invoke(services);
         });
         var browser = new HttpClient(new SocketsHttpHandler { AllowAutoRedirect = false, CookieContainer = new CookieContainer() })
         {

@@ -46,7 +46,7 @@ internal static class DashboardApp
     // Registered as instances, because the application disposes what a factory creates.
     private static void ShareServices(IServiceCollection services, IServiceProvider node)
     {
-        services.AddSingleton(node.GetRequiredService<ILoggerFactory>());
+        services.AddSingleton<ILoggerFactory>(new DashboardLoggers(node.GetRequiredService<ILoggerFactory>()));
         services.AddSingleton(node.GetRequiredService<TimeProvider>());
         services.AddSingleton(node.GetRequiredService<IMeshState>());
         services.AddSingleton(node.GetService<IClusterSnapshotSource>() ?? new NoSnapshots());

@@ -47,6 +47,20 @@ public sealed class NodeLogTests
     }
 
     [Fact]
+    public void ANodeThatIsAbsentIsNoWarningWhileAllStart()
+    {
+        const string Tried = "Tried to associate with unreachable remote address [b]";
+        const string Absent = $"{Tried}\n ---> System.Net.Sockets.SocketException (111): Connection refused";
+        var clock = new FakeTimeProvider();
+        var lines = new LogLineFactory(clock);
+
+        Assert.Null(lines.Of(LogLevel.Warning, AkkaCategory, Absent, null));
+        Assert.NotNull(lines.Of(LogLevel.Warning, AkkaCategory, $"{Tried}: its certificate has ended", null));
+        clock.Advance(TimeSpan.FromSeconds(15));
+        Assert.Equal(Tried, lines.Of(LogLevel.Warning, AkkaCategory, Absent, null)?.Message);
+    }
+
+    [Fact]
     public void AWarningOfAkkasHasNoStack() => Assert.Equal(
         "No connection to b: Connection refused",
         new LogLineFactory(TimeProvider.System).Of(LogLevel.Warning, AkkaCategory, "No connection to b: Connection refused\n ---> System.Net", null)?.Message);

@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Text.RegularExpressions;
 using Microsoft.Extensions.Logging;
 
@@ -6,7 +7,8 @@ namespace Mesh.Telemetry;
 /// <summary>Creates log lines from events. Suppresses events without information, and redacts secrets. Thread-safe.</summary>
 /// <remarks>
 /// Akka's remoting warns at each attempt that a node can't be reached, and tries absent seeds for as long as they are absent. So
-/// the same warning from Akka is logged once a minute.
+/// the same warning from Akka is logged once a minute, and none about absent nodes while this one is new: nodes that are started together
+/// don't listen at the same moment, and Mesh's own event says who is missing.
 /// </remarks>
 internal sealed partial class LogLineFactory(TimeProvider clock)
 {
@@ -17,7 +19,9 @@ internal sealed partial class LogLineFactory(TimeProvider clock)
     private const int MaxAkkaWarnings = 100;
 
     private static readonly TimeSpan AkkaPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan OthersStartWithin = TimeSpan.FromSeconds(15);
 
+    private readonly long _began = clock.GetTimestamp();
     private readonly RepeatFilter _akkaRepeats = new(clock, AkkaPause, MaxAkkaWarnings);
 
     /// <summary>Returns the line of an event; null if the event is suppressed.</summary>
@@ -29,6 +33,11 @@ internal sealed partial class LogLineFactory(TimeProvider clock)
             return new(clock.GetUtcNow(), level, category, message, exception is null ? null : Redaction.Of(exception.ToString()));
         }
 
+        if (level == LogLevel.Warning && IsAbsentNode(message) && clock.GetElapsedTime(_began) < OthersStartWithin)
+        {
+            return null;
+        }
+
         var text = AkkaPrefix().Replace(message, string.Empty);
         text = level == LogLevel.Warning ? FirstLine(text) : text;
         var omitted = 0;
@@ -36,6 +45,11 @@ internal sealed partial class LogLineFactory(TimeProvider clock)
             ? null
             : new(clock.GetUtcNow(), level, Akka, SuppressedEvents.Text(text, omitted), null);
     }
+
+    /// <summary>Akka has the exception only in its text. Other causes, such as a certificate, don't pass by themselves.</summary>
+    private static bool IsAbsentNode(string message) =>
+        message.Contains("Tried to associate with unreachable", StringComparison.Ordinal)
+        && message.Contains(nameof(SocketException), StringComparison.Ordinal);
 
     /// <summary>Akka's warnings contain stack traces of failures that are no bugs, such as an absent peer.</summary>
     private static string FirstLine(string text) => text.AsSpan().IndexOfAny('\r', '\n') is var end and > 0 ? text[..end] : text;

@@ -25,8 +25,11 @@ internal static class NodeQueryKinds
     /// <summary>Returns the busiest keys of the node's services.</summary>
     public static NodeQueryKind<BusiestKeysQuery, BusiestKeysAnswer> Busiest { get; } = new("busiest-1", DefaultTimeout);
 
-    /// <summary>Returns the methods of a typed service. A user waits for them while typing.</summary>
-    public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", TimeSpan.FromMilliseconds(500));
+    /// <summary>Returns the methods of a typed service.</summary>
+    public static NodeQueryKind<MethodsQuery, MethodsAnswer> Methods { get; } = new("methods-1", DefaultTimeout);
+
+    /// <summary>The same, for a user who waits for them while typing.</summary>
+    public static NodeQueryKind<MethodsQuery, MethodsAnswer> MethodsToComplete { get; } = Methods with { Timeout = TimeSpan.FromMilliseconds(500) };
 
     /// <summary>Returns the certificates that the node uses.</summary>
     public static NodeQueryKind<Nothing, CertificatesAnswer> Certificates { get; } = new("certificates-1", DefaultTimeout);

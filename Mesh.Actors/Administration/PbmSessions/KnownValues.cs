@@ -39,7 +39,8 @@ internal static class KnownValues
             return [];
         }
 
-        var answer = await services.GetRequiredService<INodeQueryClient>().AskAsync(node, NodeQueryKinds.Methods, new(service), cancellation);
+        var answer = await services.GetRequiredService<INodeQueryClient>()
+            .AskAsync(node, NodeQueryKinds.MethodsToComplete, new(service), cancellation);
         return answer.Value?.Methods.Select(method => method.Names[0]) ?? [];
     }
 

@@ -67,7 +67,7 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
 
     [Theory]
     [InlineData(false, "another version")]
-    [InlineData(true, "no answer within 0.5 s")]
+    [InlineData(true, "no answer within 2 s")]
     public async Task APartOfAStreamIsNotTakenForAllOfIt(bool isSilent, string why)
     {
         if (isSilent)

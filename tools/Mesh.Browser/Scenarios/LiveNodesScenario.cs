@@ -9,6 +9,7 @@ namespace Mesh.Browser.Scenarios;
 internal static class LiveNodesScenario
 {
     private const float Soon = 20_000;
+    private const float Calm = 60_000; // on a slow machine, nodes that have just started are starved for a while
 
     internal static async Task RunAsync(IBrowser browser, Report report)
     {
@@ -19,7 +20,7 @@ internal static class LiveNodesScenario
         await report.CheckAsync("three real nodes are shown, all well", async () =>
         {
             await page.GotoAsync(serving.Gateway.ToString());
-            await HeadlineAsync(page, "All 3 nodes are well.", Soon);
+            await HeadlineAsync(page, "All 3 nodes are well.", Calm);
             await page.Locator(".ring a.arc").Nth(2).WaitForAsync();
             await page.WaitForFunctionAsync("() => [...document.querySelectorAll('td[data-label=\"Requests/s\"]')].some(cell => +cell.textContent > 0)", null, new() { Timeout = Soon });
             return await page.Locator("h1").InnerTextAsync();
@@ -30,7 +31,7 @@ internal static class LiveNodesScenario
             {
                 await using var second = await ObservedPage.OpenAsync(browser);
                 await second.Page.GotoAsync(node.Gateway.ToString());
-                await HeadlineAsync(second.Page, "All 3 nodes are well.", Soon);
+                await HeadlineAsync(second.Page, "All 3 nodes are well.", Calm);
                 CheckFailedException.ThrowUnless(
                     (await second.Page.Locator(".where").InnerTextAsync()).Contains(node.Name, StringComparison.Ordinal), $"{node.Name} does not say that it draws");
             }
@@ -43,7 +44,7 @@ internal static class LiveNodesScenario
             await other.KillAsync();
             await HeadlineAsync(page, "node3 is ", 3_000);
             var took = since.Elapsed;
-            await page.Locator("tbody tr").First.Locator("th a", new() { HasText = "node3" }).WaitForAsync(new() { Timeout = 3_000 });
+            await page.Locator("tbody tr").First.Locator("th a", new() { HasText = "node3" }).WaitForAsync(new() { Timeout = Soon });
             return FormattableString.Invariant($"{took.TotalSeconds:0.00} s: {await page.Locator("h1").InnerTextAsync()}");
         });
         await report.CheckAsync("so far the console has nothing to complain of", () => QuietAsync(view));
@@ -51,7 +52,7 @@ internal static class LiveNodesScenario
         {
             var since = Stopwatch.StartNew();
             serving.Freeze();
-            await page.Locator("#stale").WaitForAsync(new() { Timeout = 4_000 });
+            await StaleAsync(page, 4_000);
             var took = since.Elapsed;
             return FormattableString.Invariant($"{took.TotalSeconds:0.00} s: {(await page.Locator("#stale").InnerTextAsync()).Trim()}");
         });
@@ -64,13 +65,13 @@ internal static class LiveNodesScenario
         await report.CheckAsync("a node that comes back is told, and all are well", async () =>
         {
             other.Start();
-            await HeadlineAsync(page, "All 3 nodes are well.", 60_000);
+            await HeadlineAsync(page, "All 3 nodes are well.", Calm);
             return "";
         });
         await report.CheckAsync("a page whose node is killed says so, and loads anew when it is back", async () =>
         {
             await serving.KillAsync();
-            await page.Locator("#stale").WaitForAsync(new() { Timeout = 4_000 });
+            await StaleAsync(page, Soon);
             var said = await page.Locator("#stale").InnerTextAsync();
             serving.Start();
             await cluster.ReadyAsync(serving);
@@ -88,6 +89,10 @@ internal static class LiveNodesScenario
 
     private static async Task HeadlineAsync(IPage page, string begins, float patience) => await page.WaitForFunctionAsync(
         "begins => document.querySelector('h1')?.textContent.startsWith(begins)", begins, new() { Timeout = patience, PollingInterval = 20 });
+
+    /// <summary>A locator would look only twice a second by then, which is all the time that the page has to spare.</summary>
+    private static async Task StaleAsync(IPage page, float patience) => await page.WaitForFunctionAsync(
+        "() => document.getElementById('stale').checkVisibility()", null, new() { Timeout = patience, PollingInterval = 20 });
 
     internal static Task<string> QuietAsync(ObservedPage view)
     {

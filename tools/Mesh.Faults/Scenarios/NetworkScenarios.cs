@@ -27,8 +27,8 @@ internal static class NetworkScenarios
         var cluster = await context.StartAsync(3);
         var (ours, theirs) = ((IReadOnlyList<FaultyNode>)[cluster[1], cluster[2]], cluster[3]);
         var pages = context.WatchDashboards(cluster.Nodes);
-        var load = context.Load(ours, 200, "echo,counter", Mixed);
-        var minority = context.Load([theirs], 100, "counter", Mixed);
+        var load = context.Load(ours, context.FullOrShort(200, 100), "echo,counter", Mixed);
+        var minority = context.Load([theirs], context.FullOrShort(100, 50), "counter", Mixed);
         await context.RecordBaselineAsync(cluster);
 
         context.AllowExit(theirs);

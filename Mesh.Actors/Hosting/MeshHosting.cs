@@ -281,7 +281,7 @@ public static class MeshHosting
     }
 
     /// <summary>
-    /// Drains the node before Akka begins to leave the cluster, whatever caused the shutdown. One that can't drain answers the requests that
+    /// Drains the node before Akka begins to leave the cluster, whatever caused the shutdown. One that is down answers the requests that
     /// wait for an owner: they would hold up its gateway, and then lose their connections without an outcome.
     /// </summary>
     private static void DrainBeforeLeaving(CoordinatedShutdown shutdown, MeshRuntime runtime) => shutdown.AddTask(
@@ -289,11 +289,11 @@ public static class MeshHosting
         "mesh-drain",
         async () =>
         {
-            if (!DrainPlan.AppliesTo(shutdown.ShutdownReason))
+            if (DrainPlan.IsDown(shutdown.ShutdownReason))
             {
                 runtime.Router.GiveUpWaiting();
             }
-            else if (runtime.Node.Safeguards.Drain)
+            else if (runtime.Node.Safeguards.Drain && DrainPlan.AppliesTo(shutdown.ShutdownReason))
             {
                 await runtime.Managed.Drain.RunAsync(DrainPlan.InWords(shutdown.ShutdownReason)).ConfigureAwait(false);
             }

@@ -71,7 +71,8 @@ internal sealed class RequestSweeps(
     }
 
     /// <summary>
-    /// From now on each scan ends the requests that wait here: this node is out of its cluster for good, and learns of no other owner.
+    /// From now on each scan ends the requests that wait here: this node is out of its cluster for good, and learns of no other owner. Those
+    /// of a key's own method wait on until it is cancelled: it would fail by them, and a stored message would be blamed for that.
     /// </summary>
     public void GiveUpWaiting() => _isWaitingInVain = true;
 
@@ -126,7 +127,7 @@ internal sealed class RequestSweeps(
                 EndCancelled(request);
             }
         }
-        else if (IsWaiting(request) && _isWaitingInVain)
+        else if (_isWaitingInVain && IsWaiting(request) && request.Chain is null)
         {
             if (request.TryClaim(generation))
             {

@@ -89,6 +89,10 @@ public sealed class DrainTests
         Assert.True(DrainPlan.AppliesTo(CoordinatedShutdown.ClrExitReason.Instance));
         Assert.True(DrainPlan.AppliesTo(CoordinatedShutdown.ClusterLeavingReason.Instance));
         Assert.False(DrainPlan.AppliesTo(CoordinatedShutdown.ClusterDowningReason.Instance));
+        Assert.True(DrainPlan.IsDown(CoordinatedShutdown.ClusterDowningReason.Instance));
+        Assert.True(DrainPlan.IsDown(new MeshEnd(ExitCode.Removed, "no lease.")));
+        Assert.False(DrainPlan.IsDown(new MeshEnd(ExitCode.Removed, "no store.") { LeavesGracefully = true }));
+        Assert.False(DrainPlan.IsDown(CoordinatedShutdown.ActorSystemTerminateReason.Instance));
         Assert.False(DrainPlan.AppliesTo(CoordinatedShutdown.UnknownReason.Instance));
         Assert.False(DrainPlan.AppliesTo(null));
     }

@@ -192,6 +192,17 @@ public sealed class StrictRoutingTests
     }
 
     [Fact]
+    public void WhatAKeysOwnMethodHasSentWaitsOnInARemovedNode()
+    {
+        Array.ForEach([.. _rig.Peers], peer => peer.IsSuspect = true);
+        _ = _rig.Router.SendAsync("s", "key", default, default, CancellationToken.None, chain: new CallChain("other", "key", caller: null)).AsTask();
+        _rig.Router.GiveUpWaiting();
+        _rig.Pass(5);
+
+        Assert.Equal(1, _rig.Router.Waiting);
+    }
+
+    [Fact]
     public void OwnIdsDifferAndCannotBeACallers()
     {
         _ = _rig.Send(idempotent: true);

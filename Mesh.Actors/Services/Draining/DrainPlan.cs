@@ -13,6 +13,10 @@ internal static class DrainPlan
     public static bool AppliesTo(CoordinatedShutdown.Reason? reason) =>
         ExitCode.Of(reason) == ExitCode.Stopped || reason is MeshEnd { LeavesGracefully: true };
 
+    /// <summary>Whether a node that stops for this reason is out of its cluster already: it was downed, or has downed itself.</summary>
+    public static bool IsDown(CoordinatedShutdown.Reason? reason) =>
+        reason is CoordinatedShutdown.ClusterDowningReason or MeshEnd && !AppliesTo(reason);
+
     /// <summary>Describes the reason, for the log.</summary>
     public static string InWords(CoordinatedShutdown.Reason? reason) =>
         reason switch

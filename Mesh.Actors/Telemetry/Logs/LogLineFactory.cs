@@ -8,7 +8,7 @@ namespace Mesh.Telemetry;
 /// <remarks>
 /// Akka's remoting warns at each attempt that a node can't be reached, and tries absent seeds for as long as they are absent. So
 /// the same warning from Akka is logged once a minute, and none about absent nodes while this one is new: nodes that are started together
-/// don't listen at the same moment, and Mesh's own event says who is missing.
+/// don't listen at the same moment. What lasts is logged later.
 /// </remarks>
 internal sealed partial class LogLineFactory(TimeProvider clock)
 {

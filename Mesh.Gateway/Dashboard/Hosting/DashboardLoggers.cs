@@ -4,7 +4,7 @@ namespace Mesh.Gateway.Dashboard.Hosting;
 
 /// <summary>
 /// The node's loggers, without that of antiforgery. It logs an error with a stack trace for each cookie that it can't read: that of every
-/// page which was open when the node restarted, since keys are in memory, and any that a stranger makes up. The page just gets a new one.
+/// page which was open when the node restarted, since keys are in memory, and any that a client makes up. The page just gets a new one.
 /// </summary>
 internal sealed class DashboardLoggers(ILoggerFactory node) : ILoggerFactory
 {

@@ -44,7 +44,7 @@ internal static class MachineScenarios
     {
         const int Hogs = 8;
         var cluster = await context.StartAsync(3);
-        var pages = context.WatchDashboards(cluster[1]);
+        var pages = await context.WatchDashboardsAsync(cluster[1]);
         var load = context.Load(cluster.Nodes, 200, "echo,counter", load => load with { Deadline = TimeSpan.FromSeconds(5) });
         await context.RecordBaselineAsync(cluster);
 
@@ -71,7 +71,7 @@ internal static class MachineScenarios
     {
         var cluster = await context.StartAsync(3);
         var (well, slow) = ((IReadOnlyList<FaultyNode>)[cluster[1], cluster[2]], cluster[3]);
-        var pages = context.WatchDashboards(cluster.Nodes);
+        var pages = await context.WatchDashboardsAsync(cluster.Nodes);
         var load = context.Load(well, 200, "echo", load => load with { Deadline = TimeSpan.FromSeconds(5) });
         await context.RecordBaselineAsync(cluster);
 

@@ -26,7 +26,7 @@ internal static class NetworkScenarios
     {
         var cluster = await context.StartAsync(3);
         var (ours, theirs) = ((IReadOnlyList<FaultyNode>)[cluster[1], cluster[2]], cluster[3]);
-        var pages = context.WatchDashboards(cluster.Nodes);
+        var pages = await context.WatchDashboardsAsync(cluster.Nodes);
         var load = context.Load(ours, context.FullOrShort(200, 100), "echo,counter", Mixed);
         var minority = context.Load([theirs], context.FullOrShort(100, 50), "counter", Mixed);
         await context.RecordBaselineAsync(cluster);

@@ -18,7 +18,7 @@ internal static class PauseScenarios
     private static async Task PauseAsync(ScenarioContext context, double seconds)
     {
         var cluster = await context.StartAsync(3);
-        var pages = context.WatchDashboards(cluster[1], cluster[2]);
+        var pages = await context.WatchDashboardsAsync(cluster[1], cluster[2]);
         var ring = await cluster[1].RingAsync();
         var load = context.Load([cluster[1], cluster[2]], context.FullOrShort(2_000, 250), "echo");
         await context.RecordBaselineAsync(cluster);

@@ -16,6 +16,7 @@ namespace Mesh.Faults.Scenarios;
 internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, string without, bool isShort) : IAsyncDisposable
 {
     private const double FormsWithin = 60;
+    private const double DrawsWithin = 30;
     private const int OwnNumber = 100; // .ci/faults gives this process the address of that number
 
     private static readonly TimeSpan LongestScenario = TimeSpan.FromMinutes(15);
@@ -132,8 +133,20 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         return load;
     }
 
-    /// <summary>Starts watching the dashboards of these nodes.</summary>
-    internal DashboardWatch WatchDashboards(params IEnumerable<FaultyNode> nodes) => DisposeAtEnd(new DashboardWatch(nodes));
+    /// <summary>Starts watching the dashboards of these nodes, once each has drawn its first page, which takes seconds to compile.</summary>
+    internal async Task<DashboardWatch> WatchDashboardsAsync(params IReadOnlyCollection<FaultyNode> nodes)
+    {
+        foreach (var node in nodes)
+        {
+            var began = Monotonic.Now;
+            while (await node.HeadlineAsync().ConfigureAwait(false) is null && Monotonic.Duration(Monotonic.Now - began).TotalSeconds < DrawsWithin)
+            {
+                await DelayAsync(0.25).ConfigureAwait(false);
+            }
+        }
+
+        return DisposeAtEnd(new DashboardWatch(nodes));
+    }
 
     /// <summary>Waits for a while without doing anything.</summary>
     internal Task DelayAsync(double seconds) => Task.Delay(TimeSpan.FromSeconds(seconds), _patience.Token);

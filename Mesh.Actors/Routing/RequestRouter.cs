@@ -183,6 +183,14 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return;
         }
 
+        // A handler whose token is cancelled at the deadline often declines or fails for that reason, and that answer may overtake the
+        // sweep. The caller must hear the same, whichever is first.
+        if (answer.Outcome is Outcome.Refused or Outcome.HandlerFailed && _clock.Monotonic() is var now && request.Deadline <= now)
+        {
+            RequestSweeps.EndAtDeadline(request, now);
+            return;
+        }
+
         request.Trace?.EndAttempt(answer);
         request.EndAttempt(
             LoadOutcomes.Of(answer), request.Load is { NeedsTime: true } ? _clock.Monotonic() : default);

@@ -95,6 +95,14 @@ internal sealed class RequestSweeps(
         request.Complete(RequestResults.Cancelled(request));
     }
 
+    /// <summary>Ends a request whose deadline has passed, and that was just claimed.</summary>
+    public static void EndAtDeadline(PendingRequest request, TimeSpan now)
+    {
+        request.Trace?.EndAttempt("deadline-exceeded");
+        request.EndAttempt(LoadOutcome.Failed, now);
+        request.Complete(RequestResults.DeadlineExceeded(request));
+    }
+
     private bool IsWaiting(PendingRequest request) => request.Peer == waiting;
 
     private void Reroute(PendingRequest request, long generation, ICandidate suspect)
@@ -116,8 +124,8 @@ internal sealed class RequestSweeps(
         {
             if (request.TryClaim(generation))
             {
-                Abandon(request, "deadline-exceeded", LoadOutcome.Failed, now);
-                request.Complete(RequestResults.DeadlineExceeded(request));
+                request.Peer!.Cancel(request.ClaimedWireId);
+                EndAtDeadline(request, now);
             }
         }
         else if (request.Cancellation.IsCancellationRequested)
@@ -152,10 +160,10 @@ internal sealed class RequestSweeps(
     }
 
     /// <summary>Gives up the attempt that was just claimed, and cancels it at its node.</summary>
-    private static void Abandon(PendingRequest request, string why, LoadOutcome end, TimeSpan now = default)
+    private static void Abandon(PendingRequest request, string why, LoadOutcome end)
     {
         request.Trace?.EndAttempt(why);
         request.Peer!.Cancel(request.ClaimedWireId);
-        request.EndAttempt(end, now);
+        request.EndAttempt(end);
     }
 }

@@ -93,6 +93,24 @@ public sealed class RequestRouterTests
         Assert.Equal("mine"u8.ToArray(), (await next).Payload.ToArray());
     }
 
+    [Theory]
+    [InlineData(Outcome.Refused, 999, Outcome.Refused)]
+    [InlineData(Outcome.Refused, 1_000, Outcome.Unknown)]
+    [InlineData(Outcome.HandlerFailed, 999, Outcome.HandlerFailed)]
+    [InlineData(Outcome.HandlerFailed, 1_000, Outcome.Unknown)]
+    [InlineData(Outcome.Replied, 1_000, Outcome.Replied)]
+    [InlineData(Outcome.Rejected, 1_000, Outcome.Rejected)]
+    public async Task ARefusalOrFailureAfterTheDeadlineEndsAsTheDeadlineDoes(Outcome answer, int afterMs, Outcome outcome)
+    {
+        var sent = _rig.Send();
+        _rig.Clock.Advance(TimeSpan.FromMilliseconds(afterMs)); // and no sweep has noticed
+        _rig.Reply(_rig.Preferred[0], new AttemptReply(answer, Reason.None, default, null));
+
+        var result = await sent;
+        Assert.Equal((outcome, outcome == Outcome.Unknown ? Reason.DeadlineExceeded : Reason.None), (result.Outcome, result.Reason));
+        Assert.Equal(0, _rig.Preferred[0].InFlight);
+    }
+
     [Fact]
     public void ADeadlineThatHasNotPassedEndsNothing()
     {

@@ -32,6 +32,11 @@ public readonly record struct RequestOptions
     /// </summary>
     internal bool IsReadOnly { get; init; }
 
+    /// <summary>
+    /// The tag of the only node that can answer, which gets the request wherever its key belongs, unless the key is strict; 0 for none.
+    /// </summary>
+    internal uint PinnedTo { get; init; }
+
     /// <summary>The time left of the request on whose behalf this one is sent; null for none. It limits the default deadline.</summary>
     internal TimeSpan? CallersTimeLeft { get; init; }
 

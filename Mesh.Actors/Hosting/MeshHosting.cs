@@ -187,7 +187,7 @@ public static class MeshHosting
             }));
         services.ConfigureActorSystem();
         services.AddServices(options);
-        services.AddTypedServices(builder.Typed, options.Requests, options.Json);
+        services.AddTypedServices(builder.Typed, options);
         services.AddNodeStore();
         services.AddListeners();
         services.AddHostedService<LeaveOnStop>();

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Mesh.Configuration;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,11 +9,10 @@ internal static class TypedServiceHosting
 {
     /// <param name="services">The collection of the host.</param>
     /// <param name="classes">The services that this node offers.</param>
-    /// <param name="limits">Deadlines and sizes.</param>
-    /// <param name="json">How JSON has the types of contracts.</param>
-    internal static void AddTypedServices(
-        this IServiceCollection services, IReadOnlyList<ServiceClass> classes, RequestLimits limits, JsonSerializerOptions json)
+    /// <param name="options">The node's name, deadlines and sizes, and how JSON has the types of contracts.</param>
+    internal static void AddTypedServices(this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options)
     {
+        var (limits, json) = (options.Requests, options.Json);
         services.AddSingleton(provider => new TypedClient(
             provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
         {
@@ -27,6 +25,7 @@ internal static class TypedServiceHosting
             service,
             new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>()),
             limits.MaxPayloadBytes,
-            provider.GetRequiredService<TimeProvider>())), json));
+            provider.GetRequiredService<TimeProvider>(),
+            options.Node.Name)), json));
     }
 }

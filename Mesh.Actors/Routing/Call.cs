@@ -20,6 +20,7 @@ namespace Mesh.Routing;
 /// <param name="Chain">The calls of keyed actors that wait for it; null for most.</param>
 /// <param name="IsReadOnly">See <see cref="RequestOptions.IsReadOnly"/>.</param>
 /// <param name="MayHaveRun">Whether the request on whose behalf it is sent may have run before, and this one with it.</param>
+/// <param name="PinnedTo">See <see cref="RequestOptions.PinnedTo"/>.</param>
 internal readonly record struct Call(
     string Service,
     string? Key,
@@ -36,4 +37,5 @@ internal readonly record struct Call(
     RequestTrace? Trace = null,
     CallChain? Chain = null,
     bool IsReadOnly = false,
-    bool MayHaveRun = false);
+    bool MayHaveRun = false,
+    uint PinnedTo = NodeTag.None);

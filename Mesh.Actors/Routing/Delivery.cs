@@ -92,7 +92,7 @@ internal sealed class Delivery(
             request.Idempotent,
             request.IsStrict,
             routes?.KeepsState ?? false,
-            routes?.Spills(request.Key) ?? false,
+            routes is not null && request.Spills(routes),
             LossesOf(request),
             request.Retry?.Retries ?? 0);
     }

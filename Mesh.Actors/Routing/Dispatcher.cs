@@ -65,7 +65,7 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
             request.Peer = result == SendResult.Full ? peer : before; // a refusal names the node that had no room
             request.WithdrawAttempt(result);
             request.Attempts--;
-            if (result == SendResult.Full && !routes.Spills(request.Key))
+            if (result == SendResult.Full && !request.Spills(routes))
             {
                 request.Complete(RequestResults.OutboxFull(request, peer.Name));
                 return;
@@ -115,6 +115,11 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
 
     private Route Choose(ServiceRoutes routes, PendingRequest request, TimeSpan now)
     {
+        if (request.PinnedTo != NodeTag.None && routes.Pinned(request.Key, request.PinnedTo, request.Tried) is { } pinned)
+        {
+            return pinned; // no policy has decided, so there is nothing to record
+        }
+
         if (!decisions.IsOn)
         {
             return routes.Choose(request.Key, request.Position, request.Tried);

@@ -38,6 +38,9 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>Whether only the key's owner may be asked.</summary>
     public bool IsStrict { get; set; }
 
+    /// <inheritdoc cref="RequestOptions.PinnedTo"/>
+    public uint PinnedTo { get; private set; }
+
     /// <summary>The attempts so far.</summary>
     public int Attempts { get; set; }
 
@@ -67,6 +70,9 @@ internal sealed class PendingRequest(RequestTable table, int index)
     /// <summary>Adds a node that is not tried again. Replaces the list, because other threads may read it.</summary>
     public void AddTried(string node) => Tried = [.. Tried, node];
 
+    /// <summary>Whether another node may take it when one is overloaded.</summary>
+    public bool Spills(ServiceRoutes routes) => PinnedTo == NodeTag.None && routes.Spills(Key);
+
     /// <summary>Returns the retry state, which is created on first use.</summary>
     public RetryState EnsureRetryState() => Retry ??= new RetryState();
 
@@ -80,6 +86,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Deadline = call.Deadline;
         Idempotent = call.Idempotent;
         IsStrict = call.IsStrict;
+        PinnedTo = call.PinnedTo;
         RequestId = call.RequestId;
         MayHaveRun = call.MayHaveRun;
         Calls = call.Calls ?? table.Traffic.Other;

@@ -157,7 +157,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             Trace: TraceOf(service, trace),
             Chain: chain,
             IsReadOnly: options.IsReadOnly,
-            MayHaveRun: caller is { MayHaveRun: true });
+            MayHaveRun: caller is { MayHaveRun: true },
+            PinnedTo: options.PinnedTo);
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
 

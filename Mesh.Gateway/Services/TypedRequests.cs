@@ -107,6 +107,12 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return;
         }
 
+        if (known is null or { IsStream: true } && StreamRequest.Of(arguments.Span) is { } next)
+        {
+            // A part that is asked for again is the one after it, and items would be skipped.
+            options = options with { Idempotent = false, PinnedTo = next.Node };
+        }
+
         if (known is { IsReadOnly: true })
         {
             options = options with { Idempotent = options.Idempotent ?? true, IsReadOnly = true };

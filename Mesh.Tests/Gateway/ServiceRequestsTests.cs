@@ -1,6 +1,8 @@
 using System.Net;
 using Mesh.Gateway.Http;
+using Mesh.Routing;
 using Mesh.Tests.Support;
+using Mesh.TypedServices;
 
 namespace Mesh.Tests.Gateway;
 
@@ -29,6 +31,17 @@ public sealed class ServiceRequestsTests : IAsyncLifetime
         var sent = Assert.Single(_host.Sent);
         Assert.Equal(("echo", "k"), (sent.Service, sent.Key));
         Assert.Equal(default, sent.Options);
+    }
+
+    [Fact]
+    public async Task TheNextPartOfAStreamIsAskedOfItsNodeAndOnlyOnce()
+    {
+        using var body = new StringContent($$"""{"$next":"{{StreamRequest.NewId("node3")}}"}""");
+
+        using var response = await _host.PostRawAsync("/v1/services/numbers/k/upTo", body);
+
+        var options = Assert.Single(_host.Sent).Options;
+        Assert.Equal((NodeTag.Of("node3"), false), (options.PinnedTo, options.Idempotent));
     }
 
     [Theory]

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using Mesh.Routing;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
@@ -17,7 +18,7 @@ public sealed class OpenStreamTests
     private int _made;
     private int _released;
 
-    public OpenStreamTests() => _streams = new OpenStreams(_clock);
+    public OpenStreamTests() => _streams = new OpenStreams("node1", _clock);
 
     [Fact]
     public async Task NoMoreIsMadeThanItsCallerAskedFor()
@@ -29,6 +30,17 @@ public sealed class OpenStreamTests
         Assert.Equal(Enumerable.Range(0, page.Items.Length), page.Items);
         Assert.Equal(page.Items.Length, (await ContinueAsync(page.Next!)).Items[0]);
         Assert.InRange(_made, made + 1, 2 * made);
+    }
+
+    [Fact]
+    public async Task ItsIdNamesItsNodeAndHasTheFormThatOlderNodesKnow()
+    {
+        var (one, other) = (await ReadAsync(Open(Numbers(5_000))), await ReadAsync(Open(Numbers(5_000))));
+
+        Assert.Equal(NodeTag.Of("node1"), new StreamRequest(one.Next!, IsStop: false).Node);
+        Assert.NotEqual(one.Next, other.Next);
+        Assert.True(Guid.TryParseExact(one.Next, "N", out _));
+        Assert.All(["", "a", "no digits at all"], id => Assert.Equal(NodeTag.None, new StreamRequest(id, IsStop: false).Node));
     }
 
     [Fact]
@@ -45,7 +57,7 @@ public sealed class OpenStreamTests
     [Fact]
     public async Task APartWithoutItemsComesInTime()
     {
-        var part = _streams.ReadAsync(Open(Never()), Patience, default).AsTask();
+        var part = _streams.BeginAsync(Open(Never()), Patience, default).AsTask();
         Assert.False(part.IsCompleted);
         _clock.Advance(Patience);
 
@@ -59,7 +71,7 @@ public sealed class OpenStreamTests
     public async Task ACallerThatCancelsEndsIt()
     {
         using var caller = new CancellationTokenSource();
-        var part = _streams.ReadAsync(Open(Never()), Patience, caller.Token).AsTask();
+        var part = _streams.BeginAsync(Open(Never()), Patience, caller.Token).AsTask();
         await caller.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => part);
@@ -88,7 +100,7 @@ public sealed class OpenStreamTests
         _clock,
         new(ContractJson.Options));
 
-    private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.ReadAsync(stream, Patience, default));
+    private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.BeginAsync(stream, Patience, default));
 
     private async Task<StreamPage<int>> ContinueAsync(string id) =>
         Read(await _streams.ContinueAsync(new StreamRequest(id, IsStop: false), Patience, default));

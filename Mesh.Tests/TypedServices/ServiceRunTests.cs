@@ -42,8 +42,8 @@ public sealed class ServiceRunTests
     {
         var service = ServiceClass.Read(typeof(INotes), typeof(Notes)).Class!;
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var notes = new TypedService(
-            service, new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System), 1_000, TimeProvider.System);
+        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
+        var notes = new TypedService(service, instances, 1_000, TimeProvider.System, "a");
         var state = new StateInMemory<List<string>>();
 
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => notes.HandleAsync(Call(method), state, default).AsTask());
@@ -58,7 +58,8 @@ public sealed class ServiceRunTests
     {
         var service = ServiceClass.Read(typeof(ICounter), typeof(T)).Class!;
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // these services call no others
-        return new(service, new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System), 1_000, TimeProvider.System);
+        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
+        return new(service, instances, 1_000, TimeProvider.System, "a");
     }
 
     [MeshService("counter")]

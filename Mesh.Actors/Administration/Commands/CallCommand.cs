@@ -60,7 +60,7 @@ internal static class CallCommand
         }
 
         ValueTask<RequestResult> ContinueAsync(StreamRequest request, CancellationToken cancellation) => client.SendAsync(
-            service, key, request.ToPayload(name), options with { Idempotent = false }, cancellation);
+            service, key, request.ToPayload(name), options with { Idempotent = false, PinnedTo = request.Node }, cancellation);
     }
 
     /// <summary>Returns the items of a stream, each as it comes: see <see cref="StreamPage{T}"/>.</summary>

@@ -84,6 +84,7 @@ internal static class RouteExplainer
         RouteRule.StandIn =>
             $"the owner is silent ({routes.Peers[owner].Suspicion.Cause}): the next node stands in for it, "
             + "since the key's state is in a store",
+        RouteRule.Pinned => "the node that has the stream",
         RouteRule.Turn => "no key: the next healthy node in turn",
         RouteRule.LessLoaded => "no key: the less loaded of two healthy nodes drawn at random",
         RouteRule.Drawn => "no key: a healthy node drawn at random",

@@ -172,4 +172,7 @@ internal enum RouteRule : byte
     /// The owner has been silent for long: the next node of the preference list stands in for it. Only for keys whose state is in a store.
     /// </summary>
     StandIn,
+
+    /// <summary>The request continues a stream, which only the node that has opened it can do.</summary>
+    Pinned,
 }

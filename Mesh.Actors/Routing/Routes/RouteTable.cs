@@ -84,6 +84,13 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
         ? StrictRoute.Choose(Ring, Peers, position, IsDurable)
         : PolicyFor(key).Choose(Query(position, tried));
 
+    /// <summary>The route to the node with a <see cref="NodeTag"/>; null if it is not on the ring, was tried, or the key is strict.</summary>
+    public Route? Pinned(string? key, uint node, ReadOnlySpan<string> tried) =>
+        !IsStrictFor(key) && Array.FindIndex(Peers, peer => NodeTag.Of(peer.Name) == node) is >= 0 and var member
+        && !tried.Contains(Peers[member].Name)
+            ? new Route(member, RouteRule.Pinned)
+            : null;
+
     /// <summary>Chooses the node for a request whose decision is recorded.</summary>
     /// <param name="key">The request's key, or null.</param>
     /// <param name="position">The key's position, or a number that varies.</param>

@@ -136,8 +136,7 @@ internal abstract class ClientMethod(ContractMethod method)
                         break;
                     }
 
-                    result = await proxy.SendOnceAsync(new StreamRequest(next, IsStop: false).ToPayload(_name), either.Token)
-                        .ConfigureAwait(false);
+                    result = await proxy.ContinueAsync(_name, new(next, IsStop: false), either.Token).ConfigureAwait(false);
                 }
             }
             finally
@@ -150,6 +149,6 @@ internal abstract class ClientMethod(ContractMethod method)
         }
 
         private async Task StopAsync(ContractProxy proxy, string id) =>
-            await proxy.SendOnceAsync(new StreamRequest(id, IsStop: true).ToPayload(_name), CancellationToken.None).ConfigureAwait(false);
+            await proxy.ContinueAsync(_name, new(id, IsStop: true), CancellationToken.None).ConfigureAwait(false);
     }
 }

@@ -48,11 +48,14 @@ internal class ContractProxy : DispatchProxy
     public ValueTask<RequestResult> SendAsync(byte[] payload, bool isReadOnly, CancellationToken cancellation) =>
         SendAsync(payload, isReadOnly ? _options with { IsReadOnly = true, Idempotent = true } : _options, cancellation);
 
-    /// <summary>Sends a call that is never repeated: each returns something else.</summary>
-    /// <param name="payload">The call.</param>
+    /// <summary>Asks for the next part of a stream, or ends it. That is never repeated: each call returns something else.</summary>
+    /// <param name="method">The method that returns the stream.</param>
+    /// <param name="request">What is asked.</param>
     /// <param name="cancellation">Ends the call.</param>
-    public ValueTask<RequestResult> SendOnceAsync(byte[] payload, CancellationToken cancellation) =>
-        SendAsync(payload, _options with { IsReadOnly = true, Idempotent = false, RequestId = null }, cancellation);
+    public ValueTask<RequestResult> ContinueAsync(string method, StreamRequest request, CancellationToken cancellation) => SendAsync(
+        request.ToPayload(method),
+        _options with { IsReadOnly = true, Idempotent = false, RequestId = null, PinnedTo = request.Node },
+        cancellation);
 
     /// <inheritdoc/>
     public override string ToString() => CallCycle.NameOf(_contract.Name, _key);

@@ -1,6 +1,9 @@
+using System.Globalization;
+using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Routing;
 
 namespace Mesh.TypedServices;
 
@@ -47,6 +50,21 @@ internal readonly record struct StreamRequest(string Id, bool IsStop)
 {
     private const string Next = "$next";
     private const string Stop = "$stop";
+    private const int NodeDigits = 8;
+    private const int RandomDigits = 24;
+
+    /// <summary>The <see cref="NodeTag"/> of the node that has the stream. Ids of nodes before 1.2.0 give a random one.</summary>
+    public uint Node =>
+        Id.Length > NodeDigits && uint.TryParse(Id.AsSpan(0, NodeDigits), NumberStyles.AllowHexSpecifier, null, out var tag)
+            ? tag
+            : NodeTag.None;
+
+    /// <summary>
+    /// Returns an id that nobody can guess. It names its node, because the route of a key changes with load and suspicion, and any gateway
+    /// may be asked for the next part.
+    /// </summary>
+    public static string NewId(string node) =>
+        NodeTag.Of(node).ToString("x8", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true);
 
     /// <summary>Reads a call's arguments; null if they open a stream.</summary>
     public static StreamRequest? Of(ReadOnlySpan<byte> arguments)

@@ -5,8 +5,8 @@ namespace Mesh.TypedServices;
 /// <summary>A stream that a caller reads part by part. One part is read at a time.</summary>
 internal abstract class OpenStream
 {
-    /// <summary>Names it to its caller; nobody else can guess it.</summary>
-    public string Id { get; } = Guid.NewGuid().ToString("N");
+    /// <summary>Names it to its caller; set before the first part is read.</summary>
+    public string Id { get; set; } = "";
 
     /// <summary>Whether the last item was read.</summary>
     public bool HasEnded { get; protected set; }

@@ -5,7 +5,9 @@ namespace Mesh.TypedServices;
 
 /// <summary>The streams of a service that callers read from this node.</summary>
 /// <remarks>Their number and the time between two parts are limited, so that callers that went away leave nothing behind.</remarks>
-internal sealed class OpenStreams(TimeProvider clock)
+/// <param name="node">This node's name.</param>
+/// <param name="clock">Measures how long streams wait.</param>
+internal sealed class OpenStreams(string node, TimeProvider clock)
 {
     /// <summary>How long a stream waits until its caller asks for the next part.</summary>
     public static readonly TimeSpan MaxIdle = TimeSpan.FromMinutes(1);
@@ -16,6 +18,16 @@ internal sealed class OpenStreams(TimeProvider clock)
 
     /// <summary>Whether there are too many for another.</summary>
     public bool IsFull => _streams.Count >= MaxStreams;
+
+    /// <summary>Gives a new stream its id, and reads its first part.</summary>
+    /// <param name="stream">The stream.</param>
+    /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
+    /// <param name="cancellation">Ends the stream.</param>
+    public ValueTask<Reply> BeginAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
+    {
+        stream.Id = StreamRequest.NewId(node);
+        return ReadAsync(stream, maxWait, cancellation);
+    }
 
     /// <summary>Reads the next part of a stream that waits, or ends it.</summary>
     /// <param name="next">Which one.</param>
@@ -40,10 +52,7 @@ internal sealed class OpenStreams(TimeProvider clock)
     }
 
     /// <summary>Reads the next part of a stream that nobody else reads.</summary>
-    /// <param name="stream">The stream.</param>
-    /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
-    /// <param name="cancellation">Ends the stream.</param>
-    public async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
+    private async ValueTask<Reply> ReadAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
     {
         var goesOn = false;
         try

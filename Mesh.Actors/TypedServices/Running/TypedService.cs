@@ -8,12 +8,14 @@ namespace Mesh.TypedServices;
 /// <param name="instances">Creates the objects.</param>
 /// <param name="maxReplyBytes">The largest result.</param>
 /// <param name="clock">Measures how long streams wait.</param>
-internal sealed class TypedService(ServiceClass service, ServiceInstances instances, int maxReplyBytes, TimeProvider clock) : IKeyRequests
+/// <param name="node">This node's name.</param>
+internal sealed class TypedService(ServiceClass service, ServiceInstances instances, int maxReplyBytes, TimeProvider clock, string node)
+    : IKeyRequests
 {
     // Both are indexed by method, and null for methods of the other kind.
     private readonly ServiceMethod?[] _methods = [.. service.Contract.Methods.Select(one => one.IsStream ? null : ServiceMethod.Of(one))];
     private readonly StreamMethod?[] _streams = [.. service.Contract.Methods.Select(one => one.IsStream ? StreamMethod.Of(one) : null)];
-    private readonly OpenStreams _open = new(clock);
+    private readonly OpenStreams _open = new(node, clock);
 
     public ServiceClass Class => service;
 
@@ -111,7 +113,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             throw;
         }
 
-        return await _open.ReadAsync(stream, MaxWaitOf(request), cancellation).ConfigureAwait(false);
+        return await _open.BeginAsync(stream, MaxWaitOf(request), cancellation).ConfigureAwait(false);
 
         ValueTask Release()
         {

@@ -35,8 +35,8 @@ internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Act
         var service = ServiceClass.Read(typeof(TContract), typeof(TService)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().BuildServiceProvider();
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var typed = new TypedService(
-            service, new ServiceInstances(service, provider, client, TimeProvider.System), BankNode.MaxPayloadBytes, TimeProvider.System);
+        var instances = new ServiceInstances(service, provider, client, TimeProvider.System);
+        var typed = new TypedService(service, instances, BankNode.MaxPayloadBytes, TimeProvider.System, "node");
         return new(
             service.Contract.Name, service.HostType, (store, key, served) => StatefulKeys.Create<TState>(typed, store, true, key, served))
         {

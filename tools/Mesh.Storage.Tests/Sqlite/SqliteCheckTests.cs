@@ -63,6 +63,23 @@ public sealed class SqliteCheckTests : StoreTest
     }
 
     [Fact]
+    public async Task TheCheckAndOperatorsOutwaitATransactionThatMakesOtherWritesGiveUp()
+    {
+        var anna = await ClaimAsync("anna");
+        await CommitAsync(anna, "1");
+        var other = await Beside.BlockAsync();
+        var (check, clear) = (Store.Archive.PingAsync(default), Store.Archive.ClearAsync(Key("anna")));
+
+        await Assert.ThrowsAsync<DatabaseException>(() => Database.ReleaseAsync(Key("bob"), 1));
+        var fault = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(new CancellationToken(canceled: true)));
+        Mentions.All(fault.Message, "another process");
+        await other.DisposeAsync();
+
+        await check;
+        Assert.True(await clear);
+    }
+
+    [Fact]
     public void AFileOfSomebodyElseIsNamedWithTheCommandThatMendsIt()
     {
         Mentions.All(

@@ -58,7 +58,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode) =>
-        writer.WriteAsync<IReadOnlyList<DurableKey>>(
+        writer.WriteOnceAsync<IReadOnlyList<DurableKey>>(
         isDurable: true,
         session =>
         {
@@ -112,17 +112,17 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
             service, after, most));
 
     /// <inheritdoc/>
-    public Task<int> RetryAsync(string? service, long? seq) => writer.WriteAsync(isDurable: true, session => session.Execute(
+    public Task<int> RetryAsync(string? service, long? seq) => writer.WriteOnceAsync(isDurable: true, session => session.Execute(
         $"update mesh_message set parked = 0, tries = 0 where {IsParked} and ($0 is null or service = $0) and ($1 is null or seq = $1)",
         service, seq));
 
     /// <inheritdoc/>
-    public async Task<bool> DropAsync(long seq) => await writer.WriteAsync(
+    public async Task<bool> DropAsync(long seq) => await writer.WriteOnceAsync(
         isDurable: true,
         session => session.Execute($"delete from mesh_message where seq = $0 and {IsParked}", seq)).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
-    public async Task<bool> ClearAsync(DurableKey key) => await writer.WriteAsync(isDurable: true, session => session.Execute(
+    public async Task<bool> ClearAsync(DurableKey key) => await writer.WriteOnceAsync(isDurable: true, session => session.Execute(
         "update mesh_state set claim = $2, version = version + 1, state = null where service = $0 and key = $1 and state is not null",
         key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))))).ConfigureAwait(false) > 0;
 
@@ -137,11 +137,12 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     {
         try
         {
-            await writer.WriteAsync(isDurable: false, SqliteReplies.Check, cancellation).WaitAsync(cancellation).ConfigureAwait(false);
+            await writer.WriteOnceAsync(isDurable: false, SqliteReplies.Check, cancellation).WaitAsync(cancellation).ConfigureAwait(false);
         }
         catch (OperationCanceledException late)
         {
-            throw new DatabaseException(DatabaseFault.NotReached, $"the disk of {file} does not complete a write", late);
+            var why = writer.IsLocked ? SqliteSession.Locked : $"the disk of {file} does not complete a write";
+            throw new DatabaseException(DatabaseFault.NotReached, why, late);
         }
     }
 

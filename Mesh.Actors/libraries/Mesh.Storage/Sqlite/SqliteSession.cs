@@ -7,14 +7,24 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>One connection, used by one caller at a time. SQLite blocks its thread, so callers wait without one.</summary>
 internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
 {
+    /// <summary>Why a transaction has not begun.</summary>
+    public const string Locked = "another process is in the middle of a transaction";
+
     /// <summary>How long a transaction waits for that of another process. One that is frozen inside of a transaction keeps it.</summary>
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(1);
+
+    /// <summary>The same for operators' commands and checks, whose first failure is reported.</summary>
+    private static readonly TimeSpan LongBusyTimeout = TimeSpan.FromSeconds(5);
 
     private static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(1); // SQLite has no queue for processes
 
     private readonly SemaphoreSlim _turn = new(1);
     private readonly Dictionary<string, SqliteCommand> _commands = [];
     private bool? _isDurable;
+    private volatile bool _isLocked;
+
+    /// <summary>Whether the last transaction that was to begin found that of another process.</summary>
+    public bool IsLocked => _isLocked;
 
     /// <summary>Runs something on the connection, on a thread of the pool.</summary>
     /// <param name="work">What to run.</param>
@@ -38,25 +48,13 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
 
     /// <summary>Runs something in one transaction that may write.</summary>
     /// <exception cref="DatabaseException">In doubt, if the commit itself failed: the file may have it all the same.</exception>
-    public async Task<T> WriteAsync<T>(bool isDurable, Func<SqliteSession, T> work, CancellationToken giveUp = default)
-    {
-        var began = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            var (isDone, result) = await RunAsync(session => session.TryWrite(isDurable, work), giveUp).ConfigureAwait(false);
-            if (isDone)
-            {
-                return result!;
-            }
+    public Task<T> WriteAsync<T>(bool isDurable, Func<SqliteSession, T> work, CancellationToken giveUp = default) =>
+        WriteAsync(isDurable, work, BusyTimeout, giveUp);
 
-            if (Stopwatch.GetElapsedTime(began) > BusyTimeout)
-            {
-                throw new DatabaseException(DatabaseFault.NotReached, "another process is in the middle of a transaction");
-            }
-
-            await Task.Delay(BusyPollInterval, giveUp).ConfigureAwait(false);
-        }
-    }
+    /// <summary>The same for an operator's command or a check, which waits longer for the transaction of another process.</summary>
+    /// <exception cref="DatabaseException">In doubt, if the commit itself failed: the file may have it all the same.</exception>
+    public Task<T> WriteOnceAsync<T>(bool isDurable, Func<SqliteSession, T> work, CancellationToken giveUp = default) =>
+        WriteAsync(isDurable, work, LongBusyTimeout, giveUp);
 
     /// <summary>Runs statements that are not run again.</summary>
     public void ExecuteOnce(string sql)
@@ -102,6 +100,26 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
         _turn.Release(); // later callers find the connection closed
     }
 
+    private async Task<T> WriteAsync<T>(bool isDurable, Func<SqliteSession, T> work, TimeSpan busyTimeout, CancellationToken giveUp)
+    {
+        var began = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            var (isDone, result) = await RunAsync(session => session.TryWrite(isDurable, work), giveUp).ConfigureAwait(false);
+            if (isDone)
+            {
+                return result!;
+            }
+
+            if (Stopwatch.GetElapsedTime(began) > busyTimeout)
+            {
+                throw new DatabaseException(DatabaseFault.NotReached, Locked);
+            }
+
+            await Task.Delay(BusyPollInterval, giveUp).ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Runs a transaction, unless another process has one that writes.</summary>
     private (bool IsDone, T? Result) TryWrite<T>(bool isDurable, Func<SqliteSession, T> work)
     {
@@ -143,7 +161,8 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
     private bool TryBegin()
     {
         var code = raw.sqlite3_exec(connection.Handle, "begin immediate");
-        if ((code & 0xFF) == raw.SQLITE_BUSY)
+        _isLocked = (code & 0xFF) == raw.SQLITE_BUSY;
+        if (_isLocked)
         {
             return false;
         }

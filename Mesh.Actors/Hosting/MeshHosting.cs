@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Net;
-using Akka;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.Client;
@@ -13,7 +12,6 @@ using Mesh.Inspection;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Remoting;
-using Mesh.Services;
 using Mesh.Transport;
 using Mesh.TypedServices;
 using Mesh.Upstreams;
@@ -259,10 +257,10 @@ public static class MeshHosting
                select (feature.Name, actor),
         ];
         var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, features)), "mesh");
-        var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromSeconds(10)).ConfigureAwait(false);
+        var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         ClusterClientReceptionist.Get(system).RegisterService(router);
-        DrainBeforeLeaving(CoordinatedShutdown.Get(system), runtime);
+        ShutdownTasks.Add(CoordinatedShutdown.Get(system), runtime);
         services.OnActorsStarted(mesh);
     }
 
@@ -279,25 +277,4 @@ public static class MeshHosting
             log.VariableUnread(variable.Name, variable.Why);
         }
     }
-
-    /// <summary>
-    /// Drains the node before Akka begins to leave the cluster, whatever caused the shutdown. One that is down answers the requests that
-    /// wait for an owner: they would hold up its gateway, and then lose their connections without an outcome.
-    /// </summary>
-    private static void DrainBeforeLeaving(CoordinatedShutdown shutdown, MeshRuntime runtime) => shutdown.AddTask(
-        CoordinatedShutdown.PhaseBeforeServiceUnbind,
-        "mesh-drain",
-        async () =>
-        {
-            if (DrainPlan.IsDown(shutdown.ShutdownReason))
-            {
-                runtime.Router.GiveUpWaiting();
-            }
-            else if (runtime.Node.Safeguards.Drain && DrainPlan.AppliesTo(shutdown.ShutdownReason))
-            {
-                await runtime.Managed.Drain.RunAsync(DrainPlan.InWords(shutdown.ShutdownReason)).ConfigureAwait(false);
-            }
-
-            return Done.Instance;
-        });
 }

@@ -64,6 +64,12 @@ internal sealed partial record Handover
     /// <summary>The nodes that the settlement waits for.</summary>
     public IEnumerable<NodeIdentity> Awaited => IsSettled ? [] : _departed.Union(Partners.Where(node => !Agrees(node)));
 
+    /// <summary>
+    /// Whether this node, which is leaving, must still be heard. Nodes that stay may report a higher term than it has, and take its keys only
+    /// when it has repeated its release with that term; or else when its lease has lapsed.
+    /// </summary>
+    public bool IsHandingOver => _ring.HasSelf ? _ring.Incarnations.Length > 1 : _hasLeft && !_ring.Incarnations.All(Agrees);
+
     private bool IsReleased => _busy is { Positions.IsEmpty: true } && (_hasLeft
         ? _departed.All(node => _present.Contains(node) && WaitsFor(node))
         : _departed.IsEmpty);

@@ -12,6 +12,8 @@ namespace Mesh.Services;
 internal sealed class Drain(
     NodeContext node, ServiceHosts services, StateGossip states, DrainOptions options, Func<bool> isMember)
 {
+    private static readonly TimeSpan HandoverCheck = TimeSpan.FromMilliseconds(10);
+
     private readonly Lock _gate = new();
     private Task? _run;
 
@@ -32,6 +34,16 @@ internal sealed class Drain(
         lock (_gate)
         {
             return _run ??= RunOnceAsync(why);
+        }
+    }
+
+    /// <summary>Completes when the nodes that stay have taken this node's strict keys, or after a time limit.</summary>
+    public async Task HandOverAsync()
+    {
+        var until = node.Clock.Monotonic() + DrainPlan.HandoverTimeout;
+        while (services.All.Any(host => host is KeyedHost { Strict.State.IsHandingOver: true }) && node.Clock.Monotonic() < until)
+        {
+            await Task.Delay(HandoverCheck, node.Clock).ConfigureAwait(false);
         }
     }
 

@@ -6,6 +6,9 @@ namespace Mesh.Services;
 /// <summary>Decides whether a node drains, for how long, and in which order. Pure.</summary>
 internal static class DrainPlan
 {
+    /// <summary>How long a node that has left the rings waits for the others to confirm that. One of them may be silent.</summary>
+    public static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
+
     /// <summary>
     /// Whether a node that stops for this reason drains: it was asked to stop or to leave, or leaves for a fault of its own while
     /// it still works. A node that was downed, or can't go on, has no other node to hand its work to.

@@ -239,6 +239,27 @@ public sealed class HandoverTests
     }
 
     [Fact]
+    public void WhoLeavesMustBeHeardUntilItHasReleasedWithTheTermOfThoseThatStay()
+    {
+        var (leaving, staying) = (Settled(A, B), SettledAt(B, A, B));
+        Assert.True(leaving.IsHandingOver);
+
+        leaving = Take(leaving, [A, B], B);
+        staying = Take(staying.WithPeerState(A, leaving.ToPublish), [A, B], B); // it hears of the release first, and of the ring then
+        leaving = leaving.WithPeerState(B, staying.ToPublish);
+        Assert.Equal((false, true), (staying.IsSettled, leaving.IsHandingOver));
+
+        staying = staying.WithPeerState(A, leaving.ToPublish);
+        leaving = leaving.WithPeerState(B, staying.ToPublish);
+        Assert.Equal((true, false), (staying.IsSettled, leaving.IsHandingOver));
+    }
+
+    [Fact]
+    public void WhoHasNobodyToHandOverToDoesNotWait() => Assert.All(
+        [Handover.Of("s", A), Settled(A), TakeAt(Settled(A, B), A, [A, B], [])],
+        handover => Assert.False(handover.IsHandingOver));
+
+    [Fact]
     public void WithoutReleaseBeforeGainEveryRingIsSettledAtOnce() =>
         Assert.True(Take(Handover.Of("s", C, releaseBeforeGain: false), A, B, C).IsSettled);
 

@@ -1,0 +1,47 @@
+using Akka;
+using Akka.Actor;
+using Mesh.Services;
+
+namespace Mesh.Hosting;
+
+/// <summary>Mesh's tasks in Akka's coordinated shutdown, which run whatever caused it.</summary>
+internal static class ShutdownTasks
+{
+    public static void Add(CoordinatedShutdown shutdown, MeshRuntime runtime)
+    {
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "mesh-drain", () => DrainAsync(shutdown.ShutdownReason, runtime));
+        shutdown.AddTask(CoordinatedShutdown.PhaseClusterExiting, "mesh-handover", () => HandOverAsync(shutdown.ShutdownReason, runtime));
+    }
+
+    /// <summary>
+    /// Drains the node before Akka begins to leave the cluster. One that is down answers the requests that wait for an owner: they would hold
+    /// up its gateway, and then lose their connections without an outcome.
+    /// </summary>
+    private static async Task<Done> DrainAsync(CoordinatedShutdown.Reason? reason, MeshRuntime runtime)
+    {
+        if (DrainPlan.IsDown(reason))
+        {
+            runtime.Router.GiveUpWaiting();
+        }
+        else if (Drains(reason, runtime))
+        {
+            await runtime.Managed.Drain.RunAsync(DrainPlan.InWords(reason)).ConfigureAwait(false);
+        }
+
+        return Done.Instance;
+    }
+
+    /// <summary>Keeps the links open once the ring has changed: Akka waits for its own gossip, and not for the handover of strict keys.</summary>
+    private static async Task<Done> HandOverAsync(CoordinatedShutdown.Reason? reason, MeshRuntime runtime)
+    {
+        if (Drains(reason, runtime))
+        {
+            await runtime.Managed.Drain.HandOverAsync().ConfigureAwait(false);
+        }
+
+        return Done.Instance;
+    }
+
+    private static bool Drains(CoordinatedShutdown.Reason? reason, MeshRuntime runtime) =>
+        runtime.Node.Safeguards.Drain && DrainPlan.AppliesTo(reason);
+}

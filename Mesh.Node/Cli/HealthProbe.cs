@@ -19,9 +19,9 @@ internal static class HealthProbe
     /// <summary>Returns 0 when the node is ready, otherwise 1. Prints the node's response, or why it can't be reached.</summary>
     internal static async Task<int> RunAsync(Uri? url, ImmutableArray<HoconSource> sources, CommandEnvironment around)
     {
-        using var timeout = new CancellationTokenSource(ProbeTimeout);
         var gateway = url?.Scheme == Uri.UriSchemeHttp ? null : Configured(sources, around.Environment); // only if needed: it takes longest
         url ??= new Uri(gateway!.Url, "health/ready");
+        using var timeout = new CancellationTokenSource(ProbeTimeout);
         try
         {
             var answer = await AskAsync(url, gateway?.Tls, timeout.Token).ConfigureAwait(false);

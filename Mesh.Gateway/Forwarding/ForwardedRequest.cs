@@ -52,6 +52,9 @@ internal sealed class ForwardedRequest : IDisposable
     /// <summary>Number of times that it was sent to an instance.</summary>
     internal int Attempts { get; private set; }
 
+    /// <summary>Whether there is an instance that it has not been offered to.</summary>
+    internal bool HasUntried => _tried.Count < Routes.Instances.Length;
+
     /// <summary>Number of attempts that may have run and lost their connection.</summary>
     internal int Losses { get; set; }
 

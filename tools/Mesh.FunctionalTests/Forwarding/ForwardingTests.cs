@@ -103,6 +103,25 @@ public sealed class ForwardingTests
     }
 
     [Fact]
+    public async Task ASafeRequestWaitsForTheOnlyServerThoughItFreezes()
+    {
+        await using var cluster = await ForwardingCluster.StartAsync(servers: 1, hocon: Keyed);
+        var frozen = new TaskCompletionSource();
+        cluster.Servers[0].Answer = _ => cluster.Servers[0].HealthAnswer = frozen.Task;
+
+        var sent = SendAsync(cluster, "GET", "k");
+        await Eventually.Async(
+            async () => cluster.Servers[0].HealthAnswer == frozen.Task
+                && (await cluster.InstanceAsync("a")).GetProperty("state").GetString() == "suspect",
+            () => "it is not suspect",
+            Patience);
+        frozen.SetResult();
+
+        using var response = await sent;
+        Assert.Equal(HttpStatusCode.OK, response.StatusCode);
+    }
+
+    [Fact]
     public async Task ADeadlineEndsARequestAndSaysThatItMayHaveRun()
     {
         await using var cluster = await ForwardingCluster.StartAsync(servers: 1);
@@ -155,7 +174,7 @@ public sealed class ForwardingTests
     {
         await using var cluster = await ForwardingCluster.StartAsync(servers: 2, hocon: "mesh.upstream-defaults { hedge = on, key = \"header X-Key\" }");
         var key = KeyOf(cluster, "a");
-        for (var turn = 0; turn < 100; turn++)
+        for (var turn = 0; turn < 200; turn++) // enough to be left with 50 times when they are halved
         {
             (await SendAsync(cluster, "GET", key)).Dispose();
         }

@@ -19,7 +19,7 @@ internal sealed class CatchUpActor : ReceiveActor, IWithTimers
     private static readonly ReadFrom FromOneOther = new(2, TimeSpan.FromSeconds(1));
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
 
-    // There is no answer where this is the only node that forwards: nodes without a gateway keep no upstreams.
+    // From the last answer. There is none where this is the only node that forwards: nodes without a gateway keep no upstreams.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(3);
 
     private readonly Queue<LWWDictionaryKey<string, UpstreamEntry>> _remaining = new(EntryBuckets.All);
@@ -66,6 +66,7 @@ internal sealed class CatchUpActor : ReceiveActor, IWithTimers
 
     private void OnAnswer()
     {
+        Timers.StartSingleTimer("timeout", Done.Instance, Timeout);
         _pending--;
         OnAsk();
         if (_pending == 0)

@@ -8,11 +8,11 @@ internal static class CommandLimits
     /// <summary>Default for a command that ends by itself.</summary>
     public static TimeSpan Default { get; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>Maximum for connecting and downloading the palettes.</summary>
-    public static TimeSpan Connect { get; } = TimeSpan.FromSeconds(5);
+    /// <summary>Default for connecting and downloading the palettes. Operators need it most when a node is starved.</summary>
+    public static TimeSpan Connect { get; } = TimeSpan.FromSeconds(15);
 
     /// <summary>The limit for connecting, given the user's own limit.</summary>
-    public static TimeSpan ForConnecting(TimeSpan? asked) => asked < Connect ? asked.Value : Connect;
+    public static TimeSpan ForConnecting(TimeSpan? asked) => asked ?? Connect;
 
     /// <summary>
     /// The limit for a command, given the user's own limit. The default is infinite for a command that runs until it is interrupted.

@@ -20,26 +20,18 @@ public sealed class StrangeNodeTests : IDisposable
 
     public void Dispose() => _listener.Dispose();
 
-    [Fact]
-    public async Task ASilentListenerIsGivenUpAfterFiveSeconds()
+    [Theory]
+    [InlineData(15)]
+    [InlineData(1.5, "--timeout", "1.5")]
+    [InlineData(60, "--timeout", "60")]
+    public async Task ASilentListenerIsGivenUpAfterTheTimeout(double seconds, params string[] options)
     {
-        var run = ClientRun.Of([Address, "actor", "system"], _clock);
+        var run = ClientRun.Of([Address, "actor", "system", .. options], _clock);
         using var node = new RawClient(await _listener.AcceptSocketAsync());
         await node.ReceiveAsync<Hello>();
-        _clock.Advance(TimeSpan.FromSeconds(5));
+        _clock.Advance(TimeSpan.FromSeconds(seconds));
 
-        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", "5 s");
-    }
-
-    [Fact]
-    public async Task ATimeoutOfTheUsersIsKeptWhileConnecting()
-    {
-        var run = ClientRun.Of([Address, "actor", "system", "--timeout", "1.5"], _clock);
-        using var node = new RawClient(await _listener.AcceptSocketAsync());
-        await node.ReceiveAsync<Hello>();
-        _clock.Advance(TimeSpan.FromSeconds(1.5));
-
-        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", "1.5 s");
+        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", FormattableString.Invariant($"within {seconds} s"));
     }
 
     [Theory]

@@ -6,8 +6,11 @@ namespace Mesh.TypedServices;
 /// <content>Opening the store.</content>
 internal sealed partial class NodeStore
 {
-    /// <summary>Long enough for a reachable database, and short enough to report an unreachable one soon.</summary>
-    private static readonly TimeSpan FirstTry = TimeSpan.FromSeconds(2);
+    /// <summary>
+    /// Long enough for a reachable server, and short enough to report an unreachable one soon. A new file is written and synced several
+    /// times, which takes longer on a busy disk.
+    /// </summary>
+    private TimeSpan FirstTry => options.Kind == StateStoreKind.Sqlite ? LogInterval : TimeSpan.FromSeconds(2);
 
     /// <summary>
     /// Opens the store, and waits until it takes writes, however long that takes. Returns why it can't be used, or null.

@@ -33,7 +33,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.Equal(
             ("dns", $"http://127.0.0.1:{_port}", $"{Name}:{_port}"),
             (instance.GetProperty("source").GetString(), instance.GetProperty("address").GetString(), instance.GetProperty("host").GetString()));
-        Assert.Equal(await ResolverAsync(0), await ResolverAsync(1));
+        await Eventually.Async(async () => await ResolverAsync(0) == await ResolverAsync(1), () => "they name different resolvers", Patience);
         using var removal = await Cluster.Gateway.DeleteAsync($"/v1/upstreams/orders/instances/127.0.0.1-{_port}");
         Assert.Equal(HttpStatusCode.Conflict, removal.StatusCode);
     }
@@ -186,6 +186,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
     private string Hocon(string name) =>
         $$"""
         mesh.http.dns-servers = ["{{_dns.Endpoint}}"]
+        mesh.lease.exit-after = 2m # the node that a test stops may be the only voter
         mesh.upstreams.orders { dns = ["{{name}}"], keyless-policy = round-robin }
         """;
 

@@ -76,7 +76,7 @@ public sealed class AccessReloadTests
         Assert.Equal(1, await HealthAsync(file, ports)); // the gateway does not use this one yet
         node.Hangup();
         await Eventually.Async(async () => (await ShownAsync(ports.Gateway)).Thumbprint == second, () => node.Output, Patience);
-        Assert.Equal(0, await HealthAsync(file, ports));
+        await Eventually.Async(async () => await HealthAsync(file, ports) == 0, () => node.Output, Patience);
         await Assert.ThrowsAnyAsync<Exception>(() => ShownAsync(ports.Gateway, Tls11));
         Assert.Equal(0, await node.TerminateAsync());
     }

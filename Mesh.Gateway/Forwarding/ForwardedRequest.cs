@@ -52,9 +52,6 @@ internal sealed class ForwardedRequest : IDisposable
     /// <summary>Number of times that it was sent to an instance.</summary>
     internal int Attempts { get; private set; }
 
-    /// <summary>Whether there is an instance that it has not been offered to.</summary>
-    internal bool HasUntried => _tried.Count < Routes.Instances.Length;
-
     /// <summary>Number of attempts that may have run and lost their connection.</summary>
     internal int Losses { get; set; }
 
@@ -105,6 +102,20 @@ internal sealed class ForwardedRequest : IDisposable
         NeedsFreshConnection = true; // once: there is no other instance, and this one may be healthy
         _tried.Remove(name);
         return Begin(clock);
+    }
+
+    /// <summary>Whether there is an instance that it has not been offered to, and that is not suspect.</summary>
+    internal bool CanGoElsewhere()
+    {
+        foreach (var candidate in Routes.All.Candidates)
+        {
+            if (!_tried.Contains(candidate.Name) && !candidate.IsSuspect)
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Makes an earlier attempt the one that counts, because its response is the last one.</summary>

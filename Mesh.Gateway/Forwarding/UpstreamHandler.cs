@@ -81,10 +81,10 @@ internal sealed class UpstreamHandler(InstanceTransport transport, TimeProvider 
         TimeSpan left,
         CancellationToken caller)
     {
-        // A request that may be repeated leaves an instance that becomes suspect, if there is another. An instance that was already
-        // suspect when it was chosen is tried anyway, because there was no better one.
+        // A request that may be repeated leaves an instance that becomes suspect, if another one is well. An instance that was
+        // already suspect when it was chosen is tried anyway, because there was no better one.
         var maySwitch = CanSendAgain(request) && RetryPolicy.MayLeaveSuspect(request.Idempotent, request.Losses)
-            && request.HasUntried && !attempt.Instance.IsSuspect;
+            && !attempt.Instance.IsSuspect && request.CanGoElsewhere();
         var untilSuspect = maySwitch ? attempt.Instance.UntilSuspect : CancellationToken.None;
         using var attemptLimit = CancellationTokenSource.CreateLinkedTokenSource(caller, untilSuspect);
         attemptLimit.CancelAfter(left);

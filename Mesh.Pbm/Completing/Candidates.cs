@@ -6,8 +6,11 @@ namespace Mesh.Pbm.Completing;
 /// <summary>Finds the completions of a word among known words and the values that the node lists.</summary>
 internal static class Candidates
 {
-    /// <summary>Time limit for finding completions.</summary>
+    /// <summary>Time limit for finding completions for a shell.</summary>
     public static TimeSpan TimeLimit { get; } = TimeSpan.FromSeconds(1);
+
+    /// <summary>The same at the prompt, where a late answer costs the connection.</summary>
+    public static TimeSpan SessionTimeLimit { get; } = TimeSpan.FromSeconds(5);
 
     /// <summary>The completions that begin with what the user typed, sorted.</summary>
     /// <param name="session">The session to request values from; null for none.</param>

@@ -165,7 +165,7 @@ internal sealed class InteractiveSession(
     private async Task<ImmutableArray<string>> FindAsync(CompletionSet offer, string word)
     {
         var session = _connection?.Session is { IsLost: false } usable ? usable : null;
-        using var late = new CancellationTokenSource(Candidates.TimeLimit, clock);
+        using var late = new CancellationTokenSource(Candidates.SessionTimeLimit, clock);
         try
         {
             return await Candidates.OfAsync(session, offer, word, late.Token);

@@ -23,7 +23,7 @@ public sealed class InteractiveTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _node = await StartNodeAsync();
-        await ClientRun.Of($"complete -- {_node.Address} mesh explain s"); // compiles the node's part: pbm waits a second for completions
+        await ClientRun.Of($"complete -- {_node.Address} mesh explain s"); // compiles the node's part: pbm's wait for completions is short
     }
 
     public async Task DisposeAsync()

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using System.Net;
-using System.Net.Sockets;
+using System.Net.NetworkInformation;
 using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Identity;
@@ -79,12 +78,14 @@ internal sealed class MemberNode : IAsyncDisposable
         return config ?? throw new MeshConfigurationException(faults);
     }
 
-    /// <summary>A port that nothing listens on now. The control plane's address must be known before it listens.</summary>
+    /// <summary>
+    /// A port that nothing listens on now: the control plane's address must be known before it listens. It is below those that the system
+    /// hands out, as it does to the data plane in the meantime.
+    /// </summary>
     private static int FreePort()
     {
-        using var listener = new TcpListener(IPAddress.Any, 0);
-        listener.Start();
-        return ((IPEndPoint)listener.LocalEndpoint).Port;
+        var taken = IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpListeners().Select(listener => listener.Port);
+        return Enumerable.Range(30_000, 2_768).Except(taken).Shuffle().First();
     }
 
     private async Task ReadyAsync(ImmutableArray<HostPort> seeds, CancellationToken cancellation)

@@ -40,6 +40,18 @@ internal sealed class ConnectionLimits : IRefusingPort
 
     long IRefusingPort.Refused => Interlocked.Read(ref _refused);
 
+    /// <summary>The connections that count.</summary>
+    internal int Open
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _open.Count;
+            }
+        }
+    }
+
     /// <summary>Makes an endpoint check the limits before anything else.</summary>
     internal void Guard(ListenOptions listen) => listen.Use(next => async connection =>
     {

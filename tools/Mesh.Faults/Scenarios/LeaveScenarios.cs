@@ -64,12 +64,13 @@ internal static class LeaveScenarios
 
     /// <summary>
     /// Requests have a deadline of 1 s, and those for strict counters one of 5 s, because they wait until their key has moved. It
-    /// must be longer than the promised 2.5 s for the slowest, or that could not be measured.
+    /// must be longer than the promised 2.5 s for the slowest, or that could not be measured. The short form gives 5 s to all: it runs on
+    /// busy machines, where a starved node waits up to 2 s before it routes around another.
     /// </summary>
     private static Task RollingRestartAsync(ScenarioContext context, string service) => RestartAllAsync(context, service, load => load with
     {
         IdempotentPercent = service == "echo" ? 100 : 50,
-        Deadline = TimeSpan.FromSeconds(service == "echo" ? 1 : 5),
+        Deadline = TimeSpan.FromSeconds(service == "echo" ? context.FullOrShort(1, 5) : 5),
     });
 
     private static Task MixedRestartAsync(ScenarioContext context) => RestartAllAsync(context, "echo,effect,counter", load => load with

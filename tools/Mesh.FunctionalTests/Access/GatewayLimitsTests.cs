@@ -70,6 +70,7 @@ public sealed class GatewayLimitsTests
         using var silent = await node.ConnectAsync();
         using var slow = await node.ConnectAsync();
         await slow.SendAsync(Encoding.ASCII.GetBytes($"{Get}X-Slow: "));
+        await Eventually.Async(() => node.OpenConnections == 3, () => $"{node.OpenConnections} are counted", Patience);
 
         using var second = await node.ConnectAsync();
         await AskAsync(second, $"{Get}\r\n", "HTTP/1.1 200");

@@ -2,8 +2,10 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
+using Mesh.Gateway.Connections;
 using Mesh.Node.Startup;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Access;
 
@@ -17,6 +19,8 @@ internal sealed class GatewayNode : IAsyncDisposable
     public int Port { get; }
 
     public HttpClient Http { get; private set; } = null!;
+
+    public int OpenConnections => _host.Services.GetRequiredService<ConnectionLimits>().Open;
 
     public static async Task<GatewayNode> StartAsync(string hocon)
     {

@@ -1,5 +1,6 @@
 using Mesh.Storage.Sqlite;
 using Mesh.Storage.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Storage.Tests.Sqlite;
 
@@ -32,6 +33,8 @@ public sealed class SqliteCheckTests : StoreTest
     [Fact]
     public async Task WhatADeletedFileWouldLoseIsNotAcknowledged()
     {
+        var clock = new FakeTimeProvider(); // an answer is never late
+        await ReopenAsync(new StoreOptions { Clock = clock });
         var anna = await ClaimAsync("anna");
         System.IO.File.Move(File, File + ".old");
 
@@ -42,7 +45,14 @@ public sealed class SqliteCheckTests : StoreTest
         Mentions.All(fault.Message, File, "deleted, moved or replaced");
         System.IO.File.Move(File + ".old", File);
         await Store.Archive.PingAsync(default);
-        Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, "1"));
+        var again = CommitAsync(anna, "1");
+        while (!again.IsCompleted)
+        {
+            clock.Advance(TimeSpan.FromMilliseconds(100)); // the store pauses after a failure
+            await Task.Yield();
+        }
+
+        Assert.Equal(CommitOutcome.Committed, await again);
     }
 
     [Fact]

@@ -2,10 +2,10 @@ using Mesh.Membership;
 
 namespace Mesh.Routing;
 
-/// <summary>A number that stands for a node's name where the name has no room, as in the id of a stream. Pure.</summary>
+/// <summary>A 32-bit hash of a node's name, short enough for the id of a stream. Pure.</summary>
 internal static class NodeTag
 {
-    /// <summary>Stands for no node.</summary>
+    /// <summary>No node; never the hash of a name.</summary>
     public const uint None = 0;
 
     public static uint Of(string node) => Math.Max((uint)Ring.PositionOf(node), None + 1);

@@ -25,6 +25,7 @@ internal static class UpgradeScenarios
         ["0.11.0"] = "d32bbbb1d7259dd704a20ebfaf34bc378ab1d797",
         ["1.0.0"] = "f8fcd60f6ffc698dd7ce52df7b48f718abb002c7",
         ["1.1.0"] = "c82f4a685c0b9805354f77540ded2fbf0d697bdd",
+        ["1.2.0"] = "57524c6b4c895f138499d8db76272692e70b715b",
     };
 
     internal static Scenario[] All { get; } =
@@ -35,6 +36,7 @@ internal static class UpgradeScenarios
         OfBank("23j", "0.11.0"),
         OfBank("23q", "1.0.0"),
         OfBank("23r", "1.1.0"),
+        OfBank("23s", "1.2.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

@@ -58,6 +58,18 @@ public abstract class KeptAnswerContract : StoreTest
     }
 
     [StoreFact]
+    public async Task ThatToTheLastOfManyRemindersThatAreGoneIsRemoved()
+    {
+        Guid[] reminders = [.. Enumerable.Range(1, 1_100).Select(number => Guid.Parse($"{number:x32}"))];
+        await Task.WhenAll(reminders.Select(reminder => Store.NoteReminderAsync(reminder, Key("ben"), $"{reminder}", default)));
+        await AnswerAsync(new CallOrigin(null, reminders[^1]));
+
+        await PassAsync(periods: 2);
+
+        Assert.Null(await FindAsync());
+    }
+
+    [StoreFact]
     public async Task ThatToACallOfAReminderThatBecameAMessageIsKeptUntilThatIsDone()
     {
         var reminder = Guid.NewGuid();

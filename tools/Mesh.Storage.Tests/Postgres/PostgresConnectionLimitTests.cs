@@ -78,7 +78,7 @@ public sealed class PostgresConnectionLimitTests : StoreTest
         await using var source = NpgsqlDataSource.Create(_database.ConnectionString);
         await using var overdue = new OverdueStatements(TimeSpan.Zero, () => Task.FromResult(true));
         var sessions = new PostgresSessions(
-            cancellation => source.OpenConnectionAsync(cancellation).AsTask(), overdue, most: 3, idleLifetime: TimeSpan.Zero);
+            cancellation => source.OpenConnectionAsync(cancellation).AsTask(), onLost: () => { }, overdue, most: 3, idleLifetime: TimeSpan.Zero);
         var burst = new[] { await sessions.TakeAsync(default), await sessions.TakeAsync(default), await sessions.TakeAsync(default) };
 
         foreach (var session in burst)

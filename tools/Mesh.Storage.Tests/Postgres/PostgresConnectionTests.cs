@@ -73,6 +73,12 @@ public sealed class PostgresConnectionTests : StoreTest
     }
 
     [StoreFact]
+    public Task AConnectionThatWasLostWhileIdleIsCountedByTheNextRead() => CutIdleAsync(database => database.ReadAsync(Key("anna")));
+
+    [StoreFact]
+    public Task SoItIsByTheCheckOfANodeThatAnswersFromMemory() => CutIdleAsync(database => database.Archive!.PingAsync(default));
+
+    [StoreFact]
     public async Task ReadsLeaveConnectionsToClaimsAndCommits()
     {
         var name = $"reads_{Guid.NewGuid():N}";
@@ -154,6 +160,21 @@ public sealed class PostgresConnectionTests : StoreTest
         {
             return true;
         }
+    }
+
+    /// <summary>Ends a connection between two uses, and lets Npgsql's keepalive find that out.</summary>
+    private async Task CutIdleAsync(Func<PostgresDatabase, Task> use)
+    {
+        var name = $"idle_{Guid.NewGuid():N}";
+        await using var database = new PostgresDatabase($"{_database.ConnectionString};Application Name={name};Keepalive=1");
+        await use(database);
+        await Beside.QueryAsync($"select pg_terminate_backend(pid, 30000) from pg_stat_activity where application_name = '{name}'");
+        await Task.Delay(TimeSpan.FromSeconds(1.5)); // Npgsql has no event for it; if it is late, the statement finds out
+
+        await Record.ExceptionAsync(() => use(database));
+        await use(database);
+
+        Assert.Equal(1, database.LostConnections);
     }
 
     /// <summary>Ends the store's connection that waits for something.</summary>

@@ -27,10 +27,10 @@ internal sealed class PostgresConnections : IAsyncDisposable
             _source = new PostgresSource(settings, target);
             (settings.MinPoolSize, settings.MaxPoolSize) = (0, 2); // requests may have taken one
             _reserve = new PostgresSource(settings, target);
-            _reserved = new ReservedConnection(_reserve.ConnectAsync);
+            _reserved = new ReservedConnection(_reserve.ConnectAsync, OnCut);
             var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later
-            _sessions = new PostgresSessions(ConnectForRequestsAsync, _overdue, most, idleLifetime);
+            _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, most, idleLifetime);
         }
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
@@ -66,11 +66,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
                 : session.RunAsync(sql, parameters, read, seconds))
                 .ConfigureAwait(false);
             Interlocked.Increment(ref _answers);
-            if (Volatile.Read(ref _isCut) && Interlocked.Exchange(ref _isCut, false))
-            {
-                Interlocked.Increment(ref _lost); // not earlier: no key could be checked meanwhile
-            }
-
+            OnAnswered();
             return result;
         }
         catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException)
@@ -80,7 +76,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
                 : PostgresFaults.Explain(failure);
             if (fault.Fault == DatabaseFault.InDoubt)
             {
-                Volatile.Write(ref _isCut, true);
+                OnCut();
                 await _sessions.ClearAsync().ConfigureAwait(false);
                 throw fault;
             }
@@ -123,6 +119,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             await AskAsync(connection => CheckAsync(connection, giveUp), giveUp).ConfigureAwait(false);
+            OnAnswered();
         }
         catch (DatabaseException fault) when (PostgresFaults.IsFull(fault))
         {
@@ -145,6 +142,16 @@ internal sealed class PostgresConnections : IAsyncDisposable
         await _reserved.DisposeAsync().ConfigureAwait(false);
         await _reserve.DisposeAsync().ConfigureAwait(false);
         await _source.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private void OnCut() => Volatile.Write(ref _isCut, true);
+
+    private void OnAnswered()
+    {
+        if (Volatile.Read(ref _isCut) && Interlocked.Exchange(ref _isCut, false))
+        {
+            Interlocked.Increment(ref _lost); // not earlier: no key could be checked meanwhile
+        }
     }
 
     private async Task<bool> CheckAsync(NpgsqlConnection connection, CancellationToken giveUp)
@@ -210,9 +217,10 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
     }
 
-    /// <summary>Closes all connections of requests.</summary>
+    /// <summary>Closes all connections of requests: they lead to a database that another one has replaced.</summary>
     private async Task ClearAsync()
     {
+        OnCut();
         await _sessions.ClearAsync().ConfigureAwait(false);
         _source.Clear();
         _reserve.Clear(); // they may have taken one of these
@@ -229,7 +237,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             var fault = PostgresFaults.ExplainConnecting(failure);
             if (!PostgresFaults.IsFull(fault)) // otherwise the server is well
             {
-                Volatile.Write(ref _isCut, true);
+                OnCut();
             }
             else if (_overdue.IsEmpty && await _reserved.TakeAsync().ConfigureAwait(false) is { } reserved)
             {

@@ -24,14 +24,23 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         select id from page order by id desc limit 1
         """;
 
-    /// <summary>Deletes reminders that no longer exist, and did not become messages. Their replies are deleted in the next run.</summary>
+    /// <summary>
+    /// The same for reminders that no longer exist, and did not become messages. Their replies are deleted in the next run.
+    /// </summary>
     public const string RemoveReminders = """
-        delete from mesh_origin o where not exists (
-          select from mesh_state s where s.service = any (array[o.service]) and s.key = o.key and position(o.mark in s.reminders::text) > 0)
-          and not exists ( -- there is an index for each
-          select from mesh_message m where m.service = any (array[o.service]) and m.key = o.key and m.id = o.id and not m.parked)
-          and not exists (
-          select from mesh_message m where m.service = any (array[o.service]) and m.key = o.key and m.id = o.id and m.parked)
+        with page as materialized (
+          select id, service, key, mark from mesh_origin where id > $1 order by id limit 1000
+        ), gone as (
+          delete from mesh_origin o using page p
+           where o.id = any (array[p.id]) and case -- in a case each is a search of its index, and never a join of whole tables
+             when exists (select from mesh_state s
+                           where s.service = any (array[p.service]) and s.key = p.key and position(p.mark in s.reminders::text) > 0) then false
+             when exists (select from mesh_message m
+                           where m.service = any (array[p.service]) and m.key = p.key and m.id = p.id and not m.parked) then false
+             else not exists (select from mesh_message m
+                           where m.service = any (array[p.service]) and m.key = p.key and m.id = p.id and m.parked) end
+        )
+        select id from page order by id desc limit 1
         """;
 
     private const string Advance = "update mesh_schema set period = period + 1 where period = $1";
@@ -92,15 +101,8 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
             _hasOlder = false;
         }
 
-        for (Guid? from = Guid.Empty; from is { } first;)
-        {
-            from = await connections.RunAsync<Guid?>(
-                RemoveAnswers,
-                parameters => parameters.Add(new NpgsqlParameter<Guid> { TypedValue = first }),
-                async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetGuid(0) : null).ConfigureAwait(false);
-        }
-
-        await RunAsync(RemoveReminders).ConfigureAwait(false);
+        await RunPagesAsync(RemoveAnswers).ConfigureAwait(false);
+        await RunPagesAsync(RemoveReminders).ConfigureAwait(false);
         return await connections.RunAsync(
             "select period from mesh_schema",
             _ => { },
@@ -123,6 +125,18 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
           end if;
         end $$
         """;
+
+    /// <summary>Goes through a table page by page: one statement for all of a large one would exceed its time limit, each time.</summary>
+    private async Task RunPagesAsync(string sql)
+    {
+        for (Guid? from = Guid.Empty; from is { } first;)
+        {
+            from = await connections.RunAsync<Guid?>(
+                sql,
+                parameters => parameters.Add(new NpgsqlParameter<Guid> { TypedValue = first }),
+                async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetGuid(0) : null).ConfigureAwait(false);
+        }
+    }
 
     private Task<bool> RunAsync(string sql) => connections.RunAsync(sql, _ => { }, _ => Task.FromResult(true));
 }

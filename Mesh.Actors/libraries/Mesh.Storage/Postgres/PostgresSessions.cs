@@ -8,11 +8,12 @@ namespace Mesh.Storage.Postgres;
 /// come back to it, and others take their places.
 /// </summary>
 /// <param name="connect">Opens a connection, or throws a <see cref="DatabaseException"/>.</param>
+/// <param name="onLost">Called when the idle ones have all been lost: the server may be another one, with older data.</param>
 /// <param name="overdue">Monitors all sessions.</param>
 /// <param name="most">How many there may be.</param>
 /// <param name="idleLifetime">How long a surplus session may be idle.</param>
 internal sealed class PostgresSessions(
-    Func<CancellationToken, Task<NpgsqlConnection>> connect, OverdueStatements overdue, int most, TimeSpan idleLifetime)
+    Func<CancellationToken, Task<NpgsqlConnection>> connect, Action onLost, OverdueStatements overdue, int most, TimeSpan idleLifetime)
 {
     /// <summary>How long to wait for a session that others use before the server is asked for one more.</summary>
     private static readonly TimeSpan SessionWaitTimeout = TimeSpan.FromSeconds(2);
@@ -60,6 +61,7 @@ internal sealed class PostgresSessions(
     {
         for (var isFull = !overdue.IsEmpty && Stopwatch.GetElapsedTime(Volatile.Read(ref _refused)) < SessionWaitTimeout; ; isFull = true)
         {
+            var hasLost = false;
             while (_idlePlaces.TryTake() || (isFull && await WaitAsync(cancellation).ConfigureAwait(false)))
             {
                 var session = TakeLast();
@@ -68,7 +70,13 @@ internal sealed class PostgresSessions(
                     return session;
                 }
 
-                await CloseAsync(session).ConfigureAwait(false); // lost while it was idle
+                hasLost = true;
+                await CloseAsync(session).ConfigureAwait(false);
+            }
+
+            if (hasLost)
+            {
+                onLost();
             }
 
             try

@@ -7,7 +7,8 @@ namespace Mesh.Storage.Postgres;
 /// allows no more.
 /// </summary>
 /// <param name="connect">Opens a connection that belongs to nobody else.</param>
-internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConnection>> connect) : IAsyncDisposable
+/// <param name="onLost">Called when it is found to be lost.</param>
+internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConnection>> connect, Action onLost) : IAsyncDisposable
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private NpgsqlConnection? _connection;
@@ -20,6 +21,11 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
         await _turn.WaitAsync(giveUp).ConfigureAwait(false);
         try
         {
+            if (IsLost)
+            {
+                await CloseAsync().ConfigureAwait(false);
+            }
+
             var isNew = _connection is null;
             try
             {
@@ -74,6 +80,11 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
 
     private async Task CloseAsync()
     {
+        if (IsLost)
+        {
+            onLost();
+        }
+
         if (_connection is { } connection)
         {
             _connection = null;

@@ -33,6 +33,21 @@ public sealed class OpenStreamTests
     }
 
     [Fact]
+    public async Task NoPartIsLargerThanAReplyMayBe()
+    {
+        var stream = Open(Numbers(2_000));
+        stream.MaxReplyBytes = 1_024;
+        var replies = new List<Reply> { await _streams.BeginAsync(stream, Patience, default) };
+        while (Read(replies[^1]).Next is { } next)
+        {
+            replies.Add(await _streams.ContinueAsync(new StreamRequest(next, IsStop: false), Patience, default));
+        }
+
+        Assert.InRange(replies.Max(reply => reply.Payload.Length), 900, 1_024);
+        Assert.Equal(Enumerable.Range(0, 2_000), replies.SelectMany(reply => Read(reply).Items));
+    }
+
+    [Fact]
     public async Task ItsIdNamesItsNodeAndHasTheFormThatOlderNodesKnow()
     {
         var (one, other) = (await ReadAsync(Open(Numbers(5_000))), await ReadAsync(Open(Numbers(5_000))));

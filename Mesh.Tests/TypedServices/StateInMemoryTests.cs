@@ -97,6 +97,15 @@ public sealed class StateInMemoryTests
     }
 
     [Fact]
+    public void AssignedStateIsKeptAlsoIfItEqualsANewOne()
+    {
+        var key = new StateInMemory<Mutable>();
+        Change<Mutable>(key, state => state.Value = new());
+
+        Assert.False(key.IsEmpty); // the next new one may have other defaults, such as the date
+    }
+
+    [Fact]
     public void ClearedStateIsNewAndLeavesNothingInMemory()
     {
         var key = new StateInMemory<Immutable>();

@@ -1,5 +1,7 @@
 using System.Globalization;
+using System.Text.Json;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -30,6 +32,20 @@ internal sealed class StateReader(TextReader lines)
         }
     }
 
+    /// <summary>The size of a key, as a commit counts it where that matters.</summary>
+    private static int BytesOf(Storage.StoredState stored)
+    {
+        var bytes = (stored.State?.Length ?? 0) + (stored.Reminders?.Length ?? 0);
+        try
+        {
+            return bytes <= MaxStateBytes ? bytes : bytes - ReminderSet.Parse(stored.Reminders).BytesOfTries;
+        }
+        catch (JsonException)
+        {
+            return bytes;
+        }
+    }
+
     private StoredItem? ItemOf(string line, int number)
     {
         try
@@ -37,7 +53,7 @@ internal sealed class StateReader(TextReader lines)
             var (item, keys, messages) = StateLine.Read(line);
             switch (item)
             {
-                case KeyItem { Stored: var stored } when (stored.State?.Length ?? 0) + (stored.Reminders?.Length ?? 0) is var bytes && bytes > MaxStateBytes:
+                case KeyItem { Stored: var stored } when BytesOf(stored) is var bytes && bytes > MaxStateBytes:
                     throw new FormatException($"has {bytes} bytes of state and reminders; {MaxStateBytes} is the most.");
                 case KeyItem:
                     Keys++;

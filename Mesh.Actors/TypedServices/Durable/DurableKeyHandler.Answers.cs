@@ -45,7 +45,7 @@ internal sealed partial class DurableKeyHandler<TState>
         }
         catch (StoreUnavailableException failure)
         {
-            return AnswerTo(failure);
+            return stopping.IsCancellationRequested ? AnswerOf(new(CommitOutcome.ClaimLost), reply) : AnswerTo(failure); // not Moved: it has run
         }
     }
 

@@ -18,6 +18,21 @@ internal sealed partial class DurableKeyHandler<TState>
             return null;
         }
 
+        var result = await TakeStepAsync(loaded, run, name, reminder).ConfigureAwait(false);
+        if (result is not { Outcome: CommitOutcome.Refused } refused)
+        {
+            return result;
+        }
+
+        // Not even its try can be stored, so it stays due. The next sweep comes back to it; this turn would do so without a pause.
+        store.Log.Of($"{key.Service} {reminder.Method}")
+            .ReminderFailed(null, key.Service, reminder.Method, MailSweep.Interval, refused.Detail ?? NotAccepted);
+        return null;
+    }
+
+    /// <summary>Runs a reminder, parks it, or lets it wait for other suspects.</summary>
+    private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, MailRun run, string name, StoredReminder reminder)
+    {
         if (_lastBegun.Name == name && _lastBegun.Before.Due == reminder.Due && _lastBegun.UnknownEnds == reminder.UnknownEnds)
         {
             reminder = reminder with { UnknownEnds = _lastBegun.Before.UnknownEnds }; // the commit has failed, and not the process
@@ -86,7 +101,7 @@ internal sealed partial class DurableKeyHandler<TState>
                 return result;
             }
 
-            fault = new(result.Detail ?? "the store does not accept what it changed.");
+            fault = new(result.Detail ?? NotAccepted);
         }
 
         if (run.IsInterrupted)

@@ -98,7 +98,7 @@ internal sealed partial class DurableKeyHandler<TState>(
             return await AnswerUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
         }
 
-        var result = await CommitAsync(loaded, changes, answer, deadline.Token, isBrief: true).ConfigureAwait(false);
+        var result = await CommitAsync(loaded, changes, loaded.Commit(changes, answer), deadline.Token, isBrief: true).ConfigureAwait(false);
         if (changes.Reminders != loaded.Reminders && changes.Reminders.Wake <= store.Clock.GetUtcNow())
         {
             _ = _mailboxTurns.AskAsync();
@@ -187,9 +187,9 @@ internal sealed partial class DurableKeyHandler<TState>(
     }
 
     private async Task<CommitResult> CommitAsync(
-        LoadedState<TState> before, KeyChanges<TState> changes, StoredReply? answer, CancellationToken giveUp, bool isBrief = false)
+        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, CancellationToken giveUp, bool isBrief = false)
     {
-        var result = await _key.CommitAsync(before, changes, answer, isBrief, giveUp).ConfigureAwait(false);
+        var result = await _key.CommitAsync(before, changes, commit, isBrief, giveUp).ConfigureAwait(false);
         if (result.Outcome == CommitOutcome.Committed)
         {
             store.Notices?.Add(changes.Sent);

@@ -46,6 +46,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         Shape = Shape,
         State = changes.State.ToJson(),
         Reminders = changes.Reminders.ToJson(),
+        UncountedBytes = changes.Reminders.BytesOfTries,
         Wake = changes.Reminders.Wake,
         Consumed = changes.Consumed,
         Sent = changes.Sent,

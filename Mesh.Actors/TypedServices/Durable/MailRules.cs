@@ -44,6 +44,9 @@ internal static class MailRules
     /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);
 
+    /// <summary>How long a message that has failed is put back while <c>mesh.state.hold-reminders</c> is on.</summary>
+    public static readonly TimeSpan HoldPause = TimeSpan.FromMinutes(1);
+
     /// <summary>By how much the clocks of nodes may differ.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromSeconds(3);
 

@@ -10,21 +10,19 @@ namespace Mesh.TypedServices;
 internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToken stopping, CancellationToken cancellation)
 {
     private readonly TimeSpan _end = clock.Monotonic() + MailRules.TurnTime;
+    private bool _wasTooSlow; // the last method
 
-    /// <summary>Whether a method that fails now is not at fault.</summary>
-    public bool IsInterrupted => cancellation.IsCancellationRequested;
+    /// <summary>Whether the method that has just failed is not at fault. One that has had all of its time is.</summary>
+    public bool IsInterrupted => cancellation.IsCancellationRequested && !_wasTooSlow;
 
     /// <summary>Whether the key is to be served elsewhere.</summary>
-    public bool IsStopping => stopping.IsCancellationRequested || IsInterrupted;
+    public bool IsStopping => stopping.IsCancellationRequested || cancellation.IsCancellationRequested;
 
     /// <summary>Whether callers have waited long enough.</summary>
     public bool IsOver => clock.Monotonic() >= _end;
 
-    /// <summary>Whether each message gets a commit of its own, because the store did not accept one of several.</summary>
-    public bool RunsAlone { get; set; }
-
     /// <summary>Whether what has run is to be committed before more begins.</summary>
-    public bool MustCommit => RunsAlone || IsOver || IsStopping;
+    public bool MustCommit => IsOver || IsStopping;
 
     /// <summary>Runs a stored call; returns why it failed, or null.</summary>
     /// <param name="service">The service.</param>
@@ -46,13 +44,17 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
                 : reply.Payload.Length > maxReplyBytes ? new($"its result has {reply.Payload.Length} bytes; {maxReplyBytes} is the most.")
                 : null;
         }
-        catch (Exception fault) when (limit.IsCancellationRequested && !IsInterrupted)
+        catch (Exception fault) when (limit.IsCancellationRequested)
         {
             return new($"it was cancelled after {MailRules.CallTime.TotalSeconds} s.", Exception: fault);
         }
         catch (Exception fault)
         {
             return new($"{fault.GetType().Name}: {fault.Message}", Exception: fault);
+        }
+        finally
+        {
+            _wasTooSlow = limit.IsCancellationRequested;
         }
     }
 }

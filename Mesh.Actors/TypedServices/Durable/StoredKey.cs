@@ -135,14 +135,13 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Stores what requests have changed, and the reply, together.</summary>
     /// <param name="before">What they began with.</param>
     /// <param name="changes">What they have changed.</param>
-    /// <param name="reply">The reply; null if there is none to store.</param>
+    /// <param name="commit">These changes as they are stored.</param>
     /// <param name="isBrief">See <see cref="StateStore.CommitAsync"/>.</param>
     /// <param name="giveUp">Ends the wait for a store that can't be reached, but no commit that has begun.</param>
     public async Task<CommitResult> CommitAsync(
-        LoadedState<T> before, KeyChanges<T> changes, StoredReply? reply, bool isBrief, CancellationToken giveUp)
+        LoadedState<T> before, KeyChanges<T> changes, KeyCommit commit, bool isBrief, CancellationToken giveUp)
     {
         _hasCommitted = true;
-        var commit = before.Commit(changes, reply);
         try
         {
             await TakeTurnAsync(giveUp).ConfigureAwait(false);

@@ -10,9 +10,9 @@ internal sealed class TakenMail
 {
     private readonly Dictionary<MessageName, (MessageTries Before, MessageTries Stored)> _taken = [];
 
-    /// <summary>The messages for which this node has stored an unknown end, each with its tries from before.</summary>
+    /// <summary>The messages for which this node has stored an unknown end, in their order, with their tries from before.</summary>
     public IEnumerable<(MessageName Message, MessageTries Tries)> All =>
-        _taken.Where(one => one.Value.Before != one.Value.Stored).Select(one => (one.Key, one.Value.Before));
+        _taken.Where(one => one.Value.Before != one.Value.Stored).OrderBy(one => one.Key.Seq).Select(one => (one.Key, one.Value.Before));
 
     /// <summary>Returns how often a message was tried before this node has taken it.</summary>
     /// <param name="message">The message, as it was just taken.</param>

@@ -12,6 +12,7 @@ internal sealed class ReminderSet
 {
     private readonly ImmutableSortedDictionary<string, StoredReminder> _all;
     private byte[]? _json; // as it was read, or written last
+    private int _bytesOfTries = -1; // until it is asked for
 
     private ReminderSet(ImmutableSortedDictionary<string, StoredReminder> all) => _all = all;
 
@@ -23,6 +24,11 @@ internal sealed class ReminderSet
 
     /// <summary>When the key has to be woken; null if it does not have to be.</summary>
     public DateTimeOffset? Wake => _all.IsEmpty ? null : _all.Values.Min(reminder => reminder.NextAttemptAt);
+
+    /// <summary>How many bytes of <see cref="ToJson"/> count tries. No limit includes them, or a key that is full could begin no reminder.</summary>
+    public int BytesOfTries => _bytesOfTries >= 0 ? _bytesOfTries : _bytesOfTries = _all.Values
+        .Where(reminder => reminder.Next is not null)
+        .Sum(reminder => BytesOf(reminder) - BytesOf(reminder with { Tries = 0, UnknownEnds = 0, Next = null }));
 
     /// <summary>Reads what <see cref="ToJson"/> has written.</summary>
     /// <param name="json">Null for none.</param>
@@ -54,4 +60,6 @@ internal sealed class ReminderSet
 
     /// <summary>Removes a reminder; returns the same set if there is none of that name.</summary>
     public ReminderSet Remove(string name) => _all.Remove(name) is var rest && rest == _all ? this : new(rest);
+
+    private static int BytesOf(StoredReminder reminder) => JsonSerializer.SerializeToUtf8Bytes(reminder, ContractJson.Options).Length;
 }

@@ -14,6 +14,9 @@ internal abstract class OpenStream
     /// <summary>Ends the stream if nobody asks for it in time; null while a part is read.</summary>
     public ITimer? Expiry { get; set; }
 
+    /// <summary>The largest reply.</summary>
+    public int MaxReplyBytes { get; set; } = int.MaxValue;
+
     /// <summary>Called after the last item; the caller gets what it throws.</summary>
     public Action? AtEnd { get; set; }
 
@@ -73,8 +76,12 @@ internal sealed class OpenStream<T>(
                 break;
             }
 
+            if (!page.TryAdd(_items.Current, MaxReplyBytes))
+            {
+                break; // it is the first of the next part
+            }
+
             _next = null;
-            page.Add(_items.Current);
         }
 
         return page.End(HasEnded ? null : Id);

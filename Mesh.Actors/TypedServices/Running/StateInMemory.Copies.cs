@@ -26,17 +26,17 @@ internal sealed partial class StateInMemory<T>
 
         try
         {
-            var state = known.Value.Read(json) ?? throw new JsonException("It is null.");
+            var state = known.Read(json) ?? throw new JsonException("It is null.");
             return new(known)
             {
-                _kept = IsImmutable ? state : known.Value.Write(state), // as this version writes it, so that changes are detected
-                _whole = UnknownMembers.AreIn(json, known.Value.Type) ? json : null,
+                _kept = IsImmutable ? state : known.Write(state), // as this version writes it, so that changes are detected
+                _whole = UnknownMembers.AreIn(json, known.Type) ? json : null,
                 _hasNewerNodes = hasNewerNodes,
             };
         }
         catch (Exception fault) // constructors may throw anything
         {
-            return new(known) { _kept = new UnreadableState(key, json, known.Value.Type, fault) };
+            return new(known) { _kept = new UnreadableState(key, json, known.Type, fault) };
         }
     }
 
@@ -52,6 +52,6 @@ internal sealed partial class StateInMemory<T>
         null => null,
         byte[] json => json,
         UnreadableState unreadable => unreadable.Json,
-        var state => Json.Write((T)state),
+        var state => _json.Write((T)state),
     };
 }

@@ -12,9 +12,9 @@ internal sealed partial class StateInMemory<T> : KeyState
     where T : class, new()
 {
     private static readonly bool IsImmutable = Immutability.Of(typeof(T));
-    private static readonly ConditionalWeakTable<JsonSerializerOptions, StateJson> Known = [];
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ValueJson<T>> Known = [];
 
-    private readonly StateJson _json;
+    private readonly ValueJson<T> _json;
     private volatile object? _kept; // a T or, unless that is immutable, a byte[]; an UnreadableState; null for no state
     private byte[]? _whole; // what is stored, if it has members that T does not have: then only Clear leaves no state
     private Func<bool> _hasNewerNodes = static () => false;
@@ -26,11 +26,9 @@ internal sealed partial class StateInMemory<T> : KeyState
     {
     }
 
-    private StateInMemory(StateJson json) => _json = json;
+    private StateInMemory(ValueJson<T> json) => _json = json;
 
     public override bool IsEmpty => _kept is null;
-
-    private ValueJson<T> Json => _json.Value;
 
     public override RequestState Begin(bool isReadOnly) => new Access(this, isReadOnly);
 
@@ -38,12 +36,12 @@ internal sealed partial class StateInMemory<T> : KeyState
     [MethodImpl(MethodImplOptions.NoInlining)] // or the read is dropped, since nobody uses its result
     public bool Prefetch() => _kept is byte[];
 
-    private static StateJson JsonOf(JsonSerializerOptions? json) => Known.GetValue(json ?? ContractJson.Options, static json => new(json));
+    private static ValueJson<T> JsonOf(JsonSerializerOptions? json) => Known.GetValue(json ?? ContractJson.Options, static json => new(json));
 
     private T Read(object? kept) => kept switch
     {
         null => new T(),
-        byte[] json => Json.Read(json),
+        byte[] json => _json.Read(json),
         UnreadableState unreadable => throw unreadable.ToException(),
         var state => (T)state,
     };
@@ -55,7 +53,7 @@ internal sealed partial class StateInMemory<T> : KeyState
     {
         var whole = state is null || isNew || _whole is null
             ? null
-            : UnknownMembers.Keep(_whole, state as byte[] ?? Json.Write((T)state), Json.Type, _hasNewerNodes);
+            : UnknownMembers.Keep(_whole, state as byte[] ?? _json.Write((T)state), _json.Type, _hasNewerNodes);
         (_kept, _whole) = (state, whole);
     }
 
@@ -97,7 +95,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             }
             else if (_value is not null && !IsImmutable)
             {
-                CommitJson(key.Json.Write(_value));
+                CommitJson(key._json.Write(_value));
             }
             else if (_change != Change.None)
             {
@@ -113,7 +111,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             var value = key.Read(kept);
             if (!IsImmutable)
             {
-                _given = kept as byte[] ?? key.Json.Write(value);
+                _given = kept as byte[] ?? key._json.Write(value);
             }
 
             return value;
@@ -126,7 +124,7 @@ internal sealed partial class StateInMemory<T> : KeyState
         {
             if (_given is null || !json.AsSpan().SequenceEqual(_given))
             {
-                key.Replace((key._whole is null || _isCleared) && json.AsSpan().SequenceEqual(key._json.Initial) ? null : json, _isCleared);
+                key.Replace(json, _isCleared);
             }
             else if (_change == Change.Cleared)
             {
@@ -137,8 +135,8 @@ internal sealed partial class StateInMemory<T> : KeyState
         /// <summary>Detects a change in the object that a reader got: it would be lost, although the method has succeeded.</summary>
         private void ThrowIfChanged()
         {
-            if (_value is not null && !IsImmutable && !key.Json.Writes(_value, _given)
-                && !JsonComparison.AreSame(_given!, key.Json.Write(_value), key.Json.Type))
+            if (_value is not null && !IsImmutable && !key._json.Writes(_value, _given)
+                && !JsonComparison.AreSame(_given!, key._json.Write(_value), key._json.Type))
             {
                 throw ChangedByReader();
             }
@@ -163,15 +161,6 @@ internal sealed partial class StateInMemory<T> : KeyState
                 throw new InvalidOperationException("The request that this state was for has ended; the next one gets its own.");
             }
         }
-    }
-
-    /// <summary>The serializer's metadata of the state.</summary>
-    private sealed class StateJson(JsonSerializerOptions options)
-    {
-        public ValueJson<T> Value { get; } = new(options);
-
-        /// <summary>The JSON of the initial state; empty if the type is immutable.</summary>
-        public byte[] Initial { get; } = IsImmutable ? [] : new ValueJson<T>(options).Write(new T());
     }
 
     private enum Change

@@ -6,24 +6,43 @@ namespace Mesh.TypedServices;
 /// <summary>Writes a part of a stream, a <see cref="StreamPage{T}"/>: as JSON, or in the format that its caller has asked in.</summary>
 internal abstract class StreamPageWriter<T>
 {
+    private const int MaxFramingBytes = 64; // before an item, and after the last one
+
     /// <summary>The bytes so far.</summary>
     public int Length => Page.WrittenCount;
+
+    protected bool HasItems { get; private set; }
 
     protected ArrayBufferWriter<byte> Page { get; } = new();
 
     public static StreamPageWriter<T> Of(ValueJson<T> json, MeshFormatAttribute? format) =>
         format is null ? new AsJson(json) : new Formatted(format);
 
-    public abstract void Add(T item);
+    /// <summary>Adds an item, unless the part would have more bytes than these with it. The first one is always added.</summary>
+    public bool TryAdd(T item, int maxBytes)
+    {
+        var written = Write(item);
+        if (HasItems && Length + written.Length + MaxFramingBytes > maxBytes)
+        {
+            return false;
+        }
+
+        Add(written);
+        HasItems = true;
+        return true;
+    }
 
     /// <summary>Returns the part.</summary>
     /// <param name="next">The stream's id; null after the last item.</param>
     public abstract byte[] End(string? next);
 
+    protected abstract ReadOnlySpan<byte> Write(T item);
+
+    protected abstract void Add(ReadOnlySpan<byte> item);
+
     private sealed class AsJson : StreamPageWriter<T>
     {
         private readonly ValueJson<T> _json;
-        private bool _hasItems;
 
         public AsJson(ValueJson<T> json)
         {
@@ -31,11 +50,12 @@ internal abstract class StreamPageWriter<T>
             Page.Write("{\"items\":["u8);
         }
 
-        public override void Add(T item)
+        protected override ReadOnlySpan<byte> Write(T item) => _json.Write(item, "an item");
+
+        protected override void Add(ReadOnlySpan<byte> item)
         {
-            Page.Write(_hasItems ? ","u8 : default);
-            Page.Write(_json.Write(item, "an item"));
-            _hasItems = true;
+            Page.Write(HasItems ? ","u8 : default);
+            Page.Write(item);
         }
 
         public override byte[] End(string? next)
@@ -47,7 +67,9 @@ internal abstract class StreamPageWriter<T>
 
     private sealed class Formatted(MeshFormatAttribute format) : StreamPageWriter<T>
     {
-        public override void Add(T item) => ByteParts.Add(Page, FormattedScratch.Write(item, format));
+        protected override ReadOnlySpan<byte> Write(T item) => FormattedScratch.Write(item, format);
+
+        protected override void Add(ReadOnlySpan<byte> item) => ByteParts.Add(Page, item);
 
         public override byte[] End(string? next)
         {

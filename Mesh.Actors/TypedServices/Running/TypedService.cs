@@ -105,6 +105,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         try
         {
             stream = method.Open(instance.Service, arguments, Release, clock, format);
+            stream.MaxReplyBytes = maxReplyBytes;
             stream.AtEnd = state is null ? null : state.Commit; // throws if the stream has changed something
         }
         catch

@@ -72,6 +72,19 @@ public sealed class StateLineTests
     }
 
     [Fact]
+    public void TheTriesOfRemindersDoNotCountTowardTheSizeOfAKey()
+    {
+        var tried = Reminders.Replace("{}}", """{},"tries":1,"next":"2027-01-02T12:00:01+00:00"}""", StringComparison.Ordinal);
+        var room = new StoreOptions().MaxStateBytes - Reminders.Length;
+
+        Assert.Single(Read(room));
+        Assert.Throws<FormatException>(() => Read(room + 1));
+
+        StoredItem[] Read(int bytes) => [.. new StateReader(new StringReader(StateLine.Of(new KeyItem(
+            new("account", "a"), new(7, 0, Encoding.UTF8.GetBytes($"\"{new string('x', bytes - 2)}\""), Encoding.UTF8.GetBytes(tried), Time))))).Read()];
+    }
+
+    [Fact]
     public void AFileIsCutAfterLinesAndNowhereElse()
     {
         var lines = Enumerable.Range(1, 40).Select(number => new string((char)('a' + (number % 26)), number * 10_000)).ToArray();

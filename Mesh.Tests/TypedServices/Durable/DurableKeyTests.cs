@@ -215,6 +215,21 @@ public sealed class DurableKeyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task ARequestWhoseMethodHasRunIsNotRejectedAsMoved()
+    {
+        using var stop = new CancellationTokenSource();
+        var leaving = _rig.Activate<Total>(stopping: stop.Token);
+        _rig.Inside = () =>
+        {
+            _rig.Database.LostConnections++; // so that what the method has read is checked
+            _rig.Database.Cut();
+            return stop.CancelAsync();
+        };
+
+        Assert.StartsWith("Unknown StoreUnavailable", await leaving.Ask("lookAndWait", seconds: TimeForOneTry), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task AfterALostConnectionAKeyIsCheckedBeforeItAnswers()
     {
         await _owner.Ask("add");

@@ -126,6 +126,8 @@ public interface ICounter
 
     ValueTask<int> Look();
 
+    ValueTask LookAndWait();
+
     ValueTask Fill(int bytes);
 
     ValueTask Clear();
@@ -159,6 +161,8 @@ internal sealed class Counter<T>(IState<T> state, DurableRig rig) : ICounter
     }
 
     public ValueTask<int> Look() => new(state.Value.Count);
+
+    public async ValueTask LookAndWait() => await rig.Inside();
 
     public ValueTask Fill(int bytes)
     {

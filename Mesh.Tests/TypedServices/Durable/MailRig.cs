@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using System.Text.Json.Serialization;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
@@ -20,13 +21,14 @@ internal sealed class MailRig : IAsyncDisposable
     private readonly TypedService _service;
     private StateStore _open = null!;
 
-    private MailRig()
+    private MailRig(bool holdsReminders)
     {
         Database = new(new SqliteDatabase(_directory));
         Node = new NodeContext("node1", Clock, NullLogger.Instance);
         Store = new(new StateOptions(StateStoreKind.Sqlite, "a file"), Node, maxPayloadBytes: 1_000, () => View)
         {
             Notices = new(key => OnNotice(key)),
+            HoldsReminders = holdsReminders,
         };
         var service = ServiceClass.Read(typeof(IAccount), typeof(AccountService)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
@@ -51,9 +53,9 @@ internal sealed class MailRig : IAsyncDisposable
     /// <summary>Called in the method <c>deposit</c>.</summary>
     public Func<int, CancellationToken, Task> OnDeposit { get; set; } = (_, _) => Task.CompletedTask;
 
-    public static async Task<MailRig> StartAsync()
+    public static async Task<MailRig> StartAsync(bool holdsReminders = false)
     {
-        var rig = new MailRig();
+        var rig = new MailRig(holdsReminders);
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = 10_000, Clock = rig.Clock }, default);
         rig.Store.Use(rig._open);
         return rig;
@@ -122,6 +124,10 @@ public sealed record Balance
 
     /// <summary>The last one.</summary>
     public ImmutableList<Entry> Last { get; init; } = [];
+
+    /// <summary>Infinite after a deposit of nothing, for which JSON has no place.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public double Ratio { get; init; }
 }
 
 public sealed record Entry(int Cents);
@@ -160,6 +166,7 @@ internal sealed class AccountService(IState<Balance> state, IMessages messages, 
             Cents = state.Value.Cents + cents,
             Deposits = $"{state.Value.Deposits} {Write(cents)}",
             Last = [new(cents)],
+            Ratio = cents == 0 ? double.PositiveInfinity : state.Value.Ratio,
         };
         await rig.OnDeposit(cents, cancellation);
     }

@@ -1,3 +1,6 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
+
 namespace Mesh.Tests.TypedServices.Durable;
 
 /// <summary>Messages between keys with a store: their order, their failures, and owners that follow each other.</summary>
@@ -168,15 +171,66 @@ public sealed class MessageTests : MailTest
         Assert.Equal("\"1: 1\"", await Receiver.Ask("show"));
     }
 
-    [Fact]
-    public async Task WhatTheStoreDoesNotAcceptFailsAlone()
+    [Theory]
+    [InlineData(20_000, 0)] // as many characters: more than a key may have
+    [InlineData(20_000, 30)] // two of them outlast a turn
+    [InlineData(0, 0)] // the state can't be written
+    public async Task WhatCantBeStoredFailsAlone(int cents, int milliseconds)
     {
         await Receiver.Look();
-        await PayAsync(1, 20_000, 3); // as many characters: more than a key may have
+        await PayAsync(1, cents, 3);
+        Rig.OnDeposit = (_, _) =>
+        {
+            Rig.Clock.Advance(TimeSpan.FromMilliseconds(milliseconds));
+            return Task.CompletedTask;
+        };
 
-        await Receiver.Look();
+        for (var look = 0; look < 20; look++)
+        {
+            await Receiver.Look();
+            Rig.Clock.Advance(TimeSpan.FromMinutes(10));
+        }
 
         Assert.Equal("\"4: 1 3\"", await Receiver.Ask("show"));
+        Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+    }
+
+    [Fact]
+    public async Task AMethodThatOutlastsItsTurnHasFailed()
+    {
+        await PayAsync(1);
+        for (var look = 0; look < MailRules.MaxTries; look++)
+        {
+            using var turn = new CancellationTokenSource(MailRules.TurnTimeout, Rig.Clock);
+            Rig.OnDeposit = (_, _) =>
+            {
+                Rig.Clock.Advance(MailRules.TurnTimeout);
+                return Task.CompletedTask;
+            };
+            await Receiver.Look(turn.Token);
+            Rig.Clock.Advance(TimeSpan.FromMinutes(10));
+        }
+
+        Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
+    }
+
+    [Fact]
+    public async Task WhileRemindersAreHeldOneThatHasFailedDoesNotComeWithANewOne()
+    {
+        await using var rig = await MailRig.StartAsync(holdsReminders: true);
+        var (sender, receiver) = (rig.Activate("a"), rig.Activate("b"));
+        rig.OnDeposit = (_, _) => throw new TimeoutException("as asked");
+        await sender.Ask("transfer", """{"to":"b","cents":1}""");
+        await receiver.Look();
+
+        rig.OnDeposit = (_, _) => Task.CompletedTask;
+        rig.Clock.Advance(TimeSpan.FromMinutes(10));
+        await sender.Ask("transfer", """{"to":"b","cents":2}""");
+        await receiver.Look();
+
+        Assert.Equal("\"2: 2\"", await receiver.Ask("show"));
+        rig.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal(new MessageTries(1, 0), Assert.Single(await rig.Store.Store.TakeAsync(new("account", "b"), default)).Tried);
     }
 
     [Fact]

@@ -1,5 +1,6 @@
 using System.Text;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -116,6 +117,25 @@ public sealed class ReminderTests : IAsyncLifetime
         Assert.Equal("""{"cents":7} {"save":{"due":"tomorrow"}}""", $"{Encoding.UTF8.GetString(stored.State!)} {Encoding.UTF8.GetString(stored.Reminders!)}");
 
         async Task<int> CountDueAsync() => (await _rig.Store.Store.FindDueAsync("account", null, default, default)).Keys.Count;
+    }
+
+    [Theory]
+    [InlineData(0, true)]
+    [InlineData(1, false)] // as after an upgrade to a type with more members
+    public async Task OneComesToAKeyThatIsFullAndWaitsAtOneThatIsTooLarge(int bytesTooMany, bool comes)
+    {
+        await _a.Ask("save", """{"cents":7,"inSeconds":0}""");
+        var key = new DurableKey("account", "a");
+        var row = (await _rig.Database.ReadAsync(key))!;
+        const string Empty = """{"cents":0,"deposits":"","last":[]}""";
+        var state = Empty.Replace("\"\"", $"\"{new('x', 10_000 + bytesTooMany - Empty.Length - row.Stored.Reminders!.Length)}\"", StringComparison.Ordinal);
+        var commit = new KeyCommit { Before = new(key, row.Claim, row.Stored.Version), State = Encoding.UTF8.GetBytes(state), Reminders = row.Stored.Reminders };
+        await _rig.Database.CommitAsync([commit]);
+
+        var next = _rig.Activate("a");
+        await Task.Run(() => next.Look()).WaitAsync(BusyMachine.Patience);
+
+        Assert.Equal(comes, (await next.Ask("show")).StartsWith("\"7:", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
@@ -121,6 +122,18 @@ public sealed class SuspectMessageTests : MailTest
         var next = Rig.Activate("b");
         await next.Look();
         Assert.Equal("\"3: 1 2\"", await next.Ask("show"));
+    }
+
+    [Fact]
+    public void WhatIsLeftIsReturnedInItsOrder()
+    {
+        var taken = new TakenMail();
+        StoredMessage[] messages = [.. Enumerable.Range(1, 6).Select(seq => new StoredMessage(seq, "deposit", [], Tries: 0))];
+        Array.ForEach(messages[..3], message => taken.TriesOf(message));
+        Array.ForEach(messages[..3], message => taken.Remove(message.Name));
+        Array.ForEach(messages[3..], message => taken.TriesOf(message));
+
+        Assert.Equal([4, 5, 6], taken.All.Select(one => one.Message.Seq));
     }
 
     [Fact]

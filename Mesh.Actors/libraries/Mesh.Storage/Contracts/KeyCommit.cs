@@ -19,6 +19,9 @@ internal sealed record KeyCommit
     /// <summary>All reminders as JSON in UTF-8; null if there are none.</summary>
     public byte[]? Reminders { get; init; }
 
+    /// <summary>How many bytes of <see cref="Reminders"/> don't count toward the limit of a key's size.</summary>
+    public int UncountedBytes { get; init; }
+
     /// <summary>When the key has to be woken for its first reminder. Postponed messages have a time of their own.</summary>
     public DateTimeOffset? Wake { get; init; }
 
@@ -51,8 +54,8 @@ internal sealed record KeyCommit
     /// <summary>Says what keeps it from being stored, or returns null.</summary>
     /// <param name="maxStateBytes">The most that state and reminders may have together.</param>
     public string? Fault(int maxStateBytes) =>
-        StateBytes > maxStateBytes
-            ? $"State and reminders of {Before.Key} have {StateBytes} bytes; {maxStateBytes} is the most."
+        StateBytes - UncountedBytes is var bytes && bytes > maxStateBytes
+            ? $"State and reminders of {Before.Key} have {bytes} bytes; {maxStateBytes} is the most."
             : Sent.Select(message => message.To.Fault()).FirstOrDefault(fault => fault is not null);
 }
 

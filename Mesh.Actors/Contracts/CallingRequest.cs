@@ -70,11 +70,8 @@ internal sealed class CallingRequest(Request request, string id, long run)
     }
 
     /// <summary>
-    /// Returns the part of a request's id from which the names of its calls are derived. If a message or a reminder caused the request, it
-    /// is the same in each of their runs: the intermediate service may have changed nothing, and then has no stored reply.
+    /// Returns the part of a request's id from which the names of its calls are derived. It is the same in each run of the service that
+    /// sent the request: this one may have changed nothing, and then has no stored reply.
     /// </summary>
-    private static string FixedPartOf(string id) =>
-        id.LastIndexOf(StoredMark) is >= 0 and var end ? id[..end]
-        : OriginOf(id) is null ? id
-        : CallOf(id)!;
+    private static string FixedPartOf(string id) => id.LastIndexOf(StoredMark) is >= 0 and var end ? id[..end] : CallOf(id) ?? id;
 }

@@ -68,20 +68,22 @@ public sealed class DurableRoutingTests
         Assert.All(_owner.MayHaveRun, flag => Assert.Equal(mayHaveRun, flag));
     }
 
-    [Fact]
-    public void WhatAMessageCallsThroughOthersHasTheSameNameEachTimeAndItsOrigin()
+    [Theory]
+    [InlineData("a.0123")] // a message
+    [InlineData(null)] // a request
+    public void WhatIsCalledThroughOthersHasTheSameNameEachTimeAndItsOrigin(string? origin)
     {
         var ids = new List<string>();
         for (var run = 0x1000; run < 0x1002; run++)
         {
-            var message = CallingRequest.NameOf("message 7", "a.0123");
-            var first = new CallingRequest(new Request("s", "b", default, default), message, run).NextId("t", "c", "one"u8);
+            var name = origin is null ? "node1 7" : CallingRequest.NameOf("message 7", origin);
+            var first = new CallingRequest(new Request("s", "b", default, default), name, run).NextId("t", "c", "one"u8);
             ids.Add(new CallingRequest(new Request("t", "c", default, default), first, run).NextId("u", "d", "two"u8));
         }
 
         Assert.Single(ids.Select(CallingRequest.CallOf).Distinct());
         Assert.Equal(2, ids.Distinct().Count());
-        Assert.All(ids, id => Assert.Equal("a.0123", CallingRequest.OriginOf(id)));
+        Assert.All(ids, id => Assert.Equal(origin, CallingRequest.OriginOf(id)));
     }
 
     [Theory]

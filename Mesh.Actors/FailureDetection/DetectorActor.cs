@@ -128,7 +128,11 @@ internal sealed class DetectorActor : ReceiveActor
             Context.System.EventStream.Publish(new SuspicionChanged(peer.Name, suspicion));
         }
 
-        _reporter.Report(peer.Name, suspicion);
+        if (!peer.IsLeaving || suspicion.Cause != SuspicionCause.ConnectionLost)
+        {
+            _reporter.Report(peer.Name, suspicion);
+        }
+
         return suspicion.IsSuspect;
     }
 

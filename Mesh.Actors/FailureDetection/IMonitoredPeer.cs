@@ -10,4 +10,7 @@ internal interface IMonitoredPeer : ICandidate
 
     /// <summary>Whether the peer has not answered the latest ping yet.</summary>
     bool AwaitsPong { get; }
+
+    /// <summary>Whether the peer leaves the cluster: it has no keys, and closes its connections a moment before it is removed.</summary>
+    bool IsLeaving { get; }
 }

@@ -27,6 +27,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     private volatile bool _isSuspect;
     private volatile bool _isSilent;
     private volatile bool _isDraining;
+    private volatile bool _isLeaving;
     private int _inFlight;
     private bool _disposed;
     private ITimer? _lastReplies; // until it fires, a peer that has left may still reply
@@ -54,6 +55,13 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
 
     /// <summary>Whether the peer's latest report says that it is draining.</summary>
     public bool IsDraining => _isDraining;
+
+    /// <inheritdoc/>
+    public bool IsLeaving
+    {
+        get => _isLeaving;
+        set => _isLeaving = value;
+    }
 
     public bool IsConnected => Volatile.Read(ref _connection) is not null;
 

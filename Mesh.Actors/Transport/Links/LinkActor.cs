@@ -99,7 +99,7 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
 
     private void OnFailed(string cause)
     {
-        if (cause != _lastFault)
+        if (cause != _lastFault && !_link.IsLeaving)
         {
             _lastFault = NoteIfLogged(LinkLog.Missing) ? cause : _lastFault;
             Log.LinkMissing(_link.Identity, cause);
@@ -111,8 +111,16 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
 
     private void OnLost(string cause)
     {
-        NoteIfLogged(LinkLog.Lost);
-        Log.LinkLost(_link.Identity, cause);
+        if (_link.IsLeaving)
+        {
+            _plane.Log.LinkEnded(_link.Identity, cause);
+        }
+        else
+        {
+            NoteIfLogged(LinkLog.Lost);
+            Log.LinkLost(_link.Identity, cause);
+        }
+
         DialLater();
     }
 

@@ -38,4 +38,7 @@ internal static partial class LinkLog
 
     [LoggerMessage(1507, LogLevel.Error, "A request for '{Service}' can't be written")]
     public static partial void RequestUnwritable(this ILogger log, Exception fault, string service);
+
+    [LoggerMessage(1508, LogLevel.Information, "The link to {Peer}, which leaves the cluster, has ended: {Cause}")]
+    public static partial void LinkEnded(this ILogger log, NodeIdentity peer, string cause);
 }

@@ -1,3 +1,4 @@
+using Akka.Cluster;
 using Mesh.Membership;
 using Mesh.Primitives;
 
@@ -50,6 +51,7 @@ internal sealed class LinkSet(DataPlane plane, Func<MeshMember, Link> make, Acti
             }
 
             link!.IsReachable = member.Reachable;
+            link.IsLeaving = member.Status is MemberStatus.Leaving or MemberStatus.Exiting;
             Assign(link, _plan.PurposeOf(identity), isNew);
         }
     }

@@ -97,6 +97,7 @@ internal sealed class PbmSession(
         _tokens.Replaced += OnReplaced;
         try
         {
+            OnReplaced(); // that may have been since the hello was judged
             await ServeAsync(session.Token);
         }
         finally

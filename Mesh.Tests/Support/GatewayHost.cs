@@ -74,7 +74,11 @@ internal sealed class GatewayHost : IAsyncDisposable
         app.MapGet("/throws", () => { throw new InvalidOperationException("the secret cause"); });
         await app.StartAsync();
         host.Address = inMemory ? app.GetTestServer().BaseAddress : new(app.Urls.Single());
-        host.Http = inMemory ? app.GetTestClient() : new(new SocketsHttpHandler { RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8 })
+        host.Http = inMemory ? app.GetTestClient() : new(new SocketsHttpHandler
+        {
+            RequestHeaderEncodingSelector = (_, _) => Encoding.UTF8,
+            ResponseDrainTimeout = TimeSpan.Zero, // a stream of events that is disposed of has no end to wait for
+        })
         {
             BaseAddress = host.Address,
         };

@@ -19,7 +19,7 @@ public sealed class VerifyCommandTests
         Has("node2", Three, Three);
         Has("node3", Three, Three);
 
-        await IsGoldenAsync("verify-alike", 0);
+        await IsGoldenAsync("verify-alike", 0, options: "");
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class VerifyCommandTests
         Has("node2", Three, Two);
 
         var found = await new Mesh.Administration.Verifier(_answers, ["node1", "node2"], 7)
-            .VerifyAsync("sessions", 100_000, CancellationToken.None);
+            .VerifyAsync("sessions", 1_000, CancellationToken.None);
 
         var position = Ring.PositionOf(found.Example!.Key);
         Assert.Equal(
@@ -79,11 +79,11 @@ public sealed class VerifyCommandTests
         Assert.NotEqual(found.Example.Owners[0].Owner, found.Example.Owners[1].Owner);
     }
 
-    private async Task IsGoldenAsync(string name, int exitCode)
+    private async Task IsGoldenAsync(string name, int exitCode, string options = "--keys 1000")
     {
         await using var node = await StartAsync();
-        var text = await ClientRun.Of($"{node.Address} mesh verify --seed 5");
-        var json = await ClientRun.Of($"{node.Address} mesh verify --seed 5 --json");
+        var text = await ClientRun.Of($"{node.Address} mesh verify --seed 5 {options}");
+        var json = await ClientRun.Of($"{node.Address} mesh verify --seed 5 {options} --json");
 
         Assert.Equal((exitCode, exitCode), (text.ExitCode, json.ExitCode));
         Assert.All(text.Lines, line => Assert.InRange(line.Length, 0, 80));

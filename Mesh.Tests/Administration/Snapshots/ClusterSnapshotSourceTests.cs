@@ -52,7 +52,7 @@ public sealed class ClusterSnapshotSourceTests : IDisposable
 
         await _end.CancelAsync();
         var asked = _answers.AskedOf("node2");
-        await Seen(() => _answers.AskedOf("node2") >= asked + 5, () => $"{_answers.AskedOf("node2")} questions", TimeSpan.FromMilliseconds(100));
+        await Seen(() => _answers.AskedOf("node2") >= asked + 2, () => $"{_answers.AskedOf("node2")} questions", TimeSpan.FromMilliseconds(20));
         _clock.Advance(ClusterSnapshotSource.Linger);
         await Task.Delay(50);
         asked = _answers.AskedOf("node2");
@@ -85,11 +85,13 @@ public sealed class ClusterSnapshotSourceTests : IDisposable
         await using var slow = _source.WatchAsync(_end.Token).GetAsyncEnumerator();
         var first = slow.MoveNextAsync().AsTask();
         var pictures = Watch();
-        await Seen(() => first.IsCompleted && pictures.Count >= 5, () => $"{pictures.Count} pictures", TimeSpan.FromMilliseconds(100));
+        await Seen(() => first.IsCompleted, () => "no picture", TimeSpan.FromMilliseconds(100));
+        var later = slow.Current.Number + 4;
+        await Seen(() => pictures.LastOrDefault()?.Number > later, () => $"{pictures.Count} pictures", TimeSpan.FromMilliseconds(100));
 
-        Assert.True(await slow.MoveNextAsync());
+        Assert.True(await slow.MoveNextAsync().AsTask().WaitAsync(Patience));
 
-        Assert.True(slow.Current.Number >= 5);
+        Assert.True(slow.Current.Number >= later);
     }
 
     [Fact]

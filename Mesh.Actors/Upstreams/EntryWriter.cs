@@ -29,6 +29,10 @@ internal sealed class EntryWriter(
     /// <summary>Removes an entry.</summary>
     public void Remove(string key) => Write(EntryBuckets.Of(key), key, null, WriteLocal.Instance, null);
 
+    /// <summary>Removes an entry that a node has published.</summary>
+    public void Remove(KeyValuePair<string, UpstreamEntry> entry) => Write(
+        entry.Value is SuspectsEntry ? EntryBuckets.OfSuspects(entry.Key) : EntryBuckets.Of(entry.Key), entry.Key, null, WriteLocal.Instance, null);
+
     /// <summary>Begins all changes that were asked for, or none if one does not fit.</summary>
     /// <param name="change">The changes.</param>
     /// <param name="sender">The actor that requested them.</param>
@@ -92,7 +96,10 @@ internal sealed class EntryWriter(
     public void AnswerConfirmed() => _changes.AnswerConfirmed();
 
     /// <summary>Whether a node replicates upstreams. A program without a gateway doesn't, and would not answer.</summary>
-    private bool IsKeeper(string name) => name == node || Known(EntryKey.Gateway(name)).ContainsKey(EntryKey.Gateway(name));
+    public bool IsKeeper(string name) => name == node || IsKnown(EntryKey.Gateway(name));
+
+    /// <summary>Whether the replicator has reported an entry.</summary>
+    public bool IsKnown(string key) => Known(key).ContainsKey(key);
 
     /// <summary>The entries of a key's bucket.</summary>
     private IImmutableDictionary<string, UpstreamEntry> Known(string key) =>

@@ -33,8 +33,10 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     private readonly InstanceSuspicionLogger _suspicionReporter;
     private readonly IActorRef _replicator;
     private readonly EntryWriter _writer;
+    private readonly NodeEntries _nodeEntries;
     private ImmutableDictionary<string, UpstreamEntry> _declared = NoEntries;
     private ImmutableHashSet<string> _nodes;
+    private ImmutableHashSet<string> _nodesUp;
     private Probers _probers;
     private SuspectVotes _suspectVotes = SuspectVotes.None;
     private SuspectsEntry _publishedSuspects = new([]);
@@ -67,7 +69,8 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _probes = new ProbeScheduler(prober, options.Http.MaxProbes, new Random((int)node.Seed));
         _assignments = new ProbeAssignments(node.Name);
         _suspicionReporter = new InstanceSuspicionLogger(node.Log, node.ThrottledLog);
-        _nodes = [node.Name];
+        _nodeEntries = new NodeEntries(node.Name);
+        _nodes = _nodesUp = [node.Name];
         _probers = new Probers(_nodes, node.Name);
         _replicator = DistributedData.Get(Context.System).Replicator;
         _writer = new EntryWriter(node.Name, Cluster.Get(Context.System), _replicator, _buckets);
@@ -112,11 +115,8 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     private void OnView(MeshView view)
     {
         _nodes = [.. view.Members.Select(member => member.Name), _node.Name];
-        _probers = new Probers(
-            view.Members.Where(member => member.Status == MemberStatus.Up && member.Reachable).Select(member => member.Name)
-                .Append(_node.Name),
-            _node.Name);
-        _names.Tell(_probers);
+        _nodesUp =
+            [.. view.Members.Where(member => member.Status == MemberStatus.Up && member.Reachable).Select(member => member.Name), _node.Name];
         _catchUp.Tell(view);
         PublishSoon();
     }
@@ -182,14 +182,18 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         var began = _node.Clock.Monotonic();
         var entries = _buckets.Values.SelectMany(bucket => bucket).ToArray();
         _timeToLives.Update(entries, _node.Clock.Monotonic());
-        _registry.Gateways = entries.Select(entry => entry.Value).OfType<GatewayEntry>();
-        _suspectVotes = new SuspectVotes(entries
-            .Where(entry => entry.Value is SuspectsEntry && _nodes.Contains(entry.Key))
+        ChooseProbers();
+        RepairEntries(entries);
+        var valid = entries.Where(entry => NodeEntries.NodeOf(entry) is not { } node || _nodes.Contains(node)).ToArray();
+        _registry.Gateways = valid.Select(entry => entry.Value).OfType<GatewayEntry>();
+        _suspectVotes = new SuspectVotes(valid
+            .Where(entry => entry.Value is SuspectsEntry)
             .ToFrozenDictionary(entry => entry.Key, entry => ((SuspectsEntry)entry.Value).Instances.ToFrozenSet()));
-        _registry.View = _catalog.Merge(entries.Where(entry => !_timeToLives.IsExpired(entry.Key)), _nodes);
-        _registry.Table = _builder.Build(_registry.View);
+        _registry.View = _catalog.Merge(valid.Where(entry => !_timeToLives.IsExpired(entry.Key)), _nodes);
+        var table = _builder.Build(_registry.View);
+        _probes.Watch(_assignments.Assign(table, _probers));
+        _registry.Table = table;
         LogConflicts(_registry.View.Conflicts);
-        _probes.Watch(_assignments.Assign(_registry.Table, _probers));
         _names.Tell(DnsResolverActor.UpstreamsChanged.Instance);
         if (HasPeriodicWork(entries.Select(entry => entry.Value)) && !Timers.IsTimerActive("tick"))
         {
@@ -198,6 +202,44 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
 
         _publishDelay.RecordRebuild(_node.Clock.Monotonic() - began);
         _writer.AnswerConfirmed();
+    }
+
+    /// <summary>
+    /// Leaves out programs without a gateway: they probe and resolve nothing. A node that has not caught up can't tell them from the others.
+    /// </summary>
+    private void ChooseProbers()
+    {
+        var nodes = _catchUp.IsNobody() ? [.. _nodesUp.Where(_writer.IsKeeper)] : _nodesUp;
+        if (!nodes.SetEquals(_probers.Nodes))
+        {
+            _probers = new Probers(nodes, _node.Name);
+            _names.Tell(_probers);
+        }
+    }
+
+    /// <summary>Makes the entries under this node's name those of this process, and removes those of nodes that are gone.</summary>
+    private void RepairEntries(KeyValuePair<string, UpstreamEntry>[] entries)
+    {
+        foreach (var key in _nodeEntries.LeftOver(entries, _declared))
+        {
+            _writer.Remove(key);
+        }
+
+        if (entries.Any(entry => entry.Key == _node.Name && entry.Value is SuspectsEntry suspects && suspects != _publishedSuspects))
+        {
+            _writer.Put(_publishedSuspects);
+        }
+
+        foreach (var entry in _nodeEntries.OfFormerNodes(entries, _nodes, _node.Clock.Monotonic()).Where(one => _probers.IsFirst(one.Key)))
+        {
+            _writer.Remove(entry);
+        }
+
+        // Another node may have removed them as this one came back.
+        foreach (var (key, entry) in _declared.Where(entry => _catchUp.IsNobody() && !_writer.IsKnown(entry.Key)))
+        {
+            _writer.Put(key, entry);
+        }
     }
 
     /// <summary>

@@ -33,7 +33,7 @@ internal sealed class Attempt
     internal void Answered(LoadOutcome end)
     {
         (_took, _end) = (Took, end);
-        Instance.RequestAnswered();
+        Instance.ResponseBegan();
     }
 
     /// <summary>Ends the attempt with the result of its response, or with <paramref name="otherwise"/> if there was no response.</summary>
@@ -45,7 +45,7 @@ internal sealed class Attempt
         }
 
         _isOver = true;
-        Instance.Leave();
+        Instance.Leave(hasResponse: _took is not null);
         _chosen.Load.Ended(_took is null ? otherwise ?? _end : _end, Took);
     }
 

@@ -1,4 +1,8 @@
 using Mesh.FailureDetection;
+using Mesh.Primitives;
+using Mesh.Tests.Support;
+using Mesh.Upstreams;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Upstreams;
 
@@ -18,6 +22,34 @@ public sealed class InstanceMonitorTests
         Assert.False(_rig.Judge().IsSuspect);
         Assert.InRange(_rig.Probes, 11, 14);
         Assert.Empty(_rig.Changes.Skip(1));
+    }
+
+    [Fact]
+    public void WithoutACheckARefusedConnectionIsForgivenAfterAWhile()
+    {
+        var check = new UpstreamDefinitions().Of("orders").Check with { Enabled = false };
+        var (monitor, now) = (new InstanceMonitor(check, TestOptions.Of().Detection), TimeSpan.FromHours(1));
+
+        monitor.ConnectionRefused(now);
+        monitor.RequestAnswered(now - InstanceMonitor.EvaluationInterval); // reported late
+
+        Assert.True(monitor.Judge(now + (check.Interval / 2)).IsSuspect);
+        Assert.False(monitor.Judge(now + check.Interval).IsSuspect);
+    }
+
+    [Fact]
+    public void AResponseThatGoesOnInSilenceCausesNoProbe()
+    {
+        var check = new UpstreamDefinitions().Of("orders").Check;
+        var clock = new FakeTimeProvider();
+        using var instance = new InstanceCandidate(UpstreamDefinitions.Instance("a"), check, TestOptions.Of().Detection, clock);
+        Assert.True(instance.TryEnter(limit: 2));
+        instance.ResponseBegan();
+        clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.False(instance.Evaluate(clock.Monotonic(), doubt: 1, isDoubted: false).IsProbeDue);
+
+        Assert.True(instance.TryEnter(limit: 2));
+        Assert.True(instance.Evaluate(clock.Monotonic(), doubt: 1, isDoubted: false).IsProbeDue);
     }
 
     [Fact]

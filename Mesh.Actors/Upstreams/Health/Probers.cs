@@ -4,7 +4,7 @@ using Mesh.Membership;
 namespace Mesh.Upstreams;
 
 /// <summary>
-/// Assigns each instance to the nodes that probe it: the first of its preference list on a ring of all nodes. Immutable.
+/// Assigns each instance to the nodes that probe it: the first of its preference list on a ring of the nodes with a gateway. Immutable.
 /// </summary>
 internal sealed class Probers(IEnumerable<string> nodes, string self)
 {

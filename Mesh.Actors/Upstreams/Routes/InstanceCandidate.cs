@@ -16,6 +16,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
     private CancellationTokenSource _suspect = new(); // cancelled when the instance becomes suspect, replaced when it is healthy again
     private long _answeredAt; // in ticks of the clock; 0 once the monitor has it
     private int _inFlight;
+    private int _responding; // those in flight whose response has begun
     private bool _isDoubted; // by a majority of its probers
     private volatile bool _isSuspect;
     private volatile bool _isWeaklySuspect;
@@ -107,7 +108,22 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
     }
 
     /// <summary>Releases the slot of a request that has ended.</summary>
-    public void Leave() => Interlocked.Decrement(ref _inFlight);
+    /// <param name="hasResponse">Whether <see cref="ResponseBegan"/> was called for it.</param>
+    public void Leave(bool hasResponse)
+    {
+        Interlocked.Decrement(ref _inFlight);
+        if (hasResponse)
+        {
+            Interlocked.Decrement(ref _responding);
+        }
+    }
+
+    /// <summary>Records that a request is answered and keeps its slot: a download or a WebSocket may be silent for long.</summary>
+    public void ResponseBegan()
+    {
+        Interlocked.Increment(ref _responding);
+        RequestAnswered();
+    }
 
     /// <summary>
     /// Records that the instance answered a request. Takes no lock: <see cref="Evaluate"/> passes it on to the monitor.
@@ -164,7 +180,7 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
             Volatile.Write(ref _isDoubted, isDoubted);
             var own = OwnSuspicionAt(now);
             Publish(own);
-            var isProbeDue = _monitor.ProbeDue(now, InFlight > 0);
+            var isProbeDue = _monitor.ProbeDue(now, requestsOut: InFlight > Volatile.Read(ref _responding));
             if (isProbeDue)
             {
                 _monitor.ProbeTaken();

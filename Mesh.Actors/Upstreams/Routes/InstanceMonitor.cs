@@ -29,6 +29,7 @@ internal sealed class InstanceMonitor
     private readonly PeerMonitor _peer;
     private bool _isProber;
     private TimeSpan? _probedAt;
+    private TimeSpan? _refusedAt; // the last connection, unless a request was answered since
     private bool _isProbing; // a probe was sent or is about to be, and has not ended
     private bool _isKnown; // a probe or a request has had a result
     private bool _isFailing; // enough bad answers in a row, and not enough good ones since
@@ -156,6 +157,7 @@ internal sealed class InstanceMonitor
     {
         Answered(now);
         _peer.ReplyReceived(now);
+        _refusedAt = _refusedAt > now ? _refusedAt : null;
         _isKnown = true;
     }
 
@@ -163,17 +165,20 @@ internal sealed class InstanceMonitor
     public void ConnectionRefused(TimeSpan now)
     {
         NotAnswered(now, ProbeOutcome.ConnectionFailed);
-        _lastPassed = false;
+        (_lastPassed, _refusedAt) = (false, now);
         _isKnown = true;
     }
 
-    /// <summary>The suspicion at this moment; healthy while nothing is known, where the health check is disabled.</summary>
+    /// <summary>The suspicion at this moment.</summary>
     public Suspicion Judge(TimeSpan now)
     {
+        if (!_check.Enabled) // no probe would end a suspicion, and routes send no requests to a suspect: so it ends by itself
+        {
+            return now - _refusedAt < _check.Interval ? new(SuspicionState.Suspect, 0, SuspicionCause.ConnectionLost) : default;
+        }
+
         var opinion = _peer.Judge(now);
-        return !_check.Enabled && !_isKnown ? default
-            : _isFailing && !opinion.IsSuspect ? new(SuspicionState.Suspect, opinion.Phi, SuspicionCause.CheckFailed)
-            : opinion;
+        return _isFailing && !opinion.IsSuspect ? new(SuspicionState.Suspect, opinion.Phi, SuspicionCause.CheckFailed) : opinion;
     }
 
     /// <summary>Whether a probe or a request has had a result, which <see cref="Judge"/> can rest on.</summary>

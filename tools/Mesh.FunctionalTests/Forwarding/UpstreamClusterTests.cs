@@ -1,7 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json;
+using Akka.DistributedData;
+using Mesh.FunctionalTests.Nodes;
 using Mesh.Tests.Support;
+using Mesh.Upstreams;
 
 namespace Mesh.FunctionalTests.Forwarding;
 
@@ -41,6 +44,37 @@ public sealed class UpstreamClusterTests
         using var put = await cluster.PutAsync("/v1/upstreams/orders/instances/a", """{ "address": "http://127.0.0.1:9" }""");
 
         Assert.Equal("""{"stored":"agreed"}""", await put.Content.ReadAsStringAsync());
+    }
+
+    [Fact]
+    public async Task NorDoTheyProbe()
+    {
+        await using var cluster = await ForwardingCluster.StartAsync(
+            nodes: 1, servers: 6, others: 2, hocon: "mesh.upstream-defaults.check { probers = 1, interval = 200ms }");
+
+        await Eventually.Async(() => cluster.Servers.All(server => !server.Probes.IsEmpty), () => "some are not probed", Patience);
+    }
+
+    [Fact]
+    public async Task WhatANodeHasSaidEndsWithItsProcess()
+    {
+        await using var server = await UpstreamServer.StartAsync("a");
+        await using var cluster = await ForwardingCluster.StartAsync(nodes: 1, hocon: "mesh.upstream-defaults.check.interval = 200ms");
+        var first = cluster.Nodes[0];
+        var second = await cluster.Nodes.AddAsync("node2", $$"""mesh.upstreams.old.instances.a.address = "{{server.Address}}" """);
+        server.Health = 500;
+        await cluster.PutAsync("/v1/upstreams/orders/instances/a", $$"""{ "address": "{{server.Address}}" }""");
+        await Eventually.Async(
+            async () => first.Upstreams.View.Find("old") is not null && await VotesOfAsync(first, "node2") is [_, _], () => "nothing is known", Patience);
+
+        await cluster.Nodes.StopAsync(second);
+        await Eventually.Async(() => first.Upstreams.Gateways.Count() == 1, () => "its gateway's address is still taken", Patience);
+        server.Health = 200;
+        await cluster.Nodes.AddAsync("node2");
+
+        await Eventually.Async(() => first.Upstreams.Gateways.Count() == 2, () => "it is not back", Patience);
+        await Eventually.Async(() => first.Upstreams.View.Find("old") is null, () => "what it declared is back", Patience);
+        await Eventually.Async(async () => await VotesOfAsync(first, "node2") is [], () => "its vote is back", Patience);
     }
 
     [Fact]
@@ -153,6 +187,11 @@ public sealed class UpstreamClusterTests
 
         return owners;
     }
+
+    /// <summary>The instances that a node finds suspect, as another one has it in the distributed data.</summary>
+    private static async Task<string[]?> VotesOfAsync(TestNode asked, string node) =>
+        await DistributedData.Get(asked.System).GetAsync(EntryBuckets.OfSuspects(node), ReadLocal.Instance) is { } bucket
+        && bucket.TryGetValue(node, out var entry) ? [.. ((SuspectsEntry)entry).Instances] : null;
 
     private static async Task<int> CountAsync(ForwardingCluster cluster, int gateway) =>
         (await cluster.Gateways[gateway].GetFromJsonAsync<JsonElement>("/v1/upstreams/orders")).GetProperty("instances").GetArrayLength();

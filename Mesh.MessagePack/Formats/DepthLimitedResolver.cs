@@ -1,3 +1,4 @@
+using System.Reflection;
 using MessagePack;
 using MessagePack.Formatters;
 using MessagePack.Resolvers;
@@ -40,6 +41,11 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
             && !typeof(T).IsAssignableTo(typeof(System.Collections.IEnumerable))
             && !typeof(T).IsDefined(typeof(UnionAttribute), inherit: false);
 
+        /// <summary>The types that a union names; null for other types. MessagePack writes and reads any other as null.</summary>
+        private static readonly HashSet<Type>? Union = typeof(T).IsDefined(typeof(UnionAttribute), inherit: false)
+            ? [.. typeof(T).GetCustomAttributes<UnionAttribute>(inherit: false).Select(union => union.SubType)]
+            : null;
+
         public void Serialize(ref MessagePackWriter writer, T value, MessagePackSerializerOptions options)
         {
             if (_depth >= MaxDepth)
@@ -57,6 +63,16 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
                     Reason.HandlerThrew);
             }
 
+            if (Union is not null && value is not null && !Union.Contains(value.GetType()))
+            {
+                throw new MeshException(
+                    "derived-type",
+                    $"{value.GetType().Name} would come back as null; add [Union({Union.Count}, typeof({value.GetType().Name}))] and "
+                    + $"[JsonDerivedType] to {typeof(T).Name}.",
+                    Outcome.HandlerFailed,
+                    Reason.HandlerThrew);
+            }
+
             _depth++;
             try
             {
@@ -68,6 +84,9 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
             }
         }
 
-        public T Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => inner.Deserialize(ref reader, options);
+        public T Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => Union is null || reader.IsNil
+            ? inner.Deserialize(ref reader, options)
+            : inner.Deserialize(ref reader, options)
+                ?? throw new MessagePackSerializationException($"A {typeof(T).Name} is of a derived type that no [Union] names here.");
     }
 }

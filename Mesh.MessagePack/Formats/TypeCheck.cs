@@ -132,13 +132,19 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
 
     private void CheckMembers(Type type, List<string> faults)
     {
-        const BindingFlags All = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
-        foreach (var member in type.GetMembers(All).Where(member => member is PropertyInfo or FieldInfo))
+        var members = MembersOf(type).ToArray();
+        if (IsOpaque(type, members))
+        {
+            faults.Add($"{NameOf(type)} would come back empty: MessagePack can set none of its members. Add [MessagePackFormatter].");
+            return;
+        }
+
+        CheckOrder(type, members, faults);
+        foreach (var member in members)
         {
             var path = $"{NameOf(type)}.{member.Name}";
             var isIgnored = member.IsDefined(typeof(IgnoreMemberAttribute)) || member.IsDefined(typeof(IgnoreDataMemberAttribute));
-            var isPublic = member is FieldInfo { IsPublic: true } or PropertyInfo { GetMethod.IsPublic: true };
-            if (!isPublic)
+            if (!IsPublic(member))
             {
                 if (member.IsDefined(typeof(JsonIncludeAttribute)) && !isIgnored)
                 {
@@ -163,8 +169,9 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
     private void CheckMember(Type type, MemberInfo member, string path, List<string> faults)
     {
         var parameters = ParametersOf(type, member.Name);
-        var isRead = member is not PropertyInfo { SetMethod: not { IsPublic: true } } || parameters.Length > 0;
-        if (!isRead && IsStored((PropertyInfo)member))
+        var isRead = IsRead(type, member);
+        if (!isRead && member is PropertyInfo property
+            && (IsStored(property) || (property.CanWrite && property.IsDefined(typeof(JsonIncludeAttribute)))))
         {
             faults.Add($"{path} would be lost: MessagePack can't set it. Give it a public set or init, or a parameter of the constructor.");
         }
@@ -190,6 +197,51 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
         }
     }
 
+    /// <summary>MessagePack gives a constructor the numbered members in the order of their numbers, whatever its parameters are called.</summary>
+    private static void CheckOrder(Type type, MemberInfo[] members, List<string> faults)
+    {
+        var numbered = members.Where(member => HasKey(type, member) && member.GetCustomAttribute<KeyAttribute>()!.IntKey is not null)
+            .OrderBy(member => member.GetCustomAttribute<KeyAttribute>()!.IntKey).ToArray();
+        var all = type.GetConstructors();
+        var constructor = all is [var only] ? only : all.FirstOrDefault(one => one.IsDefined(typeof(SerializationConstructorAttribute)));
+        foreach (var (parameter, given) in (constructor?.GetParameters() ?? []).Zip(numbered))
+        {
+            if (numbered.FirstOrDefault(member => IsFor(parameter, member.Name)) is { } meant && meant != given)
+            {
+                faults.Add(
+                    $"{NameOf(type)}.{meant.Name} would get the value of {NameOf(type)}.{given.Name}; let the parameters of the constructor "
+                    + "have the order of the numbers in [Key].");
+                return;
+            }
+        }
+    }
+
+    /// <summary>The fields and properties of a type, also the private ones of its bases.</summary>
+    private static IEnumerable<MemberInfo> MembersOf(Type type)
+    {
+        var members = type.GetMembers(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic).ToList();
+        for (var owner = type.BaseType; owner is not null && !IsOfFramework(owner); owner = owner.BaseType)
+        {
+            members.AddRange(owner.GetMembers(BindingFlags.Instance | BindingFlags.NonPublic | BindingFlags.DeclaredOnly)
+                .Where(member => members.All(known => known.Name != member.Name)).ToArray());
+        }
+
+        return members.Where(member => member is PropertyInfo or FieldInfo);
+    }
+
+    /// <summary>Whether all of its data is hidden, and unknown to JSON as well: that has a converter for it from the program.</summary>
+    private static bool IsOpaque(Type type, MemberInfo[] members) =>
+        !type.IsAbstract && !type.IsAssignableTo(typeof(System.Collections.IEnumerable))
+        && members.OfType<FieldInfo>().Any(field => !field.Name.EndsWith("k__BackingField", StringComparison.Ordinal))
+        && !members.Any(member => (IsPublic(member) && IsRead(type, member))
+            || member.IsDefined(typeof(JsonIncludeAttribute)) || member.IsDefined(typeof(JsonIgnoreAttribute)));
+
+    private static bool IsPublic(MemberInfo member) => member is FieldInfo { IsPublic: true } or PropertyInfo { GetMethod.IsPublic: true };
+
+    /// <summary>Whether MessagePack can set a public member.</summary>
+    private static bool IsRead(Type type, MemberInfo member) =>
+        member is not PropertyInfo { SetMethod: not { IsPublic: true } } || ParametersOf(type, member.Name).Length > 0;
+
     /// <summary>
     /// Whether the type or member has a custom converter for JSON, and none for MessagePack. The framework's converters are for enums,
     /// which survive.
@@ -209,7 +261,9 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
 
     private static ParameterInfo[] ParametersOf(Type type, string name) => [.. type.GetConstructors()
         .SelectMany(constructor => constructor.GetParameters())
-        .Where(parameter => string.Equals(parameter.Name, name, StringComparison.OrdinalIgnoreCase))];
+        .Where(parameter => IsFor(parameter, name))];
+
+    private static bool IsFor(ParameterInfo parameter, string member) => string.Equals(parameter.Name, member, StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether the parameter has a default other than that of its type, which is null here for references and structs.</summary>
     private static bool HasOwnDefault(ParameterInfo parameter) =>

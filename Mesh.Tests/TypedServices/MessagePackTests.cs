@@ -79,6 +79,30 @@ public sealed class MessagePackTests
     }
 
     [Fact]
+    public void ADerivedTypeThatItsUnionDoesNotNameIsNoNull()
+    {
+        byte[] ofNewerVersion = [0x92, 7, 0x80];
+
+        Assert.Throws<FormatException>(() => Format.Read<Shape>(ofNewerVersion));
+        Assert.Equal("derived-type", Assert.Throws<MeshException>(() => Write<Tool>(new Saw())).Code);
+        Assert.Null(Format.Read<Shape?>(Write<Shape?>(null)));
+    }
+
+    [Fact]
+    public void NumbersInAnotherOrderThanTheParametersAreRefusedSinceTheySwapValues()
+    {
+        Assert.Equal(new Swapped("ben", "rent"), Format.Read<Swapped>(Write(new Swapped("rent", "ben"))));
+        Mentions.All(Assert.Single(Format.FaultsOf(typeof(Swapped), "it")), "Swapped.Note", "Swapped.To", "[Key]");
+    }
+
+    [Fact]
+    public void ATypeThatOnlyAConverterOfTheProgramCanReadIsRefusedSinceItComesBackEmpty()
+    {
+        Assert.Equal(default, Format.Read<Opaque>(Write(Opaque.Parse("tea"))));
+        Mentions.All(Assert.Single(Format.FaultsOf(typeof(Opaque), "it")), "Opaque", "[MessagePackFormatter]");
+    }
+
+    [Fact]
     public void MissingMembersKeepTheirDefaults()
     {
         var read = Format.Read<Newer>(Write(new Older { Name = "tea", Gone = 7 }));
@@ -116,6 +140,8 @@ public sealed class MessagePackTests
     [InlineData(typeof(Vehicle), "Car", "come back as Vehicle", "[Union(0, typeof(Car))] to Vehicle.")]
     [InlineData(typeof(PrivateSetter), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(Included), "Included.Count has [JsonInclude]")]
+    [InlineData(typeof(Heir), "Heir.Count has [JsonInclude]")]
+    [InlineData(typeof(Guarded), "Guarded.Count would be lost")]
     [InlineData(typeof(Ignored), "Ignored.Cached has [JsonIgnore]")]
     [InlineData(typeof(Hidden), "Hidden", "can't carry", "not public")]
     [InlineData(typeof(HalfNumbered), "HalfNumbered", "can't carry")]
@@ -179,6 +205,50 @@ public sealed class MessagePackTests
     public abstract record Shape;
 
     public sealed record Circle(double Radius) : Shape;
+
+    [MessagePackObject]
+    public sealed record Swapped([property: Key(1)] string Note, [property: Key(0)] string To);
+
+    [Union(0, typeof(Hammer))]
+    public abstract record Tool;
+
+    public sealed record Hammer : Tool;
+
+    public sealed record Saw : Tool;
+
+    public readonly record struct Opaque
+    {
+        private readonly string _text;
+
+        private Opaque(string text) => _text = text;
+
+        public static Opaque Parse(string text) => new(text);
+
+        public override string ToString() => _text;
+    }
+
+    public abstract class Ancestor
+    {
+        [JsonInclude]
+        private int Count { get; set; }
+
+        public int Next() => ++Count;
+    }
+
+    public sealed class Heir : Ancestor
+    {
+        public string Name { get; set; } = "";
+    }
+
+    public sealed class Guarded
+    {
+        private int _count;
+
+        public string Name { get; set; } = "";
+
+        [JsonInclude]
+        public int Count { get => _count; private set => _count = Math.Max(0, value); }
+    }
 
     [MessagePackObject]
     public sealed record Numbered([property: Key(0), JsonPropertyName("title")] string Name, [property: Key(1)] int Count);

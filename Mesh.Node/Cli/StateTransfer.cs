@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Mesh.Administration;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
@@ -15,6 +16,7 @@ internal sealed record StateTransferArguments(bool IsImport, string File);
 internal sealed class StateTransfer(StateOptions store, CommandEnvironment around)
 {
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true); // also after a BOM
 
     private string Name => store.Kind == StateStoreKind.Sqlite ? store.Location : "PostgreSQL";
 
@@ -32,6 +34,13 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 + $"{(arguments.IsImport ? Name : arguments.File)}"))
                 .ConfigureAwait(false);
             return 0;
+        }
+        catch (DecoderFallbackException fault)
+        {
+            await around.Error.WriteLineAsync(
+                $"Nothing was imported: {arguments.File} has the byte {Convert.ToHexString(fault.BytesUnknown ?? [])}; save it as UTF-8.")
+                .ConfigureAwait(false);
+            return 1;
         }
         catch (Exception fault) when (fault is StoreRefusedException or StoreUnavailableException or DatabaseException
             or FormatException or IOException or UnauthorizedAccessException)
@@ -77,7 +86,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
     private async Task<(long Keys, long Messages)> ImportAsync(string file)
     {
-        using (var lines = File.OpenText(file))
+        using (var lines = new StreamReader(file, StrictUtf8))
         {
             var check = new StateReader(lines);
             foreach (var _ in check.Read())
@@ -91,7 +100,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
             }
         }
 
-        using var text = File.OpenText(file);
+        using var text = new StreamReader(file, StrictUtf8);
         var reader = new StateReader(text);
         await UseAsync(archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
         return (reader.Keys, reader.Messages);

@@ -11,6 +11,8 @@ internal sealed record CommandFile(string Argument, string Text)
 {
     private const string StandardInput = "-";
 
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true); // also after a BOM
+
     /// <summary>
     /// Reads the files that the request names, and returns them for each run of the command: one, but for a file of lines, which is read while
     /// the runs are enumerated.
@@ -63,13 +65,18 @@ internal sealed record CommandFile(string Argument, string Text)
         return Guard(path, () => Read(file, path));
     }
 
-    private static StreamReader Open(string path) => Guard(path, () => File.OpenText(path));
+    private static StreamReader Open(string path) => Guard(path, () => new StreamReader(path, StrictUtf8));
 
     private static T Guard<T>(string path, Func<T> read)
     {
         try
         {
             return read();
+        }
+        catch (DecoderFallbackException fault)
+        {
+            throw new PbmException(
+                ExitCode.Usage, $"Cannot read the file \"{path}\": it has the byte {Convert.ToHexString(fault.BytesUnknown ?? [])}; save it as UTF-8.");
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {

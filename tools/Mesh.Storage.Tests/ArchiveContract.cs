@@ -148,6 +148,18 @@ public abstract class ArchiveContract : StoreTest
     }
 
     [StoreFact]
+    public async Task AMessageThatIsThereIsNotImportedASecondTime()
+    {
+        await SendAsync("anna", "ben");
+        var exported = await ExportAsync("account", "ben");
+
+        var refusal = await Assert.ThrowsAsync<StoreRefusedException>(() => Archive.ImportAsync(exported, ImportMode.Add));
+
+        Assert.Contains("message to account/ben", refusal.Message, StringComparison.Ordinal);
+        Assert.Single(await WaitingAsync("ben"));
+    }
+
+    [StoreFact]
     public async Task TheStateOfAKeyIsDeletedWithoutItsMessages()
     {
         var owner = await ClaimAsync("ben");

@@ -14,7 +14,10 @@ internal static class StateImportCommand
         "Stores the keys and messages of a file that \"state export\" has made, while the nodes run.",
         [
             ArgumentDefinition.Positional("file", "the file") with { IsFile = true, IsLines = true },
-            ArgumentDefinition.FlagOf("replace", "replace what is stored of these keys; without this, none of them may be there", "--replace"),
+            ArgumentDefinition.FlagOf(
+                "replace",
+                "replace what is stored of these keys, and delete their messages that are not in the file; without this, none of them may be there",
+                "--replace"),
         ],
         Run)
     { Streams = true };

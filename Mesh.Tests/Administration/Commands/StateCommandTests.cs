@@ -99,6 +99,16 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AFileThatIsNoUnicodeIsRefused()
+    {
+        using var file = new TemporaryFile("");
+        await File.WriteAllTextAsync(file.Path, """{"service":"account","key":"a","state":{"name":"Müller"}}""", System.Text.Encoding.Latin1);
+
+        (await RunAsync($"import {file.Path}")).AssertFailed(2, "Cannot read", "UTF-8");
+        Assert.Equal(1, (await RunAsync("show account a")).ExitCode);
+    }
+
+    [Fact]
     public async Task AFileOfAnyLengthIsImportedInPartsOfWholeLines()
     {
         var state = new string('x', 1_000_000);

@@ -111,6 +111,18 @@ public sealed class PostgresUpgradeTests(PostgresServer server) : IAsyncLifetime
         await store.NoteReminderAsync(Guid.NewGuid(), anna, "x", default);
     }
 
+    [StoreFact]
+    public async Task WhoMayOnlyReadThemMayOnlyReadThose()
+    {
+        var reader = $"reader_{Guid.NewGuid():N}";
+        await _database.QueryAsync($"create role {reader}; grant select on mesh_message to {reader}");
+
+        await _database.QueryAsync(PostgresSchema.Script());
+
+        Assert.Equal(true, await _database.QueryAsync($"select has_table_privilege('{reader}', 'mesh_answer', 'select')"));
+        Assert.Equal(false, await _database.QueryAsync($"select has_table_privilege('{reader}', 'mesh_answer', 'insert, update, delete, truncate')"));
+    }
+
     private Task<StateStore> OpenAsync(string? connectionString = null, CancellationToken giveUp = default) =>
         StateStore.OpenAsync(new PostgresDatabase(connectionString ?? _database.ConnectionString), new StoreOptions(), giveUp);
 }

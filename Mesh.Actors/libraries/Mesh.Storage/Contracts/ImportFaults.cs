@@ -9,5 +9,7 @@ internal static class ImportFaults
 
     public static string IsThere(DurableKey key) => $"{key} is stored already. Nothing was imported.";
 
+    public static string MessageIsThere(DurableKey key) => $"A message to {key} is stored already, and would take effect twice. Nothing was imported.";
+
     public static string Twice(DurableKey key) => $"{key} comes twice. Nothing was imported.";
 }

@@ -39,6 +39,16 @@ internal static class PostgresImport
             on conflict (id) do update set message = excluded.message
         """;
 
+    /// <summary>Finds a message with one of some ids in some mailboxes; there is an index for each half.</summary>
+    private const string FindMessage = """
+        with mailbox as materialized (select distinct * from unnest($1, $2) as k(service, key))
+        select service, key from (
+          select service, key, id from mailbox join mesh_message using (service, key) where not parked
+          union all
+          select service, key, id from mailbox join mesh_message using (service, key) where parked
+        ) as m where id in (select unnest($3)) limit 1
+        """;
+
     /// <summary>The stored replies to the calls of reminders.</summary>
     private const string Reminders = """
         with called as materialized (
@@ -66,7 +76,13 @@ internal static class PostgresImport
         foreach (var part in Parts(items))
         {
             known.AddRange(await StoreAsync(connection, [.. part.OfType<KeyItem>()], mode).ConfigureAwait(false));
-            await StoreAsync(connection, [.. part.OfType<MessageItem>()]).ConfigureAwait(false);
+            List<MessageItem> messages = [.. part.OfType<MessageItem>()];
+            if (mode == ImportMode.Add && await FindAsync(connection, messages).ConfigureAwait(false) is { } receiver)
+            {
+                throw new StoreRefusedException(ImportFaults.MessageIsThere(receiver));
+            }
+
+            await StoreAsync(connection, messages).ConfigureAwait(false);
         }
 
         await using var commit = new NpgsqlCommand("commit", connection) { CommandTimeout = 0 }; // it may wait for a standby
@@ -84,6 +100,16 @@ internal static class PostgresImport
     private static async Task<DurableKey?> FindAnyAsync(NpgsqlConnection connection)
     {
         await using var command = new NpgsqlCommand(IsEmpty, connection);
+        await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
+        return await rows.ReadAsync().ConfigureAwait(false) ? new DurableKey(rows.GetString(0), rows.GetString(1)) : null;
+    }
+
+    /// <summary>Returns the receiver of one of these messages that is stored already; null if none is.</summary>
+    private static async Task<DurableKey?> FindAsync(NpgsqlConnection connection, List<MessageItem> messages)
+    {
+        await using var command = new NpgsqlCommand(FindMessage, connection) { CommandTimeout = 0 };
+        AddNames(command.Parameters, messages);
+        CommitArrays.Add(command.Parameters, NpgsqlDbType.Uuid, messages, message => message.Message.Id);
         await using var rows = await command.ExecuteReaderAsync().ConfigureAwait(false);
         return await rows.ReadAsync().ConfigureAwait(false) ? new DurableKey(rows.GetString(0), rows.GetString(1)) : null;
     }

@@ -95,10 +95,12 @@ internal static class PostgresSchema
         );
         create index mesh_origin_key on mesh_origin (service, key);
 
-        do $rights$ declare who text; begin       -- whoever may use the tables may use the new ones
-          for who in select distinct case grantee when 0 then 'public' else grantee::regrole::text end
-                       from pg_class, aclexplode(relacl) where oid = 'mesh_message'::regclass and grantee <> relowner loop
-            execute 'grant select, insert, update, delete, truncate on mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin to ' || who;
+        do $rights$ declare who text; what text; begin -- who may write or read the tables may do so with the new ones
+          for who, what in select case grantee when 0 then 'public' else grantee::regrole::text end,
+                                  case privilege_type when 'INSERT' then 'select, insert, update, delete, truncate' else 'select' end
+                             from pg_class, aclexplode(relacl)
+                            where oid = 'mesh_message'::regclass and grantee <> relowner and privilege_type in ('INSERT', 'SELECT') loop
+            execute 'grant ' || what || ' on mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin to ' || who;
           end loop;
         end $rights$;
         """),

@@ -70,6 +70,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
             }
 
             var known = new List<DurableKey>();
+            var waiting = new Dictionary<DurableKey, HashSet<Guid?>>(); // the ids of the messages that were there before
             foreach (var item in items)
             {
                 if (item is KeyItem row && Import(session, row, mode))
@@ -78,6 +79,13 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
                 }
                 else if (item is MessageItem message)
                 {
+                    if (mode == ImportMode.Add && message.Message.Id is not null
+                        && (waiting.TryGetValue(message.Key, out var ids) ? ids : waiting[message.Key] = IdsOf(session, message.Key))
+                            .Contains(message.Message.Id))
+                    {
+                        throw new StoreRefusedException(ImportFaults.MessageIsThere(message.Key));
+                    }
+
                     session.Execute(
                         "insert into mesh_message (service, key, method, body, tries, due, parked, id) "
                         + "values ($0, $1, $2, cast($3 as text), $4, $5, $6, $7)",
@@ -159,6 +167,14 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         (MessageItem.Query($"{Columns}, {AnswersOfMessage}", filter, mostMessages),
             row => ReadMessage(row) with { Answers = SqliteStatements.Bytes(row, 9) }),
     ];
+
+    private static HashSet<Guid?> IdsOf(SqliteSession session, DurableKey key) => [.. session.All<Guid?>(
+        """
+        select id from mesh_message where service = $0 and key = $1 and not parked
+        union all select id from mesh_message where service = $0 and key = $1 and parked
+        """,
+        row => SqliteStatements.Bytes(row, 0) is { } id ? new Guid(id, bigEndian: true) : null,
+        key.Service, key.Key)];
 
     /// <summary>Stores a key, and returns whether it had a row.</summary>
     private static bool Import(SqliteSession session, KeyItem item, ImportMode mode)

@@ -56,6 +56,8 @@ internal sealed partial class KeyedCall
         {
             case ActorCallEnd.HasActivated when !IsInterrupted:
                 return this; // that took time: the deadline may have passed, or the key may have moved
+            case ActorCallEnd.HasActivated when host.HasLostLease:
+                return EndUnbegun(host.RefusalAtBegin(activation) ?? host.Unavailable);
             case ActorCallEnd.HasActivated:
                 return EndUnbegun(
                     host.InterruptedAt(Deadline).Reason == Reason.Cancelled

@@ -24,6 +24,9 @@ internal sealed partial class KeyedServiceActor
 
     private KeyOwnershipGuard Keys => _host.Strict ?? throw new InvalidOperationException("this node has no incarnation yet");
 
+    /// <summary>Whether there is work to stop, also of keys that are stopping, or a lease to wait for.</summary>
+    private bool DependsOnLease => !_host.Activations.IsEmpty || _stopping.Count > 0 || _gaining.Count > 0 || Keys.State.Unfenced.Any();
+
     private void ReceiveStrict()
     {
         Receive<MeshView>(view =>
@@ -133,10 +136,10 @@ internal sealed partial class KeyedServiceActor
         }
     }
 
-    /// <summary>Starts to check the leases, which goes on while there is work to stop or a lease to wait for.</summary>
+    /// <summary>Starts to check the leases, which goes on while something depends on them.</summary>
     private void CheckLeaseOften()
     {
-        if (!Timers.IsTimerActive("look") && (!_host.Activations.IsEmpty || _gaining.Count > 0 || Keys.State.Unfenced.Any()))
+        if (!Timers.IsTimerActive("look") && DependsOnLease)
         {
             _hasLease = true; // or there would be no such work
             Timers.StartPeriodicTimer("look", CheckLease.Instance, CheckInterval);
@@ -145,7 +148,7 @@ internal sealed partial class KeyedServiceActor
 
     private void OnCheckLease()
     {
-        if (_host.Activations.IsEmpty && _gaining.Count == 0 && !Keys.State.Unfenced.Any())
+        if (!DependsOnLease)
         {
             Timers.Cancel("look");
             return;

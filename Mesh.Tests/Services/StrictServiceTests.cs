@@ -135,6 +135,36 @@ public sealed class StrictServiceTests : ActorTest
     }
 
     [Fact]
+    public async Task SoIsWhatRunsForAKeyThatMoves()
+    {
+        await _rig.TakeAsync(One);
+        var running = _rig.Send(Others, "wait");
+        await _rig.UntilAsync(() => _rig.Did.Contains("wait"), "not running");
+        await _rig.TakeAsync(One, Two);
+        await _rig.UntilAsync(() => _rig.Host.Activations.IsEmpty, "still active");
+
+        _rig.HasLease = false;
+
+        Assert.Equal((Outcome.Unknown, Reason.NoLease), Shown(await _rig.AnswerTo(running)));
+    }
+
+    [Fact]
+    public async Task ARequestWhoseActorLoadsWhileTheLeaseIsLostMayGoElsewhere()
+    {
+        var loaded = new TaskCompletionSource();
+        _rig.Loaded = loaded.Task;
+        await _rig.TakeAsync(One);
+        var waiting = _rig.Send(Own, "go");
+        await _rig.UntilAsync(() => _rig.Did.Contains("activate s"), "not loading");
+        _rig.HasLease = false;
+        await _rig.UntilAsync(() => _rig.Host.Activations.IsEmpty, "still active");
+
+        loaded.SetResult();
+
+        Assert.Equal((Outcome.Unreachable, Reason.NoLease), Shown(await _rig.AnswerTo(waiting)));
+    }
+
+    [Fact]
     public async Task AnIdleActorIsDeactivatedWhenTheLeaseIsLost()
     {
         await _rig.TakeAsync(One);

@@ -129,8 +129,8 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return Refused(
                 routes,
                 refused.Reason != Reason.UnknownService ? refused
-                : !table.IsInCluster ? RequestResults.NotInCluster
-                : table.MaySoonOffer(service) ? RequestResults.NotOfferedNow(service)
+                : !table.IsInCluster ? NotSent(RequestResults.NotInCluster, MayRepeat(options))
+                : table.MaySoonOffer(service) ? NotSent(RequestResults.NotOfferedNow(service), MayRepeat(options))
                 : refused);
         }
 
@@ -221,12 +221,19 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         _sweeps.EndAll();
     }
 
+    /// <summary>Whether the service that makes a call may have made it before, in an earlier run of its own request.</summary>
+    private static bool MayRepeat(in RequestOptions options) => options is { RequestId: null, IsReadOnly: false, Caller.MayHaveRun: true };
+
+    /// <summary>The result of a call that can't be sent now. Its caller must not hear "did not run" if it may have, the first time.</summary>
+    private static RequestResult NotSent(RequestResult refusal, bool mayHaveRun) =>
+        mayHaveRun ? refusal with { Outcome = Outcome.Unknown } : refusal;
+
     /// <summary>Sends a valid request.</summary>
     private ValueTask<RequestResult> Send(in Call call, TimeSpan now, ServiceRoutes? known, CancellationToken cancellation)
     {
         if (_requests.Rent() is not { } request)
         {
-            var refusal = RequestResults.TooManyInFlight(_limits.MaxInFlight);
+            var refusal = NotSent(RequestResults.TooManyInFlight(_limits.MaxInFlight), call.MayHaveRun);
             if (!call.IsPart)
             {
                 call.Trace?.End(refusal);

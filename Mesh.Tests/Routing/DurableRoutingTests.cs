@@ -26,6 +26,20 @@ public sealed class DurableRoutingTests
     }
 
     [Fact]
+    public void AlsoWhenTheConnectionToTheirOwnerIsLostTwice()
+    {
+        var sent = Send();
+        for (var loss = 0; loss < 2; loss++)
+        {
+            _rig.Router.OnConnectionLost(_owner, long.MaxValue, "reset");
+            _rig.Router.WakeWaiting();
+        }
+
+        Assert.False(sent.IsCompleted);
+        Assert.Equal(3, _owner.RequestIds.Count);
+    }
+
+    [Fact]
     public void AlsoWhenNobodyKnowsWhetherTheirChangesWereStored()
     {
         Send();
@@ -66,6 +80,20 @@ public sealed class DurableRoutingTests
         Assert.Equal(3, calls.Distinct().Count());
         Assert.Equal(6, _owner.RequestIds.Distinct().Count());
         Assert.All(_owner.MayHaveRun, flag => Assert.Equal(mayHaveRun, flag));
+    }
+
+    [Theory]
+    [InlineData(false, Outcome.Rejected)]
+    [InlineData(true, Outcome.Unknown)]
+    public async Task OneOfThemThatCantBeSentMayHaveRunTheFirstTime(bool mayHaveRun, Outcome outcome)
+    {
+        var full = new RoutingRig(hocon: "mesh.requests.max-in-flight = 1", durable: true);
+        _ = full.Send();
+        var caller = new CallingRequest(new Request("s", "b", default, default) { MayHaveRun = mayHaveRun }, "node1 7", 2);
+
+        var result = await full.Router.SendAsync("s", RoutingRig.Key, default, new() { Caller = caller }, default);
+
+        Assert.Equal((outcome, Reason.Overloaded), (result.Outcome, result.Reason));
     }
 
     [Theory]

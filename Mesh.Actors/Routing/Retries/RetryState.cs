@@ -16,9 +16,9 @@ internal sealed class RetryState
 
     /// <summary>
     /// The peers whose connection was lost while an attempt may have run there. Includes suspects that the request had left, if
-    /// their connection turned out to be lost.
+    /// their connection turned out to be lost. Each comes once: a node that restarts is another peer.
     /// </summary>
-    public IEnumerable<IPeer> Lost => _lost.Concat(_left.Where(peer => peer.Suspicion.Cause == SuspicionCause.ConnectionLost));
+    public IEnumerable<IPeer> Lost => _lost.Union(_left.Where(peer => peer.Suspicion.Cause == SuspicionCause.ConnectionLost));
 
     /// <summary>The number of these peers.</summary>
     public int Losses => Lost.Count();

@@ -56,7 +56,7 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
     public bool IsStrictFor(string? key) => IsStrict && key is not null;
 
     /// <summary>Whether another node may take the request when one is overloaded.</summary>
-    public bool Spills(string? key) => key is null || Definition.Policy == "bounded-load";
+    public bool Spills(string? key) => key is null || (Definition.Policy == "bounded-load" && !IsStrict);
 
     /// <summary>
     /// Whether two nodes may briefly serve the same key without harm: true for handlers with preferred affinity.

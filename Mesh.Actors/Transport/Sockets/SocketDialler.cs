@@ -34,6 +34,7 @@ internal static class SocketDialler
         {
             using var stop = cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
             await new Attempt(socket, peer).ConnectAsync().ConfigureAwait(false);
+            KeepAlive.Begin(socket); // a firewall may forget this connection, and would let a new one pass
             return socket;
         }
         catch

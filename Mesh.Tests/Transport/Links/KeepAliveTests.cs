@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 using Mesh.Transport;
 
@@ -9,11 +10,12 @@ namespace Mesh.Tests.Transport;
 public sealed class KeepAliveTests
 {
     [Fact]
-    public void AVanishedPeerIsNoticedInHalfAMinute()
+    public async Task AVanishedPeerIsNoticedInHalfAMinuteByTheSideThatDialsToo()
     {
-        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
 
-        KeepAlive.Begin(socket);
+        using var socket = await SocketDialler.ConnectAsync("127.0.0.1", ((IPEndPoint)listener.LocalEndpoint).Port, default);
 
         Assert.NotEqual(0, (int)socket.GetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive)!);
         var idle = (int)socket.GetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime)!;

@@ -1,5 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Mesh.Configuration;
 using Mesh.Gateway.Http;
 
@@ -11,14 +12,17 @@ internal sealed class InstanceTransport : IDisposable
     // Limits how long the old address of a server that moved stays in use, and how long a pool outlives its instance.
     private static readonly TimeSpan ConnectionLife = TimeSpan.FromMinutes(5);
 
+    private readonly Func<string, Encoding> _encodingOf;
     private readonly HttpMessageInvoker _requests;
     private readonly HttpMessageInvoker _fresh;
     private readonly HttpMessageInvoker _probes;
 
     /// <param name="options">The connect timeout, among others.</param>
     /// <param name="trust">The certificates to trust; null for those that the system trusts.</param>
-    public InstanceTransport(HttpOptions options, X509ChainPolicy? trust = null)
+    /// <param name="encodingOf">How the server has decoded a request's header; null for the gateway's own server.</param>
+    public InstanceTransport(HttpOptions options, X509ChainPolicy? trust = null, Func<string, Encoding>? encodingOf = null)
     {
+        _encodingOf = encodingOf ?? HeaderBytes.EncodingOf;
         _requests = new HttpMessageInvoker(Handler(options.ConnectTimeout, ConnectionLife, TimeSpan.FromMinutes(1), trust));
         _fresh = new HttpMessageInvoker(Handler(options.ConnectTimeout, TimeSpan.Zero, TimeSpan.Zero, trust));
         _probes = new HttpMessageInvoker(Handler(options.ConnectTimeout, ConnectionLife, TimeSpan.FromSeconds(15), trust));
@@ -41,7 +45,7 @@ internal sealed class InstanceTransport : IDisposable
     }
 
     // If a request sets Host, the certificate is checked against that name, whatever address the request goes to.
-    private static SocketsHttpHandler Handler(TimeSpan connectTimeout, TimeSpan life, TimeSpan idle, X509ChainPolicy? trust) => new()
+    private SocketsHttpHandler Handler(TimeSpan connectTimeout, TimeSpan life, TimeSpan idle, X509ChainPolicy? trust) => new()
     {
         UseProxy = false,
         UseCookies = false,
@@ -51,7 +55,7 @@ internal sealed class InstanceTransport : IDisposable
         EnableMultipleHttp2Connections = true,
         ConnectTimeout = connectTimeout,
         ConnectCallback = InstanceConnection.OpenAsync,
-        RequestHeaderEncodingSelector = static (name, _) => HeaderBytes.EncodingOf(name),
+        RequestHeaderEncodingSelector = (name, _) => _encodingOf(name),
         ResponseHeaderEncodingSelector = static (name, _) => HeaderBytes.EncodingOf(name),
         PooledConnectionLifetime = life,
         PooledConnectionIdleTimeout = idle,

@@ -1,11 +1,15 @@
 using System.Diagnostics.Metrics;
+using System.Text;
 using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Hosting;
+using Mesh.Gateway.Forwarding;
 using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.Options;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
@@ -39,6 +43,15 @@ internal static class EmbeddedServices
         services.AddSingleton(host.GetRequiredService<TimeProvider>());
         services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         services.AddSingleton(host.GetRequiredService<TokenStore>());
+
+        // Headers keep their bytes only if they are written as the application's server has read them.
+        services.AddSingleton(provider =>
+        {
+            var server = host.GetService<IOptions<KestrelServerOptions>>()?.Value;
+            return new InstanceTransport(
+                provider.GetRequiredService<MeshOptions>().Http,
+                encodingOf: header => server?.RequestHeaderEncodingSelector(header) ?? Encoding.UTF8);
+        });
 
         // Resolving these starts the node's own parts, which is too early while the host is being built. The disposable ones tolerate being
         // disposed of twice.

@@ -58,6 +58,10 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         Assert.True(instance.IsSuccessStatusCode, await instance.Content.ReadAsStringAsync());
 
         Assert.Equal("hi", await _http.GetStringAsync("/mesh/http/self/hello"));
+
+        using var utf8 = new HttpClient(new SocketsHttpHandler { RequestHeaderEncodingSelector = (_, _) => System.Text.Encoding.UTF8 });
+        utf8.DefaultRequestHeaders.Add("X-File", "José 日本.txt");
+        Assert.Equal("José 日本.txt", await utf8.GetStringAsync(new Uri(_http.BaseAddress!, "/mesh/http/self/file")));
     }
 
     [Fact]
@@ -137,6 +141,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         app.MapMesh();
         app.MapHealthChecks("/health");
         app.MapGet("/hello", () => "hi");
+        app.MapGet("/file", (Microsoft.AspNetCore.Http.HttpRequest request) => $"{request.Headers["X-File"]}");
         return app;
     }
 

@@ -10,7 +10,8 @@ public sealed class FakeReminders<T> : IReminders<T>
     where T : class
 {
     private readonly ServiceContract _contract;
-    private readonly RequestReminders _reminders;
+    private readonly TimeProvider _clock;
+    private RequestReminders _reminders;
 
     /// <summary>Creates the reminders of a key, which has none.</summary>
     /// <param name="clock">The test's clock.</param>
@@ -32,9 +33,8 @@ public sealed class FakeReminders<T> : IReminders<T>
     private FakeReminders(TimeProvider clock, JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(clock);
-        _contract = MeshContract.Of<T>(json);
-        _reminders = RequestReminders.Of(_contract)
-            .Begin(new RequestAccess(isReadOnly: false), ReminderSet.Empty, version: 0, clock, FakeMessages.MaxBytes);
+        (_contract, _clock) = (MeshContract.Of<T>(json), clock);
+        _reminders = With(ReminderSet.Empty);
     }
 
     /// <inheritdoc/>
@@ -52,6 +52,7 @@ public sealed class FakeReminders<T> : IReminders<T>
     public bool Cancel(string name) => Real.Cancel(name);
 
     /// <summary>Does what a node does when a reminder is due: removes it, and makes its call. The test's clock may say any time.</summary>
+    /// <remarks>If the call throws, the reminders are those from before it: a node would try again.</remarks>
     /// <param name="name">The reminder's name.</param>
     /// <param name="service">The service that gets the call.</param>
     /// <exception cref="ArgumentException">There is no reminder of that name.</exception>
@@ -64,10 +65,22 @@ public sealed class FakeReminders<T> : IReminders<T>
                 $"There is no reminder '{name}'. There is: {(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
         }
 
-        Cancel(name);
         var method = _contract.Find(reminder.Method)!;
         var arguments = ArgumentReader.Read(method, JsonMarshal.GetRawUtf8Value(reminder.Arguments), out var fault)
             ?? throw new ArgumentException($"The reminder '{name}' can't be read: {fault}", nameof(name));
-        await ServiceMethod.Of(method).CallAsync(service, arguments, format: null, CancellationToken.None).ConfigureAwait(false);
+        var before = _reminders.Current;
+        Cancel(name);
+        try
+        {
+            await ServiceMethod.Of(method).CallAsync(service, arguments, format: null, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch
+        {
+            _reminders = With(before);
+            throw;
+        }
     }
+
+    private RequestReminders With(ReminderSet all) =>
+        RequestReminders.Of(_contract).Begin(new RequestAccess(isReadOnly: false), all, version: 0, _clock, FakeMessages.MaxBytes);
 }

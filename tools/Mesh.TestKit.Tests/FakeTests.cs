@@ -43,6 +43,17 @@ public sealed class FakeTests
     }
 
     [Fact]
+    public async Task OneWhoseMethodThrowsStays()
+    {
+        _reminders.Set("order", TimeSpan.FromDays(1), basket => basket.Add("tea", 2));
+        var broken = new BasketService(new MeshKey("anna"), null!, _messages, _reminders);
+
+        await Assert.ThrowsAsync<NullReferenceException>(() => _reminders.Fire("order", broken));
+
+        Assert.Equal(["order"], _reminders.All.Keys);
+    }
+
+    [Fact]
     public void WhatANodeRefusesIsRefused()
     {
         var mailbox = _messages.To<IBasket>("anna");

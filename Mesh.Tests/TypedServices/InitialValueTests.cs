@@ -24,6 +24,16 @@ public sealed class InitialValueTests
     }
 
     [Fact]
+    public void SoDoesAnIncludedFieldThatIsReadOnly()
+    {
+        var basket = new HasReadOnlyField();
+        basket.Add("tea");
+
+        Assert.Equal(1, Back(basket).Count);
+        Assert.Equal(1, new ValueJson<HasReadOnlyField>(ContractJson.Options).Read("""{"_lines":["tea"]}"""u8).Count);
+    }
+
+    [Fact]
     public void OthersAreLeftOutAsTheyWantIt() =>
         Assert.Equal("{}", JsonSerializer.Serialize(new OffAtFirst(), ContractJson.Options));
 
@@ -164,5 +174,15 @@ public sealed class InitialValueTests
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public int Count;
 #pragma warning restore CA1051
+    }
+
+    public sealed class HasReadOnlyField
+    {
+        [JsonInclude]
+        private readonly List<string> _lines = [];
+
+        public int Count => _lines.Count;
+
+        public void Add(string line) => _lines.Add(line);
     }
 }

@@ -67,6 +67,7 @@ internal static class ContractJson
 
         // A generated context doesn't have all types.
         options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known)
+            .WithAddedModifier(ReadOnlyFields.Restore)
             .WithAddedModifier(InitialValues.Keep)
             .WithAddedModifier(DerivedTypes.Guard);
         options.MakeReadOnly();

@@ -64,6 +64,18 @@ internal sealed class RecentEvents(TimeProvider clock)
             }
         }
 
+        /// <summary>Removes the events after a number: the key's state has gone back to that one.</summary>
+        public void DropAfter(long number)
+        {
+            lock (recent._gate)
+            {
+                while (_first < _events.Count && _events[^1].Number > number)
+                {
+                    _events.RemoveAt(_events.Count - 1);
+                }
+            }
+        }
+
         /// <summary>Ends all waits, also later ones: the key is not served here any more.</summary>
         public void Close()
         {

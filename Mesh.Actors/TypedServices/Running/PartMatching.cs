@@ -7,7 +7,7 @@ namespace Mesh.TypedServices;
 /// certainly deleted takes them along. If neither is certain, the change must not be stored.
 /// </summary>
 /// <remarks>
-/// The root always matches, and dictionary values match by key. Anything else matches by its <see cref="StatePart.Id"/>, or by being
+/// The root always matches, and dictionary values match by key unless their ids differ. Anything else matches by its <see cref="StatePart.Id"/>, or by being
 /// unchanged. An object that is the value of a member may also change in place, unless it may have moved there from elsewhere.
 /// </remarks>
 /// <param name="mustBeCertain">Whether to refuse an ambiguous change. Otherwise the ambiguous members are dropped.</param>
@@ -82,14 +82,14 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             {
                 Add(_new, part);
             }
+            else if (part.Id is not null && former.Id is not null && part.Id != former.Id)
+            {
+                Separate(former, part);
+            }
             else if (part.IsEntry || part.Type.Kind != JsonTypeInfoKind.Object || part.Known == former.Known
                 || (part.Id is not null && part.Id == former.Id))
             {
                 Join(former, part);
-            }
-            else if (part.Id is not null && former.Id is not null)
-            {
-                Separate(former, part);
             }
             else
             {

@@ -115,7 +115,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private async Task DeliverAsync(OutgoingMessage message)
     {
         var (payload, id) = (TypedCall.ToPayload(message.Method, message.Body), NewId());
-        for (var tries = 0; await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { } result;)
+        for (var (tries, overloads) = (0, 0); await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { } result;)
         {
             if (result.IsReplied)
             {
@@ -124,7 +124,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             }
 
             var pause = ShortPause;
-            if (result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Overloaded or Reason.Draining or Reason.Expired))
+            overloads += result.Reason == Reason.Overloaded && StageOf(message.To) == Subscribers ? 1 : 0;
+            if (result.Reason == Reason.Overloaded
+                ? overloads * ShortPause >= CallTime // it may stay so, and would hold up all topics of this node
+                : result.Outcome != Outcome.Unreachable && result.Reason is not (Reason.Draining or Reason.Expired))
             {
                 SetFailing(message.To, isFailing: true);
                 (var why, pause) = (result.Detail ?? $"{result.Reason}", TimeSpan.FromSeconds(1 << tries));

@@ -175,6 +175,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)
     {
         // A listener that is ahead of the key knows another life of it: numbers have begun again, or the database has gone back.
+        if (asked.Since == state.Since && asked.Number > state.Number)
+        {
+            _feed.DropAfter(state.Number); // or it would get them again and again
+        }
+
         // One that begins does so before events that are committed and not in the feed yet: it could not fetch them afterwards.
         var from =
             asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? Volatile.Read(ref _announced), state.Number);

@@ -62,6 +62,13 @@ public sealed class UnknownMemberTests
     }
 
     [Fact]
+    public void AnIdCountsMoreThanTheKeyOfADictionary() => Assert.Equal(
+        """{"seats":{"a":{"id":2,"count":1},"b":{"id":1,"count":1,"x":"nuts"}}}""",
+        Change<Flight>(
+            """{"seats":{"a":{"id":1,"count":1,"x":"nuts"},"b":{"id":2,"count":1}}}""",
+            flight => new() { Seats = new() { ["a"] = flight.Seats["b"], ["b"] = flight.Seats["a"] } }));
+
+    [Fact]
     public void TheKeysOfADictionaryDoSoToo()
     {
         const string stored = """{"stock":{"tea":{"cents":1,"x":"a"},"Tea":{"cents":1,"x":"b"},"cup":{"cents":1,"x":"c"}}}""";
@@ -201,6 +208,11 @@ public sealed class UnknownMemberTests
         public Numbered[] ById { get; init; } = [];
 
         public List<Named> ByKey { get; init; } = [];
+    }
+
+    public sealed record Flight
+    {
+        public Dictionary<string, Numbered> Seats { get; init; } = [];
     }
 
     public sealed record Price(int Cents);

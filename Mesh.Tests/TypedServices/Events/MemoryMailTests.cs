@@ -66,6 +66,21 @@ public sealed class MemoryMailTests
     }
 
     [Fact]
+    public async Task ASubscriberThatStaysOverloadedCountsAsOneThatFails()
+    {
+        var topic = MemoryMail.StageOf(News.ToDurable());
+        _mail.Add([new(Anna, "one", []), new(Anna, "much", new byte[MemoryMail.MaxBytes])]);
+
+        for (var tries = 0; tries < 200; tries++)
+        {
+            Assert.NotNull(_mail.FaultOf(topic, isForEvent: false));
+            await AnswerAsync("one", Outcome.Rejected, Reason.Overloaded);
+        }
+
+        await Eventually.Async(() => _mail.FaultOf(topic, isForEvent: false) is null, () => "the topic is held up", TimeSpan.FromSeconds(20));
+    }
+
+    [Fact]
     public async Task ASubscriberThatFailsHoldsUpNobodyAndLosesWhatIsTooMuch()
     {
         var topic = MemoryMail.StageOf(News.ToDurable());

@@ -55,6 +55,16 @@ public sealed class RecentEventsTests
     }
 
     [Fact]
+    public async Task NorDoThoseThatTheKeyHasLost()
+    {
+        Enumerable.Range(1, 3).ToList().ForEach(number => _feed.Add(Since, new(number, "{}"u8.ToArray())));
+
+        _feed.DropAfter(1);
+
+        Assert.Equal([1], (await _feed.ReadAsync(Since, 0, default, default))!.Events.Select(live => live.Number));
+    }
+
+    [Fact]
     public void APageHasWhatFitsAndIsNotReadIfItIsCutShort()
     {
         var bytes = new EventPage(Since, 3, [new(4, new byte[100]), new(6, new byte[100]), new(7, new byte[100])]).ToBytes(maxBytes: 300);

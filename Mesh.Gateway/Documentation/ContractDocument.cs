@@ -12,7 +12,7 @@ internal static class ContractDocument
     private const string ProblemType = "application/problem+json";
 
     private const string PartOfStream =
-        "The first items. The same path gives those after them for $next, with what next says, instead of the arguments; "
+        "The first items. The same path gives those after them for $next, with what the last next says; "
         + "after the last there is no next.";
 
     private static readonly (string Status, string Meaning)[] Problems =
@@ -65,15 +65,20 @@ internal static class ContractDocument
                     Schema = schemas.OfArgument(method, parameter, isInQuery: true),
                 });
             }
+
+            if (method.IsStream)
+            {
+                operation.Parameters.Add(new OpenApiParameter { Name = StreamRequest.Next, In = ParameterLocation.Query, Schema = Text() });
+            }
         }
         else if (!method.Parameters.IsEmpty)
         {
             operation.RequestBody = new OpenApiRequestBody
             {
                 Required = method.Parameters.Any(parameter => parameter.IsRequired),
-                Content = Content(Json, ContractSchemas.Object(
-                    method.Parameters.Select(parameter =>
-                        (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired)))),
+                Content = Content(Json, ContractSchemas.Object(method.Parameters
+                    .Select(parameter => (parameter.Name, schemas.OfArgument(method, parameter, isInQuery: false), parameter.IsRequired))
+                    .Concat(method.IsStream ? [(StreamRequest.Next, Text(), false)] : []))),
             };
         }
 

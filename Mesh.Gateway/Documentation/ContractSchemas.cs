@@ -9,7 +9,7 @@ namespace Mesh.Gateway.Documentation;
 
 /// <summary>Describes the JSON of C# types. Each class gets a name in the document, by which clients name theirs.</summary>
 /// <remarks>
-/// Arguments may omit more members than results. A class whose members differ between the two has two schemas, and the name of the one for
+/// Arguments may omit more members than results. A class that both have, and whose members differ between them, has two schemas, and the name of the one for
 /// arguments ends with <c>Input</c>. Results are described first, so that their classes are known.
 /// </remarks>
 /// <param name="document">The document.</param>
@@ -63,7 +63,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
         {
             JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !HasItself(json) => OfCollection(json, place),
             JsonTypeInfoKind.None => ValueSchema.Of(json, place.Numbers ?? options.NumberHandling),
-            _ => Named(json, place.IsInput && IsOtherAsInput(type, [])),
+            _ => Named(json, place.IsInput && Differs(type, [])),
         };
     }
 
@@ -116,7 +116,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     {
         if (!_names.TryGetValue((json.Type, isInput), out var name))
         {
-            name = _names[(json.Type, isInput)] = NewNameOf(json.Type, isInput); // before its members, which may refer to it
+            name = _names[(json.Type, isInput)] = NewNameOf(json.Type, IsSecond(json.Type, isInput)); // before its members, which may refer to it
             document.AddComponent<IOpenApiSchema>(name, json switch
             {
                 { Kind: not JsonTypeInfoKind.Object } => OfCollection(json, new(Annotated: null, isInput)),
@@ -148,10 +148,10 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     private static bool IsRequired(JsonPropertyInfo member, bool isInput) => !isInput ? !InitialValues.MayBeLeftOut(member)
         : member.IsRequired || member.AssociatedParameter is { HasDefaultValue: false, IsNullable: false };
 
-    /// <summary>Whether results have the type as well, with other members, or others that are required.</summary>
-    private bool IsOtherAsInput(Type type, HashSet<Type> known) =>
-        _names.ContainsKey((type, false)) && Differs(type, known);
+    /// <summary>Whether a schema needs another name than that of its type, because results have the type as well.</summary>
+    private bool IsSecond(Type type, bool isInput) => isInput && _names.ContainsKey((type, false));
 
+    /// <summary>Whether a type has other members in arguments than in results, or others that are required.</summary>
     private bool Differs(Type declared, HashSet<Type> known)
     {
         var json = JsonMembers.TypeOf(options, declared);
@@ -175,7 +175,7 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     {
         var kinds = derived.DerivedTypes
             .Where(kind => kind.TypeDiscriminator is not null)
-            .Select(kind => (Kind: $"{kind.TypeDiscriminator}", Schema: Kind(kind, derived.TypeDiscriminatorPropertyName, isInput)))
+            .Select(kind => (Kind: $"{kind.TypeDiscriminator}", Schema: Kind(json.Type, kind, derived.TypeDiscriminatorPropertyName, isInput)))
             .ToArray();
         if (!json.Type.IsAbstract && !derived.DerivedTypes.Any(kind => kind.DerivedType == json.Type))
         {
@@ -193,9 +193,9 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
         };
     }
 
-    private OpenApiSchemaReference Kind(JsonDerivedType kind, string discriminator, bool isInput)
+    private OpenApiSchemaReference Kind(Type baseType, JsonDerivedType kind, string discriminator, bool isInput)
     {
-        var name = NewNameOf(kind.DerivedType, isInput);
+        var name = NewNameOf(kind.DerivedType, IsSecond(baseType, isInput));
         document.AddComponent<IOpenApiSchema>(name, new OpenApiSchema()); // so that none of its members takes the name
         var named = kind.TypeDiscriminator is int number
             ? new OpenApiSchema { Type = JsonSchemaType.Integer, Enum = [JsonValue.Create(number)] }
@@ -206,9 +206,9 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
     }
 
     /// <summary>Returns the name of a class, with a number if another one has it.</summary>
-    private string NewNameOf(Type type, bool isInput)
+    private string NewNameOf(Type type, bool isSecond)
     {
-        var plain = Plain(type) + (isInput ? "Input" : "");
+        var plain = Plain(type) + (isSecond ? "Input" : "");
         var (name, taken) = (plain, document.Components?.Schemas);
         for (var number = 2; _names.ContainsValue(name) || taken?.ContainsKey(name) == true; number++)
         {
@@ -218,7 +218,8 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
         return name;
     }
 
-    private static string Plain(Type type) => type.IsGenericType
-        ? type.Name[..type.Name.IndexOf('`', StringComparison.Ordinal)] + "Of" + string.Join("And", type.GenericTypeArguments.Select(Plain))
+    private static string Plain(Type type) =>
+        type.IsArray ? $"ArrayOf{Plain(type.GetElementType()!)}"
+        : type.IsGenericType ? type.Name.Split('`')[0] + "Of" + string.Join("And", type.GenericTypeArguments.Select(Plain))
         : type.Name;
 }

@@ -109,7 +109,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
 
         if (known is null or { IsStream: true } && StreamRequest.Of(arguments.Span) is { } next)
         {
-            // A part that is asked for again is the one after it, and items would be skipped.
+            // A part can be read once: a second attempt would be refused, or skip items at a node before 1.2.1.
             options = options with { Idempotent = false, PinnedTo = next.Node };
         }
 

@@ -56,6 +56,24 @@ public sealed class ContractDocumentTests
     public async Task OddTypesAreDescribedAsTheyAreWritten(string name, string schema) =>
         Equal(schema, (await Shapes)["components"]!["schemas"]![name]);
 
+    [Fact]
+    public async Task ATypeThatOnlyArgumentsHaveIsDescribedOnceAndAsTheyMaySendIt()
+    {
+        var schemas = (await Shapes)["components"]!["schemas"]!.AsObject();
+
+        Equal("""["color"]""", schemas["Brush"]!["required"]);
+        Assert.DoesNotContain("BrushInput", schemas.Select(schema => schema.Key));
+    }
+
+    [Fact]
+    public async Task ATypeWithinAGenericOneHasAName() =>
+        Assert.NotNull((await WriteAsync(typeof(IPages)))["components"]!["schemas"]!["EntryOfArrayOfInt32"]);
+
+    [Fact]
+    public async Task AStreamTakesWhatNextSays() => Assert.Equal(
+        ["key", "from", "$next"],
+        (await Shapes)["paths"]!["/v1/services/shapes/{key}/count"]!["get"]!["parameters"]!.AsArray().Select(one => (string?)one!["name"]));
+
     private static async Task<JsonNode> SchemaAsync(string name) => (await Document)["components"]!["schemas"]![name]!;
 
     private static void Equal(string wanted, JsonNode? found) =>
@@ -75,6 +93,26 @@ public sealed class ContractDocumentTests
         ValueTask<Shape> Draw();
 
         ValueTask<List<Tree>> Grow();
+
+        ValueTask Paint(Brush brush);
+
+        ValueTask Wash(Brush brush);
+
+        [ReadOnly]
+        IAsyncEnumerable<int> Count(int from);
+    }
+
+    [MeshService("pages")]
+    private interface IPages
+    {
+        ValueTask<Page<int[]>.Entry> First();
+    }
+
+    private sealed record Brush(string Color, int Width = 1);
+
+    private static class Page<T>
+    {
+        public sealed record Entry(T Value);
     }
 
     [JsonDerivedType(typeof(Circle), 1)]

@@ -48,6 +48,20 @@ public sealed class OpenStreamTests
     }
 
     [Fact]
+    public async Task APartThatIsAskedForAgainIsNotTheOneAfterIt()
+    {
+        var first = await ReadAsync(Open(Numbers(5_000)));
+        var second = await ContinueAsync(first.Next!);
+
+        var again = await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: false), Patience, default);
+
+        Assert.Contains("stream-lost", again.Detail, StringComparison.Ordinal);
+        Assert.Equal(second.Items[^1] + 1, (await ContinueAsync(second.Next!)).Items[0]);
+        await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: true), Patience, default); // by a caller that has missed a part
+        Assert.Equal(1, _released);
+    }
+
+    [Fact]
     public async Task ItsIdNamesItsNodeAndHasTheFormThatOlderNodesKnow()
     {
         var (one, other) = (await ReadAsync(Open(Numbers(5_000))), await ReadAsync(Open(Numbers(5_000))));
@@ -96,6 +110,7 @@ public sealed class OpenStreamTests
     [Theory]
     [InlineData("""{"$next":"a"}""", "a", false)]
     [InlineData("""{"$stop":"b"}""", "b", true)]
+    [InlineData("""{"range":{"$next":"inner"},"$next":"c"}""", "c", false)]
     [InlineData("""{"count":1}""", null, false)]
     [InlineData("""{"$next":1}""", null, false)]
     [InlineData("""{"$next":""", null, false)]

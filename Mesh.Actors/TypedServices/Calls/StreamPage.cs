@@ -13,12 +13,12 @@ namespace Mesh.TypedServices;
 /// <see cref="ByteParts"/>.
 /// </summary>
 /// <remarks>
-/// Its caller asks for the next part by calling the same method of the same key with <c>{"$next":"ID"}</c> alone, and ends the stream early
+/// Its caller asks for the next part by calling the same method of the same key with <c>{"$next":"ID"}</c>, and ends the stream early
 /// with <c>{"$stop":"ID"}</c>. So callers set the pace, each part is an ordinary request, and programs without the contract can read
 /// streams.
 /// </remarks>
 /// <param name="Items">The items in their order; maybe none yet.</param>
-/// <param name="Next">The stream's id; null after the last item.</param>
+/// <param name="Next">The id of the next part; null after the last item.</param>
 internal sealed record StreamPage<T>([property: JsonPropertyName("items")] T[] Items, [property: JsonPropertyName("next")] string? Next);
 
 /// <inheritdoc cref="StreamPage{T}"/>
@@ -44,14 +44,17 @@ internal static class StreamPage
 }
 
 /// <summary>Asks for the next part of a stream, or ends it.</summary>
-/// <param name="Id">The stream's id.</param>
+/// <param name="Id">The id of that part: digits for its node, its stream, and its number.</param>
 /// <param name="IsStop">Whether no more is wanted.</param>
 internal readonly record struct StreamRequest(string Id, bool IsStop)
 {
-    private const string Next = "$next";
+    /// <summary>The argument that asks for the next part.</summary>
+    public const string Next = "$next";
+
     private const string Stop = "$stop";
     private const int NodeDigits = 8;
-    private const int RandomDigits = 24;
+    private const int RandomDigits = 20;
+    private const int PartDigits = 4;
 
     /// <summary>The <see cref="NodeTag"/> of the node that has the stream. Ids of nodes before 1.2.0 give a random one.</summary>
     public uint Node =>
@@ -63,24 +66,36 @@ internal readonly record struct StreamRequest(string Id, bool IsStop)
     /// Returns an id that nobody can guess. It names its node, because the route of a key changes with load and suspicion, and any gateway
     /// may be asked for the next part.
     /// </summary>
-    public static string NewId(string node) =>
-        NodeTag.Of(node).ToString("x8", CultureInfo.InvariantCulture) + RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true);
+    public static string NewId(string node) => string.Create(
+        CultureInfo.InvariantCulture, $"{NodeTag.Of(node):x8}{RandomNumberGenerator.GetHexString(RandomDigits, lowercase: true)}0000");
 
-    /// <summary>Reads a call's arguments; null if they open a stream.</summary>
+    /// <summary>What the ids of all parts of a stream have in common.</summary>
+    public static string StreamOf(string id) => id[..Math.Min(id.Length, NodeDigits + RandomDigits)];
+
+    /// <summary>Returns the id of the part after one, so that a caller who asks twice does not take that one for the one that it has missed.</summary>
+    public static string After(string id) => string.Create(
+        CultureInfo.InvariantCulture, $"{StreamOf(id)}{unchecked((ushort)(Convert.ToUInt16(id[^PartDigits..], 16) + 1)):x4}");
+
+    /// <summary>Reads a call's arguments; null if they open a stream. Generated clients send those of the first part again.</summary>
     public static StreamRequest? Of(ReadOnlySpan<byte> arguments)
     {
+        if (arguments.IndexOfAny("$\\"u8) < 0) // neither plain nor escaped
+        {
+            return null;
+        }
+
         try
         {
             var reader = new Utf8JsonReader(arguments);
-            if (arguments.IsEmpty || !reader.Read() || !reader.Read() || reader.TokenType != JsonTokenType.PropertyName)
+            for (reader.Read(); reader.Read() && reader.TokenType == JsonTokenType.PropertyName; reader.Skip())
             {
-                return null;
+                if (reader.ValueTextEquals(Stop) is var isStop && (isStop || reader.ValueTextEquals(Next)))
+                {
+                    return reader.Read() && reader.TokenType == JsonTokenType.String ? new(reader.GetString()!, isStop) : null;
+                }
             }
 
-            var isStop = reader.ValueTextEquals(Stop);
-            return (isStop || reader.ValueTextEquals(Next)) && reader.Read() && reader.TokenType == JsonTokenType.String
-                ? new(reader.GetString()!, isStop)
-                : null;
+            return null;
         }
         catch (Exception fault) when (fault is JsonException or InvalidOperationException)
         {

@@ -5,7 +5,7 @@ namespace Mesh.TypedServices;
 /// <summary>A stream that a caller reads part by part. One part is read at a time.</summary>
 internal abstract class OpenStream
 {
-    /// <summary>Names it to its caller; set before the first part is read.</summary>
+    /// <summary>Names its next part to its caller; set before each part is read.</summary>
     public string Id { get; set; } = "";
 
     /// <summary>Whether the last item was read.</summary>

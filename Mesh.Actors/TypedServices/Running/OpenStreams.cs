@@ -14,7 +14,7 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
 
     private const int MaxStreams = 10_000;
 
-    private readonly ConcurrentDictionary<string, OpenStream> _streams = new(); // those that wait for their callers
+    private readonly ConcurrentDictionary<string, (string Id, OpenStream Stream)> _streams = new(); // those that wait, with the id of their next part
 
     /// <summary>Whether there are too many for another.</summary>
     public bool IsFull => _streams.Count >= MaxStreams;
@@ -35,10 +35,11 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
     /// <param name="cancellation">Ends the stream.</param>
     public async ValueTask<Reply> ContinueAsync(StreamRequest next, TimeSpan maxWait, CancellationToken cancellation)
     {
-        if (!_streams.TryRemove(next.Id, out var stream))
+        if (Take(next) is not { } stream)
         {
             return next.IsStop ? Reply.Empty : Reply.Unprocessable(ErrorText.Join(
-                "stream-lost", "the stream is not here: its node has ended, its key has moved, or nobody read it for a minute."));
+                "stream-lost",
+                "that part is not here: it was read already, its node has ended, its key has moved, or nobody read the stream for a minute."));
         }
 
         stream.Expiry?.Dispose();
@@ -48,7 +49,17 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             return Reply.Empty;
         }
 
+        stream.Id = StreamRequest.After(stream.Id);
         return await ReadAsync(stream, maxWait, cancellation).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes a stream that waits for this request; null if there is none.</summary>
+    private OpenStream? Take(StreamRequest next)
+    {
+        var name = StreamRequest.StreamOf(next.Id);
+        return _streams.TryGetValue(name, out var waiting) && (next.IsStop || waiting.Id == next.Id) && _streams.TryRemove(new(name, waiting))
+            ? waiting.Stream
+            : null;
     }
 
     /// <summary>Reads the next part of a stream that nobody else reads.</summary>
@@ -70,7 +81,7 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             if (goesOn)
             {
                 stream.Expiry = clock.CreateTimer(Expire, stream, MaxIdle, Timeout.InfiniteTimeSpan);
-                _streams[stream.Id] = stream;
+                _streams[StreamRequest.StreamOf(stream.Id)] = (stream.Id, stream);
             }
             else
             {
@@ -81,9 +92,9 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
 
     private void Expire(object? stream)
     {
-        if (_streams.TryRemove(((OpenStream)stream!).Id, out var idle))
+        if (_streams.TryRemove(StreamRequest.StreamOf(((OpenStream)stream!).Id), out var idle))
         {
-            _ = idle.CloseAsync();
+            _ = idle.Stream.CloseAsync();
         }
     }
 }

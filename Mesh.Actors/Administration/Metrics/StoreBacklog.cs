@@ -7,8 +7,8 @@ using Mesh.TypedServices;
 namespace Mesh.Administration;
 
 /// <summary>
-/// The messages and reminders that wait in the store, counted when somebody asks for them, and at most every 10 s. One node counts for each
-/// service, so that the sum over all nodes is right. Thread-safe.
+/// The messages and reminders that wait in the store, counted when somebody asks for them, and at most every 10 s. The nodes that sweep for a
+/// service count for it: most of the time that is one. Thread-safe.
 /// </summary>
 internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshView> view)
 {

@@ -148,7 +148,7 @@ groups:
             and waits for the store when it starts again: look at its network and its connection string.
 
       - alert: MeshMessagesParked
-        expr: sum by (job, mesh_service) (mesh_state_messages{mesh_state="parked"}) > 0
+        expr: max by (job, mesh_service) (mesh_state_messages{mesh_state="parked"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -158,7 +158,7 @@ groups:
             Repair the cause, then `pbm state retry`.
 
       - alert: MeshRemindersLate
-        expr: sum by (job, mesh_service) (mesh_state_reminders_late) > 0
+        expr: max by (job, mesh_service) (mesh_state_reminders_late) > 0
         for: 1m
         labels: { severity: warning }
         annotations:

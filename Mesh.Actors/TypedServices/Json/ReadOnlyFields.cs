@@ -1,4 +1,5 @@
 using System.Reflection;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 
 namespace Mesh.TypedServices;
@@ -12,7 +13,8 @@ internal static class ReadOnlyFields
     {
         foreach (var member in type.Kind == JsonTypeInfoKind.Object ? type.Properties : [])
         {
-            if (member is { Get: not null, Set: null, AssociatedParameter: null, AttributeProvider: FieldInfo { IsInitOnly: true } field })
+            if (member is { Get: not null, Set: null, AssociatedParameter: null, AttributeProvider: FieldInfo { IsInitOnly: true } field }
+                && field.IsDefined(typeof(JsonIncludeAttribute)))
             {
                 member.Set = field.SetValue;
             }

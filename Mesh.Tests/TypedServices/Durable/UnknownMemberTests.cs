@@ -69,6 +69,12 @@ public sealed class UnknownMemberTests
             flight => new() { Seats = new() { ["a"] = flight.Seats["b"], ["b"] = flight.Seats["a"] } }));
 
     [Fact]
+    public void AnIdThatIsWrittenAnotherWayIsTheSame() => Assert.Equal(
+        """{"seats":{"a":{"id":1,"count":1,"x":"nuts"},"b":{"id":2,"count":1}}}""",
+        Change<Flight>(
+            """{"seats":{"a":{"id":"1","count":1,"x":"nuts"}}}""", flight => new() { Seats = new(flight.Seats) { ["b"] = new(2, 1) } }));
+
+    [Fact]
     public void TheKeysOfADictionaryDoSoToo()
     {
         const string stored = """{"stock":{"tea":{"cents":1,"x":"a"},"Tea":{"cents":1,"x":"b"},"cup":{"cents":1,"x":"c"}}}""";

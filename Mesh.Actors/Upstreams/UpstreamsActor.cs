@@ -235,6 +235,11 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
             _writer.Remove(entry);
         }
 
+        if (_nodeEntries.HasFormerNodes && !Timers.IsTimerActive("former-nodes"))
+        {
+            Timers.StartSingleTimer("former-nodes", Publish.Instance, NodeEntries.GracePeriod); // a quiet cluster has no other cause
+        }
+
         // Another node may have removed them as this one came back.
         foreach (var (key, entry) in _declared.Where(entry => _catchUp.IsNobody() && !_writer.IsKnown(entry.Key)))
         {

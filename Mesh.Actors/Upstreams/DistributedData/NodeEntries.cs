@@ -14,6 +14,9 @@ internal sealed class NodeEntries(string self)
 
     private readonly OrphanedEntries _formerNodes = new(GracePeriod);
 
+    /// <summary>Whether entries of former nodes were there at the last look.</summary>
+    public bool HasFormerNodes => !_formerNodes.IsEmpty;
+
     /// <summary>The node that has published an entry; null for one that belongs to all.</summary>
     public static string? NodeOf(KeyValuePair<string, UpstreamEntry> entry) =>
         entry.Value is SuspectsEntry ? entry.Key : EntryKey.NodeOf(entry.Key);

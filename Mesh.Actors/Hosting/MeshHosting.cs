@@ -99,6 +99,11 @@ public static class MeshHosting
         }
 
         options = options with { Node = WithStoredVoters(options.Node) };
+        if (!NodeOptionsReader.IsLoopback(options.Node.Hostname)) // it was checked with the seeds, and the stored voters may be this node alone
+        {
+            options = options with { Formation = options.Formation with { Alone = false } };
+        }
+
         var (identity, unusable) = NodeCertificates.Read(options.Tls, options.Node, TimeProvider.System);
         if (!unusable.IsEmpty)
         {

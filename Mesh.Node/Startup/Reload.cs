@@ -41,6 +41,21 @@ internal sealed class Reload : IDisposable
 
     private void Run()
     {
+        try
+        {
+            Take();
+        }
+        catch (FormatException fault) // Akka's reader throws for a duration that it can't read
+        {
+            foreach (var host in _hosts)
+            {
+                host.LogOf(Log).ConfigurationNotTaken(fault.Message);
+            }
+        }
+    }
+
+    private void Take()
+    {
         var (plans, faults) = _read();
         foreach (var host in _hosts)
         {

@@ -33,6 +33,18 @@ public sealed class CertificateSupplyTests : IDisposable
     }
 
     [Fact]
+    public void NoNodeGetsTheFilesOfTheAuthority()
+    {
+        var before = File.ReadAllText(_folder.Authorities);
+
+        Assert.Throws<InvalidOperationException>(() => _folder.Issue(new("ca", [Roles.Node]), [], Start, Lifetime));
+        Assert.Throws<InvalidOperationException>(() => _supply.Issue(new("ca-*", [Roles.Node]), [], Start, Lifetime));
+
+        Assert.Equal(before, File.ReadAllText(_folder.Authorities));
+        Assert.Equal(["ca.key", "ca.pem"], FilesIn(_folder.Directory));
+    }
+
+    [Fact]
     public void TheKeyOfTheCertificateThatTheCopyReplacesGoesWithIt()
     {
         _folder.Issue(Node, [], Start, Lifetime);

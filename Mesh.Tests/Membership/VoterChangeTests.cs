@@ -84,6 +84,7 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
     [InlineData(1, "abcdefg", "h", "a", "bcdefg bcdefgh")]
     [InlineData(1, "abc", null, "c", "ab")]
     [InlineData(1, "abc", "a", "x", "")]
+    [InlineData(1, "abc", "c", "c", "")]
     public void AChangeIsMadeInStepsOfOneVoter(long number, string voters, string? add, string? remove, string steps)
     {
         var change = new VoterChange(add is null ? null : List(add)[0], remove is null ? null : List(remove)[0]);

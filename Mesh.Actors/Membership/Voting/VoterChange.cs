@@ -13,7 +13,7 @@ internal sealed record VoterChange(HostPort? Add, HostPort? Remove)
     {
         var (list, adds) = (voters.Addresses, Add is { } wanted && !voters.Addresses.Contains(wanted));
         var removes = Remove is { } unwanted && list.Contains(unwanted);
-        return !adds && !removes ? null
+        return (!adds && !removes) || Add == Remove ? null
             : voters.MustBeNumbered ? voters.Next(list)
             // Add before removing: a longer list tolerates more failures.
             : adds && (list.Length < VoterList.Most || !removes) ? voters.Next([.. list, Add!])

@@ -47,6 +47,11 @@ public sealed record CertificateFolder(string Directory)
     internal (TlsFiles Files, DateTimeOffset Until) Issue(
         CertificateSubject subject, ImmutableArray<string> hosts, TlsFiles files, DateTimeOffset now, TimeSpan lifetime)
     {
+        if (string.Equals(Path.GetFileName(files.Certificate), TlsFiles.AuthoritiesName, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new InvalidOperationException($"\"{subject.Name}\" would get the files of the authority; another name is wanted");
+        }
+
         using var authority = LoadSigningAuthority();
         if (authority.NotAfter < now.LocalDateTime)
         {

@@ -205,7 +205,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     }
 
     /// <summary>
-    /// Leaves out programs without a gateway: they probe and resolve nothing. A node that has not caught up can't tell them from the others.
+    /// Excludes nodes without a gateway, which neither probe nor resolve. Until the catch-up is complete, it is unknown which nodes have one.
     /// </summary>
     private void ChooseProbers()
     {

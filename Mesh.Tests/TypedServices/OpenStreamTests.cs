@@ -57,7 +57,7 @@ public sealed class OpenStreamTests
 
         Assert.Contains("stream-lost", again.Detail, StringComparison.Ordinal);
         Assert.Equal(second.Items[^1] + 1, (await ContinueAsync(second.Next!)).Items[0]);
-        await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: true), Patience, default); // by a caller that has missed a part
+        await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: true), Patience, default); // a stale id still stops the stream
         Assert.Equal(1, _released);
     }
 

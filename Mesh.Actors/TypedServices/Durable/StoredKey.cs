@@ -212,7 +212,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                     Shape = stored.Shape,
                     State = stored.State,
                     Reminders = stored.Reminders,
-                    UncountedBytes = stored.Reminders?.Length ?? 0, // their tries can't be told apart, and nothing is added
+                    UncountedBytes = stored.Reminders?.Length ?? 0, // unparsed, so the size of their retry counts is unknown
                     Wake = now + MailRules.VersionPause,
                 };
                 await store.Store.CommitAsync(commit, giveUp).ConfigureAwait(false);

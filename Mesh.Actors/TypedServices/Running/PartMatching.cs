@@ -82,7 +82,7 @@ internal sealed class PartMatching(Func<bool> mustBeCertain)
             {
                 Add(_new, part);
             }
-            else if (part.Id is not null && former.Id is not null && part.Id != former.Id && part.Known != former.Known) // ids are raw text
+            else if (part.Id is not null && former.Id is not null && part.Id != former.Id && part.Known != former.Known) // equal ids may differ in their JSON text
             {
                 Separate(former, part);
             }

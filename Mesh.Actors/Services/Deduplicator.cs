@@ -96,6 +96,15 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
         return true;
     }
 
+    /// <summary>Whether a caller waits for the run.</summary>
+    internal bool HasWaiters(SharedRun run)
+    {
+        lock (_gate)
+        {
+            return run.Waiters > 0;
+        }
+    }
+
     /// <summary>Called with the answer of the run.</summary>
     internal void Finish(SharedRun run, in AttemptReply answer)
     {

@@ -58,6 +58,8 @@ internal sealed partial class KeyedCall
                 return this; // that took time: the deadline may have passed, or the key may have moved
             case ActorCallEnd.HasActivated when host.HasLostLease:
                 return EndUnbegun(host.RefusalAtBegin(activation) ?? host.Unavailable);
+            case ActorCallEnd.HasActivated when TryRenew():
+                return this;
             case ActorCallEnd.HasActivated:
                 return EndUnbegun(
                     host.InterruptedAt(Deadline).Reason == Reason.Cancelled
@@ -83,6 +85,25 @@ internal sealed partial class KeyedCall
             default:
                 return End(ServiceHost.AnswerOf(end.Cause)); // logged by the actor's supervisor
         }
+    }
+
+    /// <summary>Gives a call that was cancelled before its handler began a new token, if a retry has joined it since.</summary>
+    private bool TryRenew()
+    {
+        if (isReader || activation.IsCancelled || request.Sink is not SharedRun run)
+        {
+            return false;
+        }
+
+        // In this order: the cancellation of a caller that leaves from here on is kept for the call's next begin.
+        host.Untrack(_tracked!);
+        if (!run.HasWaiters)
+        {
+            return false;
+        }
+
+        (_tracked, _cancellation) = (null, null);
+        return true;
     }
 
     private AttemptReply AnswerTo(Exception fault)

@@ -27,6 +27,12 @@ internal sealed class SharedRun(Deduplicator table, SharedRunKey key, PayloadDig
     /// <summary>The latest deadline of its callers. Thread-safe.</summary>
     public TimeSpan? WaitsUntil => new(Volatile.Read(ref _deadline));
 
+    /// <summary>Whether a caller waits for it. Takes the lock.</summary>
+    public bool HasWaiters => table.HasWaiters(this);
+
+    /// <summary>How many callers wait for it.</summary>
+    public int Waiters => _waiters.Count;
+
     /// <summary>Memory that the entry uses, in bytes.</summary>
     public long Bytes => SharedRunKey.Overhead + Key.Bytes + (Answer?.Payload.Length ?? 0);
 

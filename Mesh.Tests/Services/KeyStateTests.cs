@@ -67,7 +67,7 @@ public sealed class KeyStateTests : ActorTest
         _state.IsStored = true;
         var rig = await StartAsync(Affinity.Strict);
         var running = rig.Send("a", "wait");
-        await rig.UntilAsync(() => rig.Running.Count == 1, "not running");
+        await rig.UntilAsync(() => rig.Did.Contains("wait") && rig.Running.Count == 1, "not running"); // it is counted from OnActivate on
 
         rig.Running.CancelAll("s");
 

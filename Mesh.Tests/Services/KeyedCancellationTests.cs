@@ -101,6 +101,52 @@ public sealed class KeyedCancellationTests : KeyedActorTest
         await drained.WaitAsync(Patience);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ARetryRunsAfterAnActivationThatItsFirstCallerDidNotWaitFor(bool isExpired)
+    {
+        var first = await ActivateAsync();
+        if (isExpired)
+        {
+            Clock.Advance(TimeSpan.FromSeconds(9));
+            _hosts.Sweep(Clock.Monotonic());
+        }
+        else
+        {
+            _hosts.Cancel(Answers, first);
+        }
+
+        var retry = Send("count", requestId: "an id");
+        _gate.Open();
+
+        var answer = await Answers.AnswerTo(retry);
+        Assert.Equal((Outcome.Replied, Reason.None), (answer.Outcome, answer.Reason));
+        await CountAsync(2);
+    }
+
+    [Theory]
+    [InlineData("an id")]
+    [InlineData(null)]
+    public async Task WithoutARetryNothingRunsAfterSuchAnActivation(string? requestId)
+    {
+        var first = await ActivateAsync(requestId);
+        _hosts.Cancel(Answers, first);
+        _gate.Open();
+
+        Assert.Equal(Reason.Cancelled, (await Answers.AnswerTo(first)).Reason);
+        await CountAsync(1);
+    }
+
+    /// <summary>Completes when a request waits for <c>OnActivate</c>, and can be cancelled.</summary>
+    private async Task<ulong> ActivateAsync(string? requestId = "an id")
+    {
+        _gate.ActivationWaits = true;
+        var id = await BeginAsync("count", requestId: requestId);
+        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", Patience);
+        return id;
+    }
+
     private async Task CountAsync(byte count) =>
         Assert.Equal(count, (await Answers.AnswerTo(Send("count"))).Payload.Span[0]);
 
@@ -136,6 +182,8 @@ public sealed class KeyedCancellationTests : KeyedActorTest
         public bool ActivationWaits { get; set; }
 
         public Action? OnBegin { get; set; }
+
+        public void Open() => _opened.SetResult();
 
         public void Fail() => _opened.SetException(new TimeoutException("as asked"));
 

@@ -17,6 +17,7 @@ public sealed class CallCycleTests : KeyedActorTest
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
 
     private readonly Dictionary<string, ServiceHost> _hosts = [];
+    private readonly TaskCompletionSource _waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong _id;
 
     public CallCycleTests()
@@ -64,7 +65,7 @@ public sealed class CallCycleTests : KeyedActorTest
     public async Task ACallOfAnotherOriginWaitsForItsTurn()
     {
         var first = Send("cart/a wait");
-        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", Patience);
+        await _waits.Task.WaitAsync(Patience);
         var second = Send("stock/b cart/a");
         await Eventually.Async(() => _hosts["cart"].Pending == 2, () => "the second does not wait", Patience);
         for (var i = 0; i < 4; i++)
@@ -83,7 +84,8 @@ public sealed class CallCycleTests : KeyedActorTest
     /// <summary>Looks for waiting requests until this one is answered, at one moment.</summary>
     private async Task<AttemptReply> AnswerTo(ulong id)
     {
-        while (!Answers.IsAnswered(id))
+        var answer = Answers.AnswerTo(id);
+        while (!answer.IsCompleted)
         {
             foreach (var host in _hosts.Values)
             {
@@ -93,7 +95,7 @@ public sealed class CallCycleTests : KeyedActorTest
             await Task.Delay(1);
         }
 
-        return await Answers.AnswerTo(id);
+        return await answer;
     }
 
     private ulong Send(string calls)
@@ -120,7 +122,9 @@ public sealed class CallCycleTests : KeyedActorTest
 
         if (calls == "wait")
         {
-            await Task.Delay(TimeSpan.FromSeconds(1), Clock);
+            var delay = Task.Delay(TimeSpan.FromSeconds(1), Clock);
+            _waits.SetResult();
+            await delay;
         }
         else if (calls.Length > 0)
         {

@@ -49,15 +49,7 @@ public sealed class CallersContextTests
     public void ItAllocatesNothing()
     {
         Local.Value = "caller";
-        using (CallersContext.Hide())
-        {
-        }
 
-        var before = GC.GetAllocatedBytesForCurrentThread();
-        using (CallersContext.Hide())
-        {
-        }
-
-        Assert.Equal(0, GC.GetAllocatedBytesForCurrentThread() - before);
+        Assert.Equal(0, Support.Allocations.Of(static () => CallersContext.Hide().Dispose()));
     }
 }

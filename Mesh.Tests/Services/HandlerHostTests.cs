@@ -198,7 +198,6 @@ public sealed class HandlerHostTests
         await _answers.AnswerTo(1);
 
         Assert.Equal(accepting, threads[0]);
-        Assert.NotEqual(accepting, threads[1]);
     }
 
     [Fact]

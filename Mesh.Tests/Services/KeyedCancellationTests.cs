@@ -143,7 +143,7 @@ public sealed class KeyedCancellationTests : KeyedActorTest
     {
         _gate.ActivationWaits = true;
         var id = await BeginAsync("count", requestId: requestId);
-        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", Patience);
+        await Eventually.Async(() => _gate.HasTakenCall && Running.Count == 1, () => "it does not wait", Patience);
         return id;
     }
 
@@ -181,6 +181,9 @@ public sealed class KeyedCancellationTests : KeyedActorTest
 
         public bool ActivationWaits { get; set; }
 
+        /// <summary>Whether the actor has ended a turn for a call: if the gate opens before, its activation is a synchronous one.</summary>
+        public bool HasTakenCall { get; set; }
+
         public Action? OnBegin { get; set; }
 
         public void Open() => _opened.SetResult();
@@ -198,6 +201,13 @@ public sealed class KeyedCancellationTests : KeyedActorTest
     private sealed class Counter(Gate gate) : KeyedActor
     {
         private byte _count;
+
+        protected override bool AroundReceive(Receive receive, object message)
+        {
+            var isHandled = base.AroundReceive(receive, message);
+            gate.HasTakenCall |= message is ActorCall;
+            return isHandled;
+        }
 
         protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
         {

@@ -9,6 +9,7 @@ namespace Mesh.Tests.Services;
 public sealed class KeyedServiceTests : KeyedActorTest
 {
     private readonly List<string> _made = [];
+    private readonly TaskCompletionSource _waits = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong _id;
 
     [Fact]
@@ -139,9 +140,8 @@ public sealed class KeyedServiceTests : KeyedActorTest
     public async Task WhatWaitsBehindAnActorThatStopsItselfGoesToTheNextOne()
     {
         var host = Start();
-        var gate = Send(host, "a", "wait for the clock");
+        var gate = await BlockAsync(host, "a");
         var ids = Enumerable.Range(0, 20).Select(i => Send(host, "a", i == 5 ? "stop" : "count")).ToArray();
-        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
         Clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(Outcome.Replied, (await Answers.AnswerTo(gate)).Outcome);
@@ -178,7 +178,7 @@ public sealed class KeyedServiceTests : KeyedActorTest
     public async Task AFullMailboxRejectsItsKeyAlone()
     {
         var host = Start(mailboxLimit: 3);
-        var running = Enumerable.Range(0, 4).Select(_ => Send(host, "a", "wait for the clock")).ToArray();
+        ulong[] running = [await BlockAsync(host, "a"), .. Enumerable.Range(0, 3).Select(_ => Send(host, "a", "wait for the clock"))];
         Assert.Equal(Reason.Overloaded, (await Answers.AnswerTo(running[3])).Reason);
         Assert.Equal(Outcome.Replied, (await Ask(host, "b", "count")).Outcome);
 
@@ -201,9 +201,8 @@ public sealed class KeyedServiceTests : KeyedActorTest
     public async Task WhatExpiresBehindASlowRequestDoesNotRun()
     {
         var host = Start();
-        Send(host, "a", "wait for the clock");
+        await BlockAsync(host, "a");
         var expiring = Send(host, "a", "count", seconds: 1);
-        await Eventually.Async(() => Running.Count == 1, () => "it does not wait", TimeSpan.FromSeconds(20));
         Clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal(Reason.Expired, (await Answers.AnswerTo(expiring)).Reason);
@@ -234,6 +233,14 @@ public sealed class KeyedServiceTests : KeyedActorTest
 
     private static Task IdleAsync(KeyedHost host) =>
         Eventually.Async(() => host.Active == 0, () => "a request still runs", TimeSpan.FromSeconds(20));
+
+    /// <summary>Completes when the key's handler waits for the next second: until then, later requests could overtake this one.</summary>
+    private async Task<ulong> BlockAsync(KeyedHost host, string key)
+    {
+        var id = Send(host, key, "wait for the clock");
+        await _waits.Task.WaitAsync(TimeSpan.FromSeconds(20));
+        return id;
+    }
 
     private async Task FreeAsync(ulong[] running)
     {
@@ -284,7 +291,7 @@ public sealed class KeyedServiceTests : KeyedActorTest
         return host;
     }
 
-    private IActorRef Start(KeyedHost host) => Start(host, Props.Create(() => new ObedientActor(Clock, Made)));
+    private IActorRef Start(KeyedHost host) => Start(host, Props.Create(() => new ObedientActor(Clock, Made, _waits)));
 
     private void Made(string key)
     {

@@ -4,11 +4,12 @@ namespace Mesh.Tests.Services;
 internal sealed class ObedientActor : KeyedActor
 {
     private readonly TimeProvider _clock;
+    private readonly TaskCompletionSource _waits;
     private byte _count;
 
-    public ObedientActor(TimeProvider clock, Action<string> made)
+    public ObedientActor(TimeProvider clock, Action<string> made, TaskCompletionSource waits)
     {
-        _clock = clock;
+        (_clock, _waits) = (clock, waits);
         made(Self.Path.Name);
         if (Self.Path.Name == "unmakeable")
         {
@@ -38,7 +39,9 @@ internal sealed class ObedientActor : KeyedActor
                 await Task.Delay(Timeout.Infinite, cancellation);
                 break;
             case "wait for the clock":
-                await Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellation);
+                var delay = Task.Delay(TimeSpan.FromSeconds(1), _clock, cancellation);
+                _waits.TrySetResult();
+                await delay;
                 break;
         }
 

@@ -73,6 +73,9 @@ internal sealed class StrictRig
 
     public bool DeactivationHangs { get; set; }
 
+    /// <summary>Whether an actor has ended a turn for a call: what it awaits then, it awaits asynchronously.</summary>
+    public bool HasTakenCall { get; private set; }
+
     /// <summary>What the actors did, in order.</summary>
     public ConcurrentQueue<string> Did { get; } = new();
 
@@ -95,6 +98,7 @@ internal sealed class StrictRig
         var rings = Host.Strict!.Rings;
         _owner.Tell(_view, ActorRefs.NoSender);
         await UntilAsync(() => Host.Strict.Rings > rings, "the ring is not taken");
+        await _owner.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(20)); // it publishes the ring later in the same turn
     }
 
     /// <summary>Makes the peers report that they have released all their keys.</summary>
@@ -149,6 +153,13 @@ internal sealed class StrictRig
 
     private sealed class SavingActor(StrictRig rig) : KeyedActor
     {
+        protected override bool AroundReceive(Receive receive, object message)
+        {
+            var isHandled = base.AroundReceive(receive, message);
+            rig.HasTakenCall |= message is ActorCall;
+            return isHandled;
+        }
+
         protected override async ValueTask OnActivate(ActivationContext context, CancellationToken cancellation)
         {
             await Task.Yield();

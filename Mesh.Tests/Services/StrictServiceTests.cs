@@ -58,8 +58,8 @@ public sealed class StrictServiceTests : ActorTest
     {
         await _rig.TakeAsync(One);
         var running = _rig.Send(Others, "wait");
-        var waiting = _rig.Send(Others, "go");
         await _rig.UntilAsync(() => _rig.Did.Contains("wait"), "not running");
+        var waiting = _rig.Send(Others, "go");
 
         await _rig.TakeAsync(One, Two);
         Assert.Equal((Outcome.Rejected, Reason.Moved), Shown(await _rig.Ask(Others, "go")));
@@ -155,7 +155,7 @@ public sealed class StrictServiceTests : ActorTest
         _rig.Loaded = loaded.Task;
         await _rig.TakeAsync(One);
         var waiting = _rig.Send(Own, "go");
-        await _rig.UntilAsync(() => _rig.Did.Contains("activate s"), "not loading");
+        await _rig.UntilAsync(() => _rig.HasTakenCall, "not loading");
         _rig.HasLease = false;
         await _rig.UntilAsync(() => _rig.Host.Activations.IsEmpty, "still active");
 

@@ -47,10 +47,11 @@ public sealed class ClusterSnapshotSourceTests : IDisposable
     public async Task NodesAreAskedWhileSomebodyWatchesAndForAWhileAfter()
     {
         Assert.Null(_source.Latest);
-        var pictures = Watch();
+        var pictures = Watch(out var watching);
         await Seen(() => pictures.Count >= 2, () => $"{pictures.Count} pictures", TimeSpan.FromMilliseconds(100));
 
         await _end.CancelAsync();
+        await watching.WaitAsync(Patience);
         var asked = _answers.AskedOf("node2");
         await Seen(() => _answers.AskedOf("node2") >= asked + 2, () => $"{_answers.AskedOf("node2")} questions", TimeSpan.FromMilliseconds(20));
         _clock.Advance(ClusterSnapshotSource.Linger);

@@ -71,6 +71,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
         var (committing, go) = (new TaskCompletionSource(), new TaskCompletionSource());
         _rig.Database.Before = () =>
         {
+            _rig.Database.Mend(); // on a slow machine the commit counts as a long one, and the reader asks the store
             committing.SetResult();
             return go.Task;
         };
@@ -219,6 +220,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
     {
         using var stop = new CancellationTokenSource();
         var leaving = _rig.Activate<Total>(stopping: stop.Token);
+        await leaving.Ask("look"); // so that loading takes nothing of the short deadline
         _rig.Inside = () =>
         {
             _rig.Database.LostConnections++; // so that what the method has read is checked

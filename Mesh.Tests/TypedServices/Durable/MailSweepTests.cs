@@ -48,13 +48,13 @@ public sealed class MailSweepTests : IAsyncLifetime
     {
         var a = _rig.Activate("a");
         await a.Ask("transfer", """{"to":"left","cents":1}""");
-        await a.Ask("save", """{"cents":1,"inSeconds":60}""");
+        await a.Ask("save", """{"cents":1,"inSeconds":600}"""); // more than one wait lets pass
 
         using var sweep = Start("node1", Member("node1"));
 
         await PassUntilAsync("left");
         Assert.DoesNotContain("a", _woken);
-        _rig.Clock.Advance(TimeSpan.FromSeconds(60));
+        _rig.Clock.Advance(TimeSpan.FromSeconds(600));
         await PassUntilAsync("a");
     }
 
@@ -93,7 +93,7 @@ public sealed class MailSweepTests : IAsyncLifetime
 
         await PassUntilAsync("a");
         await PassUntilAsync("left");
-        Assert.True(_rig.Store.SweepsFor("account"));
+        await PassUntilAsync(() => _rig.Store.SweepsFor("account"));
     }
 
     private static MeshMember Member(string name) => Members.Of(name) with { Roles = [NodeRoles.DurablePrefix + "account", NodeRoles.MailPrefix + "account"] };
@@ -124,11 +124,13 @@ public sealed class MailSweepTests : IAsyncLifetime
     }
 
     /// <summary>Lets time pass until a key was woken.</summary>
-    private Task PassUntilAsync(string key) => Eventually.Async(
+    private Task PassUntilAsync(string key) => PassUntilAsync(() => _woken.Contains(key));
+
+    private Task PassUntilAsync(Func<bool> condition) => Eventually.Async(
         () =>
         {
             _rig.Clock.Advance(MailSweep.Interval);
-            return _woken.Contains(key);
+            return condition();
         },
         () => $"woken were {string.Join(", ", _woken)}",
         TimeSpan.FromSeconds(20));

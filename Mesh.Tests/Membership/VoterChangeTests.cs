@@ -122,6 +122,32 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
         })];
     }
 
+    [Theory]
+    [InlineData("ac")]
+    [InlineData("abcd")]
+    public async Task AChangeThatNeedsLostNodesHoldsUpNoOther(string hopeless)
+    {
+        var (options, now, answers) = (TestOptions.Of(), 0.0, new Administration.FakeNodeAnswers());
+        var nodes = List("ab").Select(address => new SimulatedVoter(
+            options.Node with { Hostname = address.Host, Port = address.Port, Seeds = List("abc") }, options.Lease, () => now, VoterRule.None)).ToArray();
+        foreach (var node in nodes)
+        {
+            node.Start();
+            answers.Add(node.Address.Host, NodeQueryKinds.Voters, query => node.Register.Answer(query.Question));
+        }
+
+        now = 60;
+        var (register, view) = (nodes[0].Register, MeshView.Empty with { Members = [Members.Of("a"), Members.Of("b")] });
+
+        var refusal = await new VoterChanger(register, () => view, answers).TryAsync(register.Voters.Next(List(hopeless)), default);
+
+        var next = new VoterChanger(register, () => view, answers);
+        var wanted = register.Voters.Next(List("ab"));
+        Assert.Null(await next.TryAsync(wanted, default) is null ? null : await next.TryAsync(wanted, default)); // its first ballot may be too low
+        Assert.Equal(wanted, register.Voters);
+        Mentions.All(refusal, "c:4053 does not answer", "lost voter first");
+    }
+
     [Fact]
     public void WhatAVoterHasStoredIsThereAfterARestart()
     {
@@ -170,16 +196,17 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
     [InlineData("ac", 'c', null)]
     [InlineData("c", 'c', "d")]
     [InlineData("c", 'd', null)] // another node raises it
-    public void AnAlarmNamesWhoMustRestartSoThatNodesCanJoin(string started, char leader, string? late)
+    [InlineData("c", 'c', "c", "c")] // the leader waits for two of three, and there is one voter
+    public void AnAlarmNamesWhoMustRestartSoThatNodesCanJoin(string started, char leader, string? late, string now = "cd")
     {
         var voters = Quorum.Of(Support.TestOptions.Of("mesh.node { hostname = c, seeds = \"a:4053,b:4053,c:4053\" }").Node);
-        voters.Use(new(1, List("cd")), () => TimeSpan.Zero);
+        voters.Use(new(1, List(now)), () => TimeSpan.Zero);
         MeshMember[] members =
         [
             .. started.Union("cd").Select(name => LeaseGrantorTests.Member(new($"{name}", 1), Akka.Cluster.MemberStatus.Up) with
             {
                 Roles = started.Contains(name) ? [NodeRoles.Voter] : [],
-                Voter = name is 'c' or 'd',
+                Voter = now.Contains(name),
             }),
         ];
         var view = LeaseGrantorTests.View(null, members) with

@@ -5,11 +5,12 @@ using Mesh.Membership;
 namespace Mesh.Administration;
 
 /// <summary>Proposes other voters to the present ones: the proposer's side of <see cref="VoterRecord"/>. For one change.</summary>
-/// <param name="node">This node.</param>
+/// <param name="register">This node's register.</param>
+/// <param name="view">Returns the present members.</param>
 /// <param name="queries">Reaches the voters.</param>
-internal sealed class VoterChanger(ManagedNode node, INodeQueryClient queries)
+internal sealed class VoterChanger(VoterRegister register, Func<MeshView> view, INodeQueryClient queries)
 {
-    private readonly string _proposer = node.Voters.NewProposer();
+    private readonly string _proposer = register.NewProposer();
     private long _round;
 
     /// <summary>Tries to have the next list agreed on; one that was begun before goes first.</summary>
@@ -18,22 +19,32 @@ internal sealed class VoterChanger(ManagedNode node, INodeQueryClient queries)
     /// <returns>Why it was not agreed on yet, as a sentence; null if one was, and this node uses it.</returns>
     public async Task<string?> TryAsync(VoterList wanted, CancellationToken cancellation)
     {
-        var voters = node.Voters.Voters;
+        var voters = register.Voters;
         var ballot = new Ballot(++_round, _proposer);
-        var promises = await AskAsync(voters.Addresses, new(voters.Number, ballot, Next: null), cancellation).ConfigureAwait(false);
+        var promises = await AskAsync([.. voters.Addresses.Union(wanted.Addresses)], new(voters.Number, ballot, Next: null), cancellation)
+            .ConfigureAwait(false);
         if (!voters.HasMajorityIn(Agreed(promises)))
         {
             return Why(promises);
         }
 
-        var next = VoterChange.Choose(wanted, promises.Where(one => one.Answer?.Verdict == VoterVerdict.Agreed).Select(one => one.Answer!.Accepted));
+        var next = VoterChange.Choose(
+            wanted,
+            promises.Where(one => one.Answer?.Verdict == VoterVerdict.Agreed && voters.Addresses.Contains(one.Voter)).Select(one => one.Answer!.Accepted));
+
+        // A list that a voter has accepted goes before all later ones, so one that can't be agreed on is not proposed.
+        if (next == wanted && !wanted.HasMajorityIn(Agreed(promises)))
+        {
+            return $"The voters would be {wanted}. {Why(promises)} Remove or replace a lost voter first.";
+        }
+
         var answers = await AskAsync([.. voters.Addresses.Union(next.Addresses)], new(voters.Number, ballot, next), cancellation).ConfigureAwait(false);
         if (!VoterChange.IsAgreed(voters, next, Agreed(answers)))
         {
             return Why(answers);
         }
 
-        node.Voters.Adopt(
+        register.Adopt(
             next,
             [.. answers.Where(one => one.Answer?.Verdict == VoterVerdict.Agreed).SelectMany(one => one.Answer!.Fenced).Distinct().Select(one => one.ToIdentity())]);
         return null;
@@ -55,7 +66,7 @@ internal sealed class VoterChanger(ManagedNode node, INodeQueryClient queries)
 
     private async Task<Vote[]> AskAsync(ImmutableArray<HostPort> voters, VoterQuestion question, CancellationToken cancellation)
     {
-        var members = node.State.View.Members;
+        var members = view().Members;
         var votes = await Task.WhenAll(voters.Select(async voter =>
         {
             var name = members.FirstOrDefault(member => Voters.AddressOf(member.Address) == voter)?.Name;

@@ -62,7 +62,7 @@ internal static class VotersCommand
         var queries = context.Services.GetRequiredService<INodeQueryClient>();
         var clock = node.Context.Clock;
         await CheckNodesAsync(node, queries, change, context.Cancellation);
-        var changer = new VoterChanger(node, queries);
+        var changer = new VoterChanger(node.Voters, () => node.State.View, queries);
         var triedSince = clock.Monotonic();
         while (change.NextAfter(node.Voters.Voters) is { } next)
         {

@@ -81,8 +81,11 @@ internal sealed record JoinPolicy(
         var differs = isVoter ? !asker.Seeds.SequenceEqual(Self.Seeds) : !asker.Seeds.ToHashSet().SetEquals(Self.Seeds);
         if (differs && (asker.List ?? 0) == (Self.List ?? 0))
         {
-            yield return $"mesh.node.seeds is {List(asker.Seeds)}; it must be {List(Self.Seeds)}, "
-                + $"{(isVoter ? "in this order" : "in any order")}, as on {Self}.";
+            yield return Self.List > 0
+                ? $"the voters that this node has stored are {List(asker.Seeds)}; they must be {List(Self.Seeds)}, as on {Self}. If \"voters recover\" "
+                    + $"was run on both, delete this node's {VoterFile.Name} in mesh.node.directory."
+                : $"mesh.node.seeds is {List(asker.Seeds)}; it must be {List(Self.Seeds)}, "
+                    + $"{(isVoter ? "in this order" : "in any order")}, as on {Self}.";
         }
 
         if (asker.Database is { } database && Self.Database is { } own && database.Id != own.Id)

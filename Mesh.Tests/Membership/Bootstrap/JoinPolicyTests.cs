@@ -110,6 +110,16 @@ public sealed class JoinPolicyTests
         Assert.Equal(own > 0 && !refused ? new VoterList(own, Self.Seeds) : null, (answer as InCluster)?.Voters);
     }
 
+    [Fact]
+    public void OfTwoThatWereRecoveredTheOneThatAsksIsToldWhatToDelete()
+    {
+        var policy = Member() with { Self = Self with { List = 1_000, Seeds = [At('a')] } };
+
+        var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { List = 1_000, Seeds = [At('w')] }).Answer);
+
+        Mentions.All(Assert.Single(refused.Reasons), "voters recover", VoterFile.Name, "mesh.node.directory");
+    }
+
     [Theory]
     [InlineData(1, 1, false)]
     [InlineData(1, 9, false)]

@@ -31,6 +31,7 @@ internal sealed class NodeGroup : IAsyncDisposable
         var group = new NodeGroup(plans, output, error, extras);
         await using (group.ConfigureAwait(false))
         {
+            using var reload = read is null ? null : new Reload(group._hosts, read);
             await group.AnnounceAsync(StartupGreeting.Starting(plans), StartupGreeting.LogStart).ConfigureAwait(false);
             if (plans[0].Unread is { IsEmpty: false } unread)
             {
@@ -42,7 +43,7 @@ internal sealed class NodeGroup : IAsyncDisposable
                 return failed;
             }
 
-            using var reload = read is null ? null : new Reload(group._hosts, read);
+            reload?.OnStarted();
             using var watching = new CancellationTokenSource();
             var greeting = group.AnnounceReadyAsync(watching.Token);
             await Task.WhenAny(signals.StopRequested, Task.WhenAll(group._hosts.Select(group.WatchAsync))).ConfigureAwait(false);

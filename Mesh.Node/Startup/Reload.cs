@@ -25,6 +25,9 @@ internal sealed class Reload : IDisposable
     private readonly ImmutableArray<NodeHost> _hosts;
     private readonly ReadPlans _read;
     private readonly PosixSignalRegistration _registration;
+    private readonly Lock _gate = new();
+    private bool _hasStarted;
+    private bool _isAsked;
 
     internal Reload(ImmutableArray<NodeHost> hosts, ReadPlans read)
     {
@@ -33,24 +36,32 @@ internal sealed class Reload : IDisposable
         _registration = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
             context.Cancel = true; // otherwise the signal ends the process
-            Run();
+            lock (_gate)
+            {
+                _isAsked = true;
+                TakeIfAsked();
+            }
         });
     }
 
     public void Dispose() => _registration.Dispose();
 
-    private void Run()
+    /// <summary>Called when the nodes have started: a signal that came before is carried out.</summary>
+    internal void OnStarted()
     {
-        try
+        lock (_gate)
         {
-            Take();
+            _hasStarted = true;
+            TakeIfAsked();
         }
-        catch (FormatException fault) // Akka's reader throws for a duration that it can't read
+    }
+
+    private void TakeIfAsked()
+    {
+        if (_hasStarted && _isAsked)
         {
-            foreach (var host in _hosts)
-            {
-                host.LogOf(Log).ConfigurationNotTaken(fault.Message);
-            }
+            _isAsked = false;
+            Take();
         }
     }
 

@@ -87,6 +87,21 @@ public sealed class ProgramConfigTests
         ["a:1"],
         Read(_ => { }, """{ "Mesh": { "node": { "seeds": ["a:1"] } } }""", ("Mesh__Node__Seeds", "")).Node.Seeds.Select(seed => seed.ToString()));
 
+    [Fact]
+    public void AndAnyOtherValue()
+    {
+        var node = Read(
+            mesh => mesh.Set("mesh.node.zone", "east").Set("mesh.node.roles", "a"),
+            """{ "Mesh": { "node": { "port": 3, "seeds": ["a:1"] } } }""",
+            ("Mesh__Node__Zone", ""),
+            ("Mesh__Node__Roles__0", ""),
+            ("Mesh__Node__Port", ""),
+            ("Mesh__Node__Seeds__0", ""),
+            ("Mesh__Node__Seeds__1", "")).Node;
+
+        Assert.Equal(("east", "a", 3, "a:1"), (node.Zone, string.Join(',', node.Roles), node.Port, string.Join(',', node.Seeds)));
+    }
+
     [Theory]
     [InlineData("MESH__NODE__PORT")]
     [InlineData("mesh__Node__port")]

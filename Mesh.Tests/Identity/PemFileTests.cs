@@ -149,6 +149,30 @@ public sealed class PemFileTests : IDisposable
         Assert.Contains("CN=between", shown.IntermediateCertificates.Select(one => one.Subject));
     }
 
+    [Fact]
+    public void ANodeTrustsAnIntermediateOnlyAmongItsAuthoritiesAndSaysSo()
+    {
+        using var rootKey = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var root = Request("root", rootKey, isAuthority: true).CreateSelfSigned(Certificates.Now.AddDays(-1), Certificates.Now.AddDays(1));
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var between = Sign("between", root, key, isAuthority: true);
+        using var signing = between.CopyWithPrivateKey(key);
+        var former = TlsMaterial.Read(_files).Material!.Own;
+        var request = new CertificateRequest(former.SubjectName, former.PublicKey, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(former.Extensions.OfType<X509SubjectAlternativeNameExtension>().Single());
+        using var own = request.Create(signing, signing.NotBefore, signing.NotAfter, [1]);
+        File.WriteAllLines(_files.Certificate, [own.ExportCertificatePem(), between.ExportCertificatePem()]);
+
+        Mentions.All(Assert.Single(FaultsUnder(root)), "peers would refuse", "CN=between", "authorities");
+        Assert.Empty(FaultsUnder(root, between));
+
+        string[] FaultsUnder(params X509Certificate2[] authorities)
+        {
+            File.WriteAllLines(_files.Authorities, authorities.Select(one => one.ExportCertificatePem()));
+            return [.. Mesh.Transport.NodeCertificates.FaultsOf(TlsMaterial.Read(_files).Material!, TestOptions.Of("mesh.node.name = node1").Node, Certificates.Now)];
+        }
+    }
+
     private static X509Certificate2 Sign(string name, X509Certificate2 issuer, ECDsa key, bool isAuthority) =>
         Request(name, key, isAuthority).Create(issuer, issuer.NotBefore, issuer.NotAfter, [1, (byte)name.Length]);
 

@@ -19,6 +19,9 @@ public static class AkkaConfig
     /// <summary>The name of every node's actor system, which is part of each node's address.</summary>
     public const string SystemName = ControlPlaneAddress.SystemName;
 
+    /// <summary>The key of <see cref="StableAfter"/>.</summary>
+    internal const string StableAfterKey = "akka.cluster.split-brain-resolver.stable-after";
+
     private const string AppVersion = "akka.cluster.app-version";
 
     private static readonly ImmutableArray<string> Extensions =
@@ -67,10 +70,18 @@ public static class AkkaConfig
             .WithFallback(Akka.DistributedData.DistributedData.DefaultConfig());
     }
 
-    /// <summary>How long membership must be stable before one side of a partitioned cluster is downed.</summary>
-    internal static TimeSpan StableAfter(Config deployment) => deployment
-        .WithFallback(EmbeddedConfig.Read("akka-defaults.conf"))
-        .GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
+    /// <summary>Returns how long membership must be stable before one side of a partitioned cluster is downed; null if Akka can't read it.</summary>
+    internal static TimeSpan? StableAfter(Config deployment)
+    {
+        try
+        {
+            return deployment.WithFallback(EmbeddedConfig.Read("akka-defaults.conf")).GetTimeSpan(StableAfterKey);
+        }
+        catch (Exception fault) when (fault is FormatException or OverflowException or ArgumentException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>The address of a node's control plane.</summary>
     /// <param name="node">The node.</param>

@@ -54,7 +54,7 @@ internal sealed class HostConfiguration
 
     private void Add(IConfigurationSection section, ImmutableArray<string> path)
     {
-        var below = section.GetChildren().ToArray();
+        var below = section.GetChildren().Where(entry => !IsOnlyAnEmptyVariable(entry)).ToArray();
         var isList = !HasChosenNames(path) && below.All(entry => int.TryParse(entry.Key, NumberStyles.None, CultureInfo.InvariantCulture, out _));
         if (isList)
         {
@@ -62,14 +62,14 @@ internal sealed class HostConfiguration
             var replacing = RankOf(section.Path);
             below = replacing is null ? below : [.. below.Where(entry => RankOf(entry.Path) < replacing)];
         }
-        else if (!string.IsNullOrEmpty(section.Value))
+        else if (!string.IsNullOrEmpty(ValueOf(section)))
         {
             below = [];
         }
 
         if (below.Length == 0)
         {
-            if (section.Value is { } text)
+            if (ValueOf(section) is { } text)
             {
                 HoconTree.Set(_root, path, HoconTree.Text(text, OriginOf(section.Path)));
             }
@@ -92,7 +92,7 @@ internal sealed class HostConfiguration
         var list = new PlacedList(OriginOf(entries[0].Path));
         foreach (var entry in entries.OrderBy(entry => int.Parse(entry.Key, CultureInfo.InvariantCulture)))
         {
-            list.Add(HoconTree.Text(entry.Value ?? string.Empty, OriginOf(entry.Path)));
+            list.Add(HoconTree.Text(ValueOf(entry) ?? string.Empty, OriginOf(entry.Path)));
         }
 
         var value = new HoconValue();
@@ -131,7 +131,14 @@ internal sealed class HostConfiguration
         return null;
     }
 
-    private string OriginOf(string key) => _providers.FirstOrDefault(provider => provider.TryGet(key, out _)) switch
+    private string? ValueOf(IConfigurationSection section) =>
+        section.Value is not "" || _providers.IsEmpty ? section.Value
+        : RankOf(section.Path) is { } rank && _providers[rank].TryGet(section.Path, out var value) ? value
+        : null;
+
+    private bool IsOnlyAnEmptyVariable(IConfigurationSection section) => section.Value is "" && ValueOf(section) is null && !section.GetChildren().Any();
+
+    private string OriginOf(string key) => (RankOf(key) is { } rank ? _providers[rank] : null) switch
     {
         FileConfigurationProvider { Source.Path: { } file } => $"{file}, {key}",
         EnvironmentVariablesConfigurationProvider => $"variable {VariableOf(key)}",

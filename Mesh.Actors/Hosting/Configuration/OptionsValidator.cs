@@ -44,15 +44,19 @@ internal static class OptionsValidator
     }
 
     /// <summary>A node must have lost its lease before it is downed, with a quarter to spare for late detection.</summary>
-    internal static void LeaseEndsBeforeDowning(SettingsReader settings, LeaseOptions lease, TimeSpan stableAfter)
+    internal static void LeaseEndsBeforeDowning(SettingsReader settings, LeaseOptions lease, TimeSpan? stableAfter)
     {
         const string Duration = "mesh.lease.duration";
-        if (lease.Duration * 1.25 >= stableAfter && settings.AreValid(Duration))
+        if (stableAfter is null)
+        {
+            settings.Fault(AkkaConfig.StableAfterKey, settings.Given.GetValueOrDefault(AkkaConfig.StableAfterKey), "a duration, such as 7s");
+        }
+        else if (lease.Duration * 1.25 >= stableAfter && settings.AreValid(Duration))
         {
             settings.Fault(
                 Duration,
                 Quantity.Show(lease.Duration),
-                $"below four fifths of akka.cluster.split-brain-resolver.stable-after ({Quantity.Show(stableAfter)})");
+                $"below four fifths of {AkkaConfig.StableAfterKey} ({Quantity.Show(stableAfter.Value)})");
         }
     }
 

@@ -31,7 +31,10 @@ internal static class NodeCertificates
     {
         if (PeerCheck.FaultOf(material.Own, material.Authorities, [Roles.Node], now) is { } fault)
         {
-            yield return $"{fault}; peers would refuse it.";
+            // Peers trust no intermediate authority for being sent: a root may have others, which are not meant to admit nodes.
+            var between = material.Context.IntermediateCertificates.FirstOrDefault(one => !material.Authorities.Contains(one));
+            yield return $"{fault}; peers would refuse it."
+                + (between is null ? string.Empty : $" Add its issuer, {between.Subject}, to the authorities of all nodes.");
         }
 
         if (!material.Subject.Allows(node.Name))

@@ -66,6 +66,7 @@ public sealed class FaultTests
             "mesh.detection.tick = 300ms",
             "mesh.lease.duration = 5600ms",
             "akka.cluster.split-brain-resolver.stable-after = 5s",
+            "akka.cluster.split-brain-resolver.stable-after = soon",
             "mesh.detection.ping-interval = 1334ms",
             "mesh.service-defaults.affinity = sticky",
             "mesh.service-defaults.deactivate-timeout = 2m",

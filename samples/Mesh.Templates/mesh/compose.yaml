@@ -6,6 +6,7 @@
 x-node: &node
   build: .
   depends_on: [database]
+  restart: on-failure # a node that has lost its cluster ends, to be started again
   stop_grace_period: 30s # a node finishes its work, and hands its keys over
 
 x-environment: &environment

@@ -42,6 +42,20 @@ public sealed class ReloadTests
         Assert.Equal(0, await node.TerminateAsync());
     }
 
+    [Fact]
+    public async Task SighupDuringTheStartIsCarriedOutAfterIt()
+    {
+        using var file = new TemporaryFile("mesh.formation.alone = on");
+        var ports = NodePorts.Free();
+        await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
+        await node.SaysAsync("starts 1 node");
+
+        node.Hangup();
+
+        await node.SaysAsync("read anew: 0 upstreams");
+        Assert.Equal(0, await node.TerminateAsync());
+    }
+
     private static async Task SeenAsync(NodeProcess node, HttpClient http, string wanted)
     {
         var seen = string.Empty;

@@ -9,6 +9,8 @@ namespace Mesh.Pbm;
 /// <summary>The <c>pbm</c> command: one run, from its arguments to its exit code.</summary>
 internal sealed class PbmClient(Terminal terminal, TextWriter error, TimeProvider clock)
 {
+    private static readonly TimeSpan OutputCheck = TimeSpan.FromMilliseconds(250);
+
     /// <summary>
     /// The terminal for an interactive session, which starts when no command is given; null without a user at the keyboard.
     /// </summary>
@@ -16,6 +18,9 @@ internal sealed class PbmClient(Terminal terminal, TextWriter error, TimeProvide
 
     /// <summary>The standard input, which arguments may name.</summary>
     public TextReader Input { get; init; } = TextReader.Null;
+
+    /// <summary>Returns whether the output's reader has gone.</summary>
+    public Func<bool> IsOutputClosed { get; init; } = static () => false;
 
     /// <summary>Runs one command line.</summary>
     /// <param name="args">The arguments, without the program's name.</param>
@@ -75,11 +80,28 @@ internal sealed class PbmClient(Terminal terminal, TextWriter error, TimeProvide
         }
 
         var (request, command) = new PaletteCommandLine(connection.Palettes).Parse(invocation.CommandLine);
-        return await new CommandCall(connection.Session, new OutputPrinter(terminal), clock)
-            .RunAsync(
-                request,
-                await CommandFile.ReadAsync(command, request, Input, interrupted),
-                CommandLimits.ForCommand(command, invocation.Timeout),
-                interrupted);
+        var files = await CommandFile.ReadAsync(command, request, Input, interrupted);
+
+        // What only watches ends with its reader, as in `pbm log tail | head`. What changes something goes on to its end.
+        using var unread = CancellationTokenSource.CreateLinkedTokenSource(interrupted);
+        var onlyWatches = command.Streams && (command.Role == PbmRole.Viewer || request is { Palette: "mesh", Command: "listen" });
+        await using var watch = onlyWatches ? clock.CreateTimer(_ => CancelIfUnread(unread), null, OutputCheck, OutputCheck) : null;
+        try
+        {
+            return await new CommandCall(connection.Session, new OutputPrinter(terminal), clock)
+                .RunAsync(request, files, CommandLimits.ForCommand(command, invocation.Timeout), unread.Token);
+        }
+        catch (OperationCanceledException) when (unread.IsCancellationRequested && !interrupted.IsCancellationRequested)
+        {
+            return ExitCode.Done;
+        }
+    }
+
+    private void CancelIfUnread(CancellationTokenSource command)
+    {
+        if (IsOutputClosed())
+        {
+            command.Cancel();
+        }
     }
 }

@@ -19,6 +19,9 @@ internal sealed record Invocation(
     ImmutableArray<string> Words,
     ImmutableArray<string> CommandLine)
 {
+    /// <summary>The address as it was typed; null if there is none.</summary>
+    public string? TypedAddress { get; private init; }
+
     /// <summary>Parses the client's own part of the command line.</summary>
     /// <exception cref="PbmException">An argument is invalid; the message names it.</exception>
     public static Invocation Parse(IReadOnlyList<string> args)
@@ -47,7 +50,8 @@ internal sealed record Invocation(
             help,
             ClientOptions.IsVersionRequested(parsed),
             [.. words],
-            WithoutFirst(args, address));
+            WithoutFirst(args, address))
+        { TypedAddress = address };
     }
 
     private static ImmutableArray<string> WithoutFirst(IReadOnlyList<string> args, string? word)

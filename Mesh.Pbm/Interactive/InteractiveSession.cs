@@ -129,10 +129,9 @@ internal sealed class InteractiveSession(
             return;
         }
 
-        if (invocation.CommandLine.Length > 0 && NodeAddress.LooksLikeAddress(invocation.CommandLine[0]))
+        if (invocation.TypedAddress is { } other && NodeAddress.Parse(other).ToString() != address.ToString())
         {
-            throw new PbmException(
-                ExitCode.Usage, $"\"{invocation.CommandLine[0]}\" has no meaning here: this session is with {address}.");
+            throw new PbmException(ExitCode.Usage, $"\"{other}\" has no meaning here: this session is with {address}.");
         }
 
         var (request, command) = new PaletteCommandLine(_palettes).Parse(invocation.CommandLine);
@@ -143,7 +142,7 @@ internal sealed class InteractiveSession(
         {
             await call.RunAsync(request, files, limit, interrupted);
         }
-        catch (Exception early) when (early is OperationCanceledException or PbmException { ExitCode: ExitCode.TimedOut })
+        catch (Exception early) when (early is OperationCanceledException or PbmException { ExitCode: ExitCode.TimedOut or ExitCode.Interrupted })
         {
             if (!await call.SettleAsync())
             {

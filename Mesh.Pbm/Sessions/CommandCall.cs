@@ -19,21 +19,41 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
     public async Task<int> RunAsync(
         CommandRequest request, IEnumerable<IReadOnlyList<CommandFile>> runs, TimeSpan limit, CancellationToken interrupted)
     {
-        long lines = 0;
+        var (done, sent) = (0L, 0L);
+        using var parts = runs.GetEnumerator();
         try
         {
-            foreach (var files in runs)
+            while (parts.MoveNext())
             {
-                await RunAsync(request, files, limit, interrupted);
-                lines += files.Sum(file => (long)file.Text.AsSpan().Count('\n'));
+                sent += parts.Current.Sum(file => (long)file.Text.AsSpan().Count('\n'));
+                await RunAsync(request, parts.Current, limit, interrupted);
+                done = sent;
             }
 
             return ExitCode.Done;
         }
-        catch (PbmException fault) when (lines > 0)
+        catch (Exception end) when (end is PbmException or OperationCanceledException && sent > 0)
         {
-            throw new PbmException(fault.ExitCode, string.Create(
-                CultureInfo.InvariantCulture, $"{fault.Message}\nThe first {lines} lines of the file are done; lines are counted from there."));
+            var progress = (done > 0 ? $"\nThe first {done} lines of the file are done; lines are counted from there." : string.Empty)
+                + (sent > done && HasMore(parts) ? $"\nWhat comes after line {sent} of the file was not sent." : string.Empty);
+            if (progress.Length == 0)
+            {
+                throw;
+            }
+
+            throw end is PbmException fault ? new(fault.ExitCode, fault.Message + progress) : new PbmException(ExitCode.Interrupted, "Interrupted." + progress);
+        }
+    }
+
+    private static bool HasMore(IEnumerator<IReadOnlyList<CommandFile>> parts)
+    {
+        try
+        {
+            return parts.MoveNext();
+        }
+        catch (PbmException)
+        {
+            return true; // and it can't be read
         }
     }
 

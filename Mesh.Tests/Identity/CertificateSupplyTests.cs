@@ -90,6 +90,18 @@ public sealed class CertificateSupplyTests : IDisposable
         Assert.True(_supply.Issue(Node with { Roles = [Roles.Node, "blue"] }, [], Start, Lifetime).IsNew);
     }
 
+    [Theory]
+    [InlineData("a.example *.b.example 10.0.0.1", false)]
+    [InlineData("A.Example. 10.0.0.1", false)]
+    [InlineData("a.example c.example", true)]
+    [InlineData("10.0.0.2", true)]
+    public void AHostThatItDoesNotNameGetsANewOne(string hosts, bool isNew)
+    {
+        _supply.Issue(Node, ["a.example", "*.b.example", "10.0.0.1"], Start, Lifetime);
+
+        Assert.Equal(isNew, _supply.Issue(Node, [.. hosts.Split(' ')], Start, Lifetime).IsNew);
+    }
+
     [Fact]
     public void WithoutTheWishToKeepEveryRunMakesOne()
     {

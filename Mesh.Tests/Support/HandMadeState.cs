@@ -17,9 +17,9 @@ internal sealed class HandMadeState : IMeshState
 
     public string NodeName => "node1";
 
-    public ClusterId? ClusterId => new(0x0badcafe);
+    public ClusterId? ClusterId { get; init; } = new(0x0badcafe);
 
-    public MeshView View { get; } = MeshView.Empty with
+    public MeshView View { get; set; } = MeshView.Empty with
     {
         Services = new[] { "sessions", "echo" }.ToFrozenDictionary(
             name => name, HandMadeRings.Of),

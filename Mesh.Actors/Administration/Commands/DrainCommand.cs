@@ -1,4 +1,6 @@
+using Akka.Cluster;
 using Mesh.Inspection;
+using Mesh.Membership;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -18,7 +20,9 @@ internal static class DrainCommand
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var self = context.Services.GetRequiredService<IMeshState>().NodeName;
-        return context.Arguments.Value("node") is { } node && node != self ? DrainPeer(context, self, node) : DrainSelf(context);
+        var node = context.Arguments.Value("node") ?? self;
+        var drain = node == self ? DrainSelf(context) : DrainPeer(context, self, node);
+        return DrainRisk.Of(context.Services, node) is { } risk ? drain.Prepend(risk) : drain;
     }
 
     private static async IAsyncEnumerable<Output> DrainSelf(CommandContext context)
@@ -60,9 +64,12 @@ internal static class DrainCommand
         var answer = await AskAsync(begin: true);
         var status = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
         yield return $"Draining {node}; under way: {status.UnderWay}.";
+        var state = context.Services.GetRequiredService<IMeshState>();
+        MeshMember? seen = null;
         while (!status.Done)
         {
             await Task.Delay(PollInterval, clock, context.Cancellation);
+            seen = state.View.Members.FirstOrDefault(member => member.Name == node) ?? seen;
             answer = await AskAsync(begin: false);
             if (answer.Value is { Done: false } reply && reply.UnderWay != status.UnderWay)
             {
@@ -71,6 +78,10 @@ internal static class DrainCommand
             else if (answer.Value is null && queryClient.Nodes.Contains(node))
             {
                 yield return $"No word of {node}: {answer.Fault}";
+            }
+            else if (answer.Value is null && seen is { Status: MemberStatus.Down } or { Status: MemberStatus.Up, Reachable: false })
+            {
+                throw new CommandFailedException($"{node} was taken for dead before it had drained; under way there at last: {status.UnderWay}.");
             }
             else if (answer.Value is null)
             {

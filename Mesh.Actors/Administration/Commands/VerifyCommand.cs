@@ -27,6 +27,10 @@ internal static class VerifyCommand
         var clock = context.Services.GetRequiredService<TimeProvider>();
         var seed = Number(context, "seed", 0, long.MaxValue) ?? clock.GetTimestamp();
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
+        if (context.Services.GetRequiredService<IMeshState>() is { ClusterId: null, View.Self: null } alone)
+        {
+            throw new CommandFailedException($"{alone.NodeName} is in no cluster, and has no other node to compare with. \"cluster status\" says why.");
+        }
 
         var known = await queryClient.AskAllAsync(NodeQueryKinds.Services, Nothing.Instance, context.Cancellation);
         string[] all = [.. known.SelectMany(one => one.Value?.Names ?? []).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];

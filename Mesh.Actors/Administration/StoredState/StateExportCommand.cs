@@ -1,5 +1,6 @@
 using Mesh.Inspection;
 using Mesh.Storage;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
 
@@ -24,6 +25,14 @@ internal static class StateExportCommand
         {
             (keys, messages) = item is KeyItem ? (keys + 1, messages) : (keys, messages + 1);
             yield return LineOf(StateLine.Of(item));
+        }
+
+        // A mistyped name must not pass for a backup.
+        if (keys + messages == 0 && context.Arguments.Value("service") is { } service
+            && context.Services.GetRequiredService<IMeshState>().View.Services is var offered && !offered.ContainsKey(service))
+        {
+            throw new CommandFailedException(
+                $"Nothing is stored of that, and no member offers \"{TerminalText.Escape(service)}\"; there are: {string.Join(", ", offered.Keys.Order(StringComparer.Ordinal))}.");
         }
 
         yield return LineOf(StateLine.End(keys, messages));

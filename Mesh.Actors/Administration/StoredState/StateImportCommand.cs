@@ -38,7 +38,7 @@ internal static class StateImportCommand
         {
             var (first, why) = stale.First();
             throw new CommandFailedException(
-                $"All is stored, but the owners of {stale.Count} keys did not say that they have loaded them again, and may answer from before until "
+                $"These keys are stored, but the owners of {stale.Count} keys did not say that they have loaded them again, and may answer from before until "
                 + $"they change them. The first is {first}: {why} Import them again, or restart these nodes.");
         }
     }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 
 namespace Mesh.Identity;
@@ -26,7 +28,7 @@ public sealed record CertificateSupply(CertificateFolder From, string To, TimeSp
         using var newest = From.LoadSigningAuthority();
         var files = TlsFiles.In(To, subject.Name);
         var knowsNewest = BringAuthorities(files.Authorities);
-        if (UntilOf(files, subject, knowsNewest ? [newest] : From.Trusted(), now) is { } until)
+        if (UntilOf(files, subject, hosts, knowsNewest ? [newest] : From.Trusted(), now) is { } until)
         {
             return (files, until, false);
         }
@@ -57,15 +59,21 @@ public sealed record CertificateSupply(CertificateFolder From, string To, TimeSp
 
     /// <summary>The end of the existing certificate's validity; null when a new one is needed.</summary>
     private DateTimeOffset? UntilOf(
-        TlsFiles files, CertificateSubject subject, X509Certificate2Collection authorities, DateTimeOffset now)
+        TlsFiles files, CertificateSubject subject, ImmutableArray<string> hosts, X509Certificate2Collection authorities, DateTimeOffset now)
     {
         var (there, _) = TlsMaterial.Read(files);
         return Keep is { } keep
             && there is not null
             && there.Subject.Name == subject.Name
             && there.Subject.Roles.SequenceEqual(subject.Roles)
+            && hosts.All(host => Names(there.Own, host))
             && PeerCheck.ChainFaultOf(there.Own, authorities, now + keep) is null
             ? there.Own.NotAfter
             : null;
     }
+
+    private static bool Names(X509Certificate2 certificate, string host) =>
+        certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().Any(names => IPAddress.TryParse(host, out var address)
+            ? names.EnumerateIPAddresses().Contains(address)
+            : names.EnumerateDnsNames().Contains(new IdnMapping().GetAscii(host.TrimEnd('.')), StringComparer.OrdinalIgnoreCase));
 }

@@ -46,7 +46,7 @@ internal static class DrainPages
 
         await (form["confirmed"] == "yes"
             ? DrainAsync(context, queryClient, node)
-            : ShowAsync(context, StatusCodes.Status200OK, node, null, true));
+            : ShowAsync(context, StatusCodes.Status200OK, node, DrainRisk.Of(context.RequestServices, node), true));
     }
 
     private static async Task DrainAsync(HttpContext context, INodeQueryClient queryClient, string node)

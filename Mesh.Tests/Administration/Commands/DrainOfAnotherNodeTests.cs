@@ -1,4 +1,5 @@
 using Mesh.Administration;
+using Mesh.Membership;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -7,6 +8,7 @@ namespace Mesh.Tests.Administration;
 public sealed class DrainOfAnotherNodeTests
 {
     private readonly FakeNodeAnswers _answers = new FakeNodeAnswers().AddOld("node1").AddOld("node3");
+    private readonly HandMadeState _state = new();
 
     [Fact]
     public async Task ItsProgressIsToldUntilItIsDone()
@@ -40,6 +42,24 @@ public sealed class DrainOfAnotherNodeTests
     }
 
     [Fact]
+    public async Task UnlessItWasTakenForDead()
+    {
+        _answers.Add("node2", NodeQueryKinds.Drain, _ =>
+        {
+            _answers.AddSilent("node2", NodeQueryKinds.Drain);
+            _answers.Remove("node2");
+            _state.View = _state.View with { Members = [Members.Of("node2", reachable: false) with { Status = Akka.Cluster.MemberStatus.Down }] };
+            return new("3 requests (echo 3)", false);
+        });
+        await using var node = await StartAsync();
+
+        var run = await ClientRun.Of($"{node.Address} mesh drain node2");
+
+        Assert.Equal(1, run.ExitCode);
+        Mentions.All(run.Error, "node2", "taken for dead", "3 requests (echo 3)");
+    }
+
+    [Fact]
     public async Task ANodeThatDoesNotAnswerDoesNotDrainAndAnUnknownOneIsNamed()
     {
         _answers.AddSilent("node2", NodeQueryKinds.Drain);
@@ -52,8 +72,21 @@ public sealed class DrainOfAnotherNodeTests
             await ClientRun.Of($"{node.Address} mesh drain node4"));
     }
 
+    [Theory] // a, b and c are the voters
+    [InlineData("abc", "c", false)]
+    [InlineData("ab", "b", true)]
+    [InlineData("abw", "b", true)]
+    [InlineData("abw", "w", false)]
+    [InlineData("a", "a", false)] // nobody is left to end
+    public void TheDrainOfAVoterThatTheOthersNeedIsWarnedOf(string members, string drained, bool warns)
+    {
+        var view = MeshView.Empty with { Members = [.. members.Select(name => Members.Of($"{name}") with { Voter = name != 'w' })] };
+
+        Assert.Equal(warns, DrainRisk.Of(view, voters: 3, drained)?.Contains("1 of 3 voters", StringComparison.Ordinal) == true);
+    }
+
     private Task<InspectionNode> StartAsync() =>
-        InspectionNode.StartAsync(services => services.AddSingleton<INodeQueryClient>(_answers));
+        InspectionNode.StartAsync(services => services.AddSingleton<INodeQueryClient>(_answers).AddSingleton<IMeshState>(_state));
 
     private async Task IsGoldenAsync(string name, string drained)
     {

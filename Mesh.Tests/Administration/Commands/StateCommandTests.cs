@@ -88,6 +88,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         var all = await OutputAsync("export");
         Golden.Is("state-export.txt", all);
         Assert.Equal(all, await OutputAsync("export --json"));
+        Assert.Single(Lines(await OutputAsync("export sessions nobody")));
         Assert.Equal(["account", "account", "3"], Lines(await OutputAsync("export account ben")).TakeLast(3).Select(line => $"{line["service"] ?? line["messages"]}"));
         using var file = new TemporaryFile(all);
 
@@ -124,10 +125,23 @@ public sealed class StateCommandTests : IAsyncLifetime
         Assert.Equal(1, (await RunAsync("show account k4")).ExitCode);
     }
 
+    [Fact]
+    public async Task AnImportThatEndsInItsFirstPartSaysThatOthersWereNotSent()
+    {
+        var state = new string('x', 1_000_000);
+        var lines = Enumerable.Range(1, 5).Select(number => $$$"""{"service":"account","key":"k{{{number}}}","state":{"text":"{{{state}}}"}}""");
+        using var file = new TemporaryFile(string.Join('\n', ["""{"service":"account"}""", .. lines]));
+
+        var run = await RunAsync($"import {file.Path}");
+
+        Mentions.Each(run.Error.TrimEnd().Split('\n'), ["pbm: Line 1"], ["pbm:", "after line 4", "not sent"]);
+    }
+
     [Theory]
     [InlineData("show account", 2, "KEY is missing: the key")]
     [InlineData("show account anna -n 0", 1, "-n is \"0\"", "1 to 1000")]
     [InlineData("drop one", 1, "WHAT is \"one\"", "number of a message", "KEY")]
+    [InlineData("export Sessions", 1, "Nothing is stored of", "\"Sessions\"", "echo, sessions")]
     [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
     public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
     {

@@ -52,6 +52,16 @@ public sealed class VerifyCommandTests
     }
 
     [Fact]
+    public async Task ANodeInNoClusterFails()
+    {
+        Has("node1", Three, Three);
+        await using var node = await InspectionNode.StartAsync(
+            services => services.AddSingleton<INodeQueryClient>(_answers).AddSingleton<IMeshState>(new HandMadeState { ClusterId = null }));
+
+        (await ClientRun.Of($"{node.Address} mesh verify")).AssertFailed(1, "node1 is in no cluster");
+    }
+
+    [Fact]
     public async Task AServiceOrANumberThatCannotBeIsNamed()
     {
         Has("node1", Three, Three);

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Mesh.Inspection;
@@ -94,6 +95,8 @@ public sealed class InteractiveTests : IAsyncLifetime
         await pbm.ShowsErrorAsync("no palette \"clster\"", "has actor, cluster, log, mesh, state, test, uptime.");
         await pbm.TypeAsync("mesh explain none k\r");
         await pbm.ShowsErrorAsync("No member offers", "\"none\"", ": echo, sessions.");
+        await pbm.TypeAsync("127.0.0.1:9 actor system\r");
+        await pbm.ShowsErrorAsync("\"127.0.0.1:9\" has no meaning here");
         await pbm.TypeAsync("help actor\r");
         await pbm.ShowsAsync("\nactor: The actors of this node.\n");
         await pbm.TypeAsync($"quit\r");
@@ -128,9 +131,25 @@ public sealed class InteractiveTests : IAsyncLifetime
         Assert.Equal($"pbm: Cannot connect to {taken.LocalEndPoint}: Connection refused", pbm.Shown.Trim());
     }
 
+    [Theory]
+    [InlineData("test stream | head -1", 0, "first\n")]
+    [InlineData("actor system >/dev/full", 1, "pbm: Cannot write the output: No space left on device")]
+    public async Task ItEndsWhenItsOutputLeadsNowhere(string line, int exitCode, string said)
+    {
+        var pbm = Path.Combine(AppContext.BaseDirectory, "pbm.dll");
+        var script = $"exec 2>&1; set -o pipefail; timeout 60 dotnet \"{pbm}\" {_node.Address} {line}";
+        using var shell = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true })!;
+
+        var output = await shell.StandardOutput.ReadToEndAsync();
+        await shell.WaitForExitAsync();
+
+        Assert.StartsWith(said, output, StringComparison.Ordinal);
+        Assert.Equal(exitCode, shell.ExitCode);
+    }
+
     private Task<InspectionNode> StartNodeAsync(int port = 0) => InspectionNode.StartAsync(
         services => services.AddSingleton(new Palette(
-            "test", "What only this test needs.", [new("stream", "A line, and no end.", [], Stream) { Streams = true }])),
+            "test", "What only this test needs.", [new("stream", "A line, and no end.", [], Stream) { Streams = true, Role = PbmRole.Viewer }])),
         port: port);
 
     private async IAsyncEnumerable<Output> Stream(CommandContext context)

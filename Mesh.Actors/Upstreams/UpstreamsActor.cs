@@ -17,8 +17,6 @@ namespace Mesh.Upstreams;
 /// </summary>
 internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
 {
-    private static readonly ImmutableDictionary<string, UpstreamEntry> NoEntries = ImmutableDictionary<string, UpstreamEntry>.Empty;
-
     private readonly NodeContext _node;
     private readonly INameResolver? _resolver;
     private readonly Func<MeshView> _view;
@@ -33,13 +31,11 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     private readonly InstanceSuspicionLogger _suspicionReporter;
     private readonly IActorRef _replicator;
     private readonly EntryWriter _writer;
-    private readonly NodeEntries _nodeEntries;
-    private ImmutableDictionary<string, UpstreamEntry> _declared = NoEntries;
+    private readonly EntryUpkeep _upkeep;
     private ImmutableHashSet<string> _nodes;
     private ImmutableHashSet<string> _nodesUp;
     private Probers _probers;
     private SuspectVotes _suspectVotes = SuspectVotes.None;
-    private SuspectsEntry _publishedSuspects = new([]);
     private ImmutableArray<string> _conflicts = [];
     private UpstreamCatalog _catalog;
     private Config _settings;
@@ -69,11 +65,11 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _probes = new ProbeScheduler(prober, options.Http.MaxProbes, new Random((int)node.Seed));
         _assignments = new ProbeAssignments(node.Name);
         _suspicionReporter = new InstanceSuspicionLogger(node.Log, node.ThrottledLog);
-        _nodeEntries = new NodeEntries(node.Name);
         _nodes = _nodesUp = [node.Name];
         _probers = new Probers(_nodes, node.Name);
         _replicator = DistributedData.Get(Context.System).Replicator;
         _writer = new EntryWriter(node.Name, Cluster.Get(Context.System), _replicator, _buckets);
+        _upkeep = new EntryUpkeep(node.Name, _writer);
 
         Receive<Changed>(OnChanged);
         Receive<MeshView>(OnView);
@@ -156,17 +152,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
             .SelectMany(section => section.Entries)
             .ToImmutableDictionary(entry => EntryKey.Declared(_node.Name, entry.Key), entry => entry.Value)
             .Add(EntryKey.Gateway(_node.Name), _registry.OwnGateway ?? GatewayEntry.Unknown);
-        foreach (var gone in _declared.Keys.Where(key => !declared.ContainsKey(key)))
-        {
-            _writer.Remove(gone);
-        }
-
-        foreach (var (key, entry) in declared.Where(entry => !entry.Value.Equals(_declared.GetValueOrDefault(entry.Key))))
-        {
-            _writer.Put(key, entry);
-        }
-
-        _declared = declared;
+        _upkeep.Declare(declared);
     }
 
     private void PublishSoon()
@@ -217,33 +203,13 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>Makes the entries under this node's name those of this process, and removes those of nodes that are gone.</summary>
     private void RepairEntries(KeyValuePair<string, UpstreamEntry>[] entries)
     {
-        foreach (var key in _nodeEntries.LeftOver(entries, _declared))
-        {
-            _writer.Remove(key);
-        }
-
-        if (entries.Any(entry => entry.Key == _node.Name && entry.Value is SuspectsEntry suspects && suspects != _publishedSuspects))
-        {
-            _writer.Put(_publishedSuspects);
-        }
-
-        foreach (var entry in _nodeEntries.OfFormerNodes(entries, _nodes, _node.Clock.Monotonic()).Where(one => _probers.IsFirst(one.Key)))
-        {
-            _writer.Remove(entry);
-        }
-
-        if (_nodeEntries.HasFormerNodes && !Timers.IsTimerActive("former-nodes"))
+        _upkeep.RepairOwn(entries, isCaughtUp: _catchUp.IsNobody());
+        _upkeep.RemoveFormer(entries, _nodes, _probers, _node.Clock.Monotonic());
+        if (_upkeep.HasFormerNodes && !Timers.IsTimerActive("former-nodes"))
         {
             Timers.StartSingleTimer("former-nodes", Publish.Instance, NodeEntries.GracePeriod); // a quiet cluster has no other cause
-        }
-
-        // Another node may have removed them as this one came back.
-        foreach (var (key, entry) in _declared.Where(entry => _catchUp.IsNobody() && !_writer.IsKnown(entry.Key)))
-        {
-            _writer.Put(key, entry);
         }
     }
 
@@ -251,7 +217,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     /// Whether there is periodic work: a node without upstreams has only the entries that nodes publish about themselves.
     /// </summary>
     private bool HasPeriodicWork(IEnumerable<UpstreamEntry> entries) =>
-        !_publishedSuspects.Instances.IsEmpty || entries.Any(entry => entry is not (GatewayEntry or SuspectsEntry));
+        !_upkeep.Suspects.Instances.IsEmpty || entries.Any(entry => entry is not (GatewayEntry or SuspectsEntry));
 
     private void OnTick()
     {
@@ -261,13 +227,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         }
 
         var now = _node.Clock.Monotonic();
-        var suspects = new SuspectsEntry(_probes.Evaluate(now, _suspectVotes, _localHealth()));
-        if (suspects != _publishedSuspects)
-        {
-            _publishedSuspects = suspects;
-            _writer.Put(suspects);
-        }
-
+        _upkeep.Publish(new SuspectsEntry(_probes.Evaluate(now, _suspectVotes, _localHealth())));
         _registry.Table = _builder.Refresh(_registry.Table);
         _suspicionReporter.Report(_registry.Table);
         if (_timeToLives.Expire(now) is not { IsEmpty: false } over)

@@ -1,6 +1,5 @@
 using Akka.Cluster;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;

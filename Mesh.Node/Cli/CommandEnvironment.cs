@@ -9,6 +9,9 @@ internal sealed record CommandEnvironment(TextWriter Out, TextWriter Error, Func
     /// <summary>The names of all variables that are set.</summary>
     internal IEnumerable<string> Variables { get; init; } = [];
 
+    /// <summary>How long <c>--health</c> waits for the node's answer.</summary>
+    internal TimeSpan HealthTimeout { get; init; } = TimeSpan.FromSeconds(2);
+
     /// <summary>The environment of this process. Console output, the log included, can get lost without ending the process.</summary>
     internal static CommandEnvironment OfThisProcess { get; } = OfTheConsole();
 

@@ -14,14 +14,12 @@ namespace Mesh.Node.Cli;
 /// <summary>Checks whether a running node is ready: the health check of the container, because the image has no curl.</summary>
 internal static class HealthProbe
 {
-    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(2);
-
     /// <summary>Returns 0 when the node is ready, otherwise 1. Prints the node's response, or why it can't be reached.</summary>
     internal static async Task<int> RunAsync(Uri? url, ImmutableArray<HoconSource> sources, CommandEnvironment around)
     {
         var gateway = url?.Scheme == Uri.UriSchemeHttp ? null : Configured(sources, around.Environment); // only if needed: it takes longest
         url ??= new Uri(gateway!.Url, "health/ready");
-        using var timeout = new CancellationTokenSource(ProbeTimeout);
+        using var timeout = new CancellationTokenSource(around.HealthTimeout);
         try
         {
             var answer = await AskAsync(url, gateway?.Tls, timeout.Token).ConfigureAwait(false);

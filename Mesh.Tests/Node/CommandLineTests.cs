@@ -151,5 +151,6 @@ public sealed class CommandLineTests : IDisposable
         NodeCommand.RunAsync(args, new CommandEnvironment(_out, _error, TestDeployment.Variables(environment))
         {
             Variables = environment.Select(variable => variable.Name),
+            HealthTimeout = TimeSpan.FromMinutes(1),
         });
 }

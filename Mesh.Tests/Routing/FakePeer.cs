@@ -71,11 +71,10 @@ internal sealed class FakePeer(string name) : IPeer
                 _sent.Add((request.WireId, request.Payload.ToArray()));
                 RequestIds.Add(request.RequestId);
                 MayHaveRun.Add(request.MayHaveRun);
+                Interlocked.Increment(ref _inFlight);
+                request.OutboxEnd = OutboxEnd;
+                request.PublishInFlight(); // under the lock: whoever sees it among those sent can answer it
             }
-
-            Interlocked.Increment(ref _inFlight);
-            request.OutboxEnd = OutboxEnd;
-            request.PublishInFlight();
         }
 
         return Answer;

@@ -17,6 +17,7 @@ public sealed class ClockTests(ITestOutputHelper output)
         Assert.Empty(_test.Store.Saved);
 
         _test.Clock.Advance(TimeSpan.FromMinutes(2));
+        await cluster.Settle();
         Assert.Equal("hello", _test.Store.Saved["anna"]);
     }
 

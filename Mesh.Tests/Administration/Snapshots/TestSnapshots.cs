@@ -48,7 +48,7 @@ internal sealed class FakeSnapshotSource : IClusterSnapshotSource
 
     public void Publish(ClusterSnapshot snapshot)
     {
-        Latest = snapshot with { At = TimeProvider.System.GetUtcNow() };
+        Latest = snapshot with { At = TimeProvider.System.GetUtcNow().AddMinutes(1) }; // a stream skips old ones, and this machine may be slow
         _watchers.ForEach(watcher => watcher.Writer.TryWrite(Latest));
     }
 

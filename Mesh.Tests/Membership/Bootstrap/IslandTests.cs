@@ -45,8 +45,12 @@ public sealed class IslandTests : IAsyncLifetime
     {
         var stays = await StartAsync(0, Safeguards.All, _seeds);
         var ends = await StartAsync(1, Safeguards.All, _seeds);
+        IInternalActorRef[] formations = [await FormationOfAsync(stays), await FormationOfAsync(ends)];
+        Array.ForEach(formations, actor => actor.Suspend()); // a node that is no member yet would join the other
         Strand(ends, new ClusterId(2));
         Strand(stays, new ClusterId(1));
+        await Eventually.Async(() => stays.View.Self is not null && ends.View.Self is not null, () => "one is no member", Patience);
+        Array.ForEach(formations, actor => actor.Resume(null));
 
         await Eventually.Async(
             () => Reason(ends) is not null, () => $"{stays.View.Members.Length} and {ends.View.Members.Length} members", Patience);
@@ -75,6 +79,17 @@ public sealed class IslandTests : IAsyncLifetime
     {
         node.Enter(cluster);
         Cluster.Get(SystemOf(node)).Join(Cluster.Get(SystemOf(node)).SelfAddress);
+    }
+
+    private async Task<IInternalActorRef> FormationOfAsync(MeshRuntime node)
+    {
+        var path = SystemOf(node).ActorSelection($"/user/mesh/{BootstrapActor.Name}");
+        IActorRef? found = null;
+        await Eventually.Async(
+            async () => (found = (await path.Ask<ActorIdentity>(new Identify(null), Patience)).Subject) is not null,
+            () => "it looks for no cluster",
+            Patience);
+        return (IInternalActorRef)found!;
     }
 
     private CoordinatedShutdown.Reason? Reason(MeshRuntime node) =>

@@ -40,6 +40,11 @@ internal static class NodeCommand
     private static async Task<int> ExecuteAsync(NodeArguments arguments, CommandEnvironment around, NodeCustomization? extras)
     {
         var files = arguments.Files.IsEmpty ? [DefaultFile] : arguments.Files;
+
+        // From the beginning, since SIGHUP would end the process.
+        using var reload = arguments is { Health: false, CheckConfig: false, Transfer: null }
+            ? new Reload(() => ReadPlans(files, arguments.Nodes, around))
+            : null;
         var (sources, faults) = ReadFiles(files);
         if (arguments.Health)
         {
@@ -99,8 +104,7 @@ internal static class NodeCommand
         });
         return arguments.CheckConfig
             ? Report(plans, files, around)
-            : await NodeGroup.RunAsync(plans, () => ReadPlans(files, arguments.Nodes, around), around.Out, around.Error, extras)
-                .ConfigureAwait(false);
+            : await NodeGroup.RunAsync(plans, reload, around.Out, around.Error, extras).ConfigureAwait(false);
     }
 
     private static async Task<ImmutableArray<string>> ServiceFaultsAsync(NodePlan plan, NodeCustomization? extras)

@@ -19,19 +19,18 @@ internal sealed class NodeGroup : IAsyncDisposable
 
     /// <summary>Runs the nodes until they are asked to stop, or until all have ended by themselves.</summary>
     /// <param name="plans">The nodes.</param>
-    /// <param name="read">Reloads their configuration; null when there is nothing to reload.</param>
+    /// <param name="reload">Reloads their configuration; null when there is nothing to reload.</param>
     /// <param name="output">Receives messages for people.</param>
     /// <param name="error">Receives errors.</param>
     /// <param name="extras">Customization beyond the configuration.</param>
     /// <returns>The process's exit code: the worst of its nodes.</returns>
     internal static async Task<int> RunAsync(
-        ImmutableArray<NodePlan> plans, ReadPlans? read, TextWriter output, TextWriter error, NodeCustomization? extras = null)
+        ImmutableArray<NodePlan> plans, Reload? reload, TextWriter output, TextWriter error, NodeCustomization? extras = null)
     {
         using var signals = new StopSignals();
         var group = new NodeGroup(plans, output, error, extras);
         await using (group.ConfigureAwait(false))
         {
-            using var reload = read is null ? null : new Reload(group._hosts, read);
             await group.AnnounceAsync(StartupGreeting.Starting(plans), StartupGreeting.LogStart).ConfigureAwait(false);
             if (plans[0].Unread is { IsEmpty: false } unread)
             {
@@ -43,10 +42,11 @@ internal sealed class NodeGroup : IAsyncDisposable
                 return failed;
             }
 
-            reload?.OnStarted();
+            reload?.OnStarted(group._hosts);
             using var watching = new CancellationTokenSource();
             var greeting = group.AnnounceReadyAsync(watching.Token);
             await Task.WhenAny(signals.StopRequested, Task.WhenAll(group._hosts.Select(group.WatchAsync))).ConfigureAwait(false);
+            reload?.OnStopping();
             await watching.CancelAsync().ConfigureAwait(false);
             await greeting.ConfigureAwait(false);
             return await StopAsync(group._hosts).ConfigureAwait(false);

@@ -22,16 +22,15 @@ internal sealed class Reload : IDisposable
     private static readonly ImmutableArray<string> AppliedAtOnce =
         ["mesh.upstreams", "mesh.upstream-defaults", "mesh.access", "mesh.log.level"];
 
-    private readonly ImmutableArray<NodeHost> _hosts;
     private readonly ReadPlans _read;
     private readonly PosixSignalRegistration _registration;
     private readonly Lock _gate = new();
-    private bool _hasStarted;
+    private ImmutableArray<NodeHost> _hosts = []; // none until all have started
     private bool _isAsked;
 
-    internal Reload(ImmutableArray<NodeHost> hosts, ReadPlans read)
+    internal Reload(ReadPlans read)
     {
-        (_hosts, _read) = (hosts, read);
+        _read = read;
         InheritedSignals.Restore(InheritedSignals.Hangup); // so that a node started by nohup reloads, too
         _registration = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context =>
         {
@@ -46,19 +45,28 @@ internal sealed class Reload : IDisposable
 
     public void Dispose() => _registration.Dispose();
 
-    /// <summary>Called when the nodes have started: a signal that came before is carried out.</summary>
-    internal void OnStarted()
+    /// <summary>Called before the nodes stop: later signals are ignored.</summary>
+    internal void OnStopping()
     {
         lock (_gate)
         {
-            _hasStarted = true;
+            _hosts = [];
+        }
+    }
+
+    /// <summary>Called when the nodes have started: a signal that came before is carried out.</summary>
+    internal void OnStarted(ImmutableArray<NodeHost> hosts)
+    {
+        lock (_gate)
+        {
+            _hosts = hosts;
             TakeIfAsked();
         }
     }
 
     private void TakeIfAsked()
     {
-        if (_hasStarted && _isAsked)
+        if (_isAsked && !_hosts.IsEmpty)
         {
             _isAsked = false;
             Take();

@@ -1,6 +1,4 @@
-using Akka.Cluster;
 using Mesh.Inspection;
-using Mesh.Membership;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -21,11 +19,11 @@ internal static class DrainCommand
     {
         var self = context.Services.GetRequiredService<IMeshState>().NodeName;
         var node = context.Arguments.Value("node") ?? self;
-        var drain = node == self ? DrainSelf(context) : DrainPeer(context, self, node);
-        return DrainRisk.Of(context.Services, node) is { } risk ? drain.Prepend(risk) : drain;
+        var risk = DrainRisk.Of(context.Services, node);
+        return node == self ? DrainSelf(context, risk) : DrainPeer(context, self, node, risk);
     }
 
-    private static async IAsyncEnumerable<Output> DrainSelf(CommandContext context)
+    private static async IAsyncEnumerable<Output> DrainSelf(CommandContext context, string? risk)
     {
         var drain = context.Services.GetRequiredService<ManagedNode>().Drain;
         try
@@ -33,6 +31,11 @@ internal static class DrainCommand
             var run = drain.RunAsync($"asked by pbm ({context.Client})");
             var shown = drain.RemainingWork;
             yield return $"Draining; under way: {shown}.";
+            if (risk is not null)
+            {
+                yield return risk;
+            }
+
             while (!run.IsCompleted)
             {
                 await Task.WhenAny(run, Task.Delay(PollInterval, context.Cancellation));
@@ -52,7 +55,7 @@ internal static class DrainCommand
         }
     }
 
-    private static async IAsyncEnumerable<Output> DrainPeer(CommandContext context, string self, string node)
+    private static async IAsyncEnumerable<Output> DrainPeer(CommandContext context, string self, string node, string? risk)
     {
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
         var clock = context.Services.GetRequiredService<TimeProvider>();
@@ -61,16 +64,32 @@ internal static class DrainCommand
             throw new CommandFailedException($"NODE is {node}; it must be one of {string.Join(", ", queryClient.Nodes)}.");
         }
 
+        var state = context.Services.GetRequiredService<IMeshState>();
+        var watch = new DrainWatch(state.View, node);
         var answer = await AskAsync(begin: true);
         var status = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
         yield return $"Draining {node}; under way: {status.UnderWay}.";
-        var state = context.Services.GetRequiredService<IMeshState>();
-        MeshMember? seen = null;
+        if (risk is not null)
+        {
+            yield return risk;
+        }
+
         while (!status.Done)
         {
             await Task.Delay(PollInterval, clock, context.Cancellation);
-            seen = state.View.Members.FirstOrDefault(member => member.Name == node) ?? seen;
+            watch.Observe(state.View);
             answer = await AskAsync(begin: false);
+            watch.Observe(state.View);
+            if (watch.HasDied)
+            {
+                throw new CommandFailedException($"{node} was taken for dead before it had drained; under way there at last: {status.UnderWay}.");
+            }
+
+            if (watch.IsReplaced)
+            {
+                break; // it has left, and the answer is that of its successor
+            }
+
             if (answer.Value is { Done: false } reply && reply.UnderWay != status.UnderWay)
             {
                 yield return $"Under way: {reply.UnderWay}.";
@@ -78,10 +97,6 @@ internal static class DrainCommand
             else if (answer.Value is null && queryClient.Nodes.Contains(node))
             {
                 yield return $"No word of {node}: {answer.Fault}";
-            }
-            else if (answer.Value is null && seen is { Status: MemberStatus.Down } or { Status: MemberStatus.Up, Reachable: false })
-            {
-                throw new CommandFailedException($"{node} was taken for dead before it had drained; under way there at last: {status.UnderWay}.");
             }
             else if (answer.Value is null)
             {

@@ -35,7 +35,8 @@ internal sealed class VoterChanger(VoterRegister register, Func<MeshView> view, 
         // A list that a voter has accepted goes before all later ones, so one that can't be agreed on is not proposed.
         if (next == wanted && !wanted.HasMajorityIn(Agreed(promises)))
         {
-            return $"The voters would be {wanted}. {Why(promises)} Remove or replace a lost voter first.";
+            var isLost = promises.Any(vote => vote.Answer is null && voters.Addresses.Contains(vote.Voter));
+            return $"The voters would be {wanted}. {Why(promises)}{(isLost ? " Remove or replace a lost voter first." : string.Empty)}";
         }
 
         var answers = await AskAsync([.. voters.Addresses.Union(next.Addresses)], new(voters.Number, ballot, next), cancellation).ConfigureAwait(false);

@@ -123,12 +123,15 @@ internal static class VotersCommand
     {
         await Task.CompletedTask;
         var (leases, now) = (node.Plane.Leases, node.Context.Clock.Monotonic());
-        if (leases.Own.Holds(now))
+        var begun = node.Voters.Answer(null).Accepted?.Next.Addresses ?? [];
+
+        // The only voter always has its lease, also while a change that needs a lost node holds up all others.
+        if (leases.Own.Holds(now) && !(leases.Voters.Addresses.SequenceEqual([leases.Voters.Own]) && !begun.IsEmpty))
         {
             throw new CommandFailedException($"A majority of the voters answers. Change them with {Add}, {Remove} or {Replace}.");
         }
 
-        var others = leases.Voters.Addresses.Remove(leases.Voters.Own);
+        var others = leases.Voters.Addresses.Union(begun).Where(voter => voter != leases.Voters.Own);
         if (!isConfirmed)
         {
             throw new CommandFailedException(

@@ -1,3 +1,4 @@
+using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.Membership;
 using Mesh.Tests.Support;
@@ -41,14 +42,17 @@ public sealed class DrainOfAnotherNodeTests
             await ClientRun.Of($"{node.Address} mesh drain node2"));
     }
 
-    [Fact]
-    public async Task UnlessItWasTakenForDead()
+    [Theory]
+    [InlineData(1, MemberStatus.Down)]
+    [InlineData(2, MemberStatus.Joining)] // its supervisor was quick
+    public async Task UnlessItWasTakenForDead(int incarnation, MemberStatus status)
     {
+        _state.View = _state.View with { Members = [Members.Of("node2")] };
         _answers.Add("node2", NodeQueryKinds.Drain, _ =>
         {
             _answers.AddSilent("node2", NodeQueryKinds.Drain);
             _answers.Remove("node2");
-            _state.View = _state.View with { Members = [Members.Of("node2", reachable: false) with { Status = Akka.Cluster.MemberStatus.Down }] };
+            _state.View = _state.View with { Members = [Members.Of("node2", incarnation) with { Status = status }] };
             return new("3 requests (echo 3)", false);
         });
         await using var node = await StartAsync();

@@ -22,6 +22,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         var drained = await ClientRun.Of($"{nodes[1].Pbm} mesh drain");
         Assert.Equal((0, ""), (drained.ExitCode, drained.Error));
         Assert.StartsWith("Draining; under way: ", drained.Lines[0], StringComparison.Ordinal);
+        Mentions.All(drained.Output, "Without node2", "1 of 3 voters");
         Assert.EndsWith("This node leaves the cluster now.", drained.Lines[^1], StringComparison.Ordinal);
         Assert.Equal(ExitCode.Stopped, await nodes[1].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1");

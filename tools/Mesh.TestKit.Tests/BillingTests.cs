@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -39,6 +40,7 @@ public sealed class BillingTests(ITestOutputHelper output)
         await PassAsync(cluster, BillingService.Period);
         for (var processes = 1; processes <= 2; processes++)
         {
+            await Eventually.Async(() => _mail.Asked >= processes, () => $"asked {_mail.Asked} times", TimeSpan.FromMinutes(1));
             Assert.Equal(processes, _mail.Asked);
             await cluster.KillOwnerOf<IBilling>("anna");
             await PassAsync(cluster, TimeSpan.FromMinutes(10));
@@ -56,8 +58,8 @@ public sealed class BillingTests(ITestOutputHelper output)
         (_mail.Hangs, _mail.IsDown) = (false, false);
         await cluster.Database.PostponeAsync(key, parked.Message.Name, tries: 0, _clock.GetUtcNow()); // people let it be tried again
         await PassAsync(cluster, TimeSpan.FromMinutes(1));
+        await Eventually.Async(() => !cluster.Database.Tables.AllMail.Any(), () => "it waits", TimeSpan.FromMinutes(1));
         Assert.Equal(3, _mail.Asked);
-        Assert.Empty(cluster.Database.Tables.AllMail);
         Assert.Equal(11, await cluster.Get<ICard>("anna").Charged());
     }
 

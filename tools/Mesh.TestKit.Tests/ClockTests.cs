@@ -41,6 +41,7 @@ public sealed class ClockTests(ITestOutputHelper output)
         var patient = cluster.Client.SendAsync("slow", null, "x"u8.ToArray(), new() { Deadline = TimeSpan.FromSeconds(25) }).AsTask();
         var hasty = cluster.Client.SendAsync("slow", null, "x"u8.ToArray(), new() { Deadline = TimeSpan.FromSeconds(15) }).AsTask();
 
+        await TestServices.SendAsync(cluster, "counter"); // behind both on their link: Settle doesn't see a thread that stalls while it writes
         await cluster.Settle();
         _test.Clock.Advance(TimeSpan.FromSeconds(16));
         Assert.Equal(Reason.DeadlineExceeded, (await hasty).Reason);

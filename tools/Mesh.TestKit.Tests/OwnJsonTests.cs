@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Time.Testing;
 using NodaTime;
 using Xunit.Abstractions;
@@ -25,8 +26,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
         Assert.Equal(new Trip(Day, Flight), await anna.On(Day));
 
         clock.Advance(TimeSpan.FromDays(1));
-        await cluster.Settle();
-        Assert.Null(await anna.On(Day));
+        await Eventually.Async(async () => await anna.On(Day) is null, () => "the reminder has not come", TimeSpan.FromMinutes(1));
         Assert.Equal([Day.PlusYears(1)], await anna.Days().ToArrayAsync());
     }
 

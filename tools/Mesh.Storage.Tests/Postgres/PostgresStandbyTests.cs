@@ -120,5 +120,6 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
         await Beside.QueryAsync("select pg_reload_conf()"); // only sends a signal
         await Eventually.Async(
             async () => standby.Equals(await Beside.QueryAsync("show synchronous_standby_names")), () => "it is not reloaded", Patience);
+        await Beside.QueryAsync("checkpoint"); // the checkpointer decides whether commits wait, and reloads before it does this
     }
 }

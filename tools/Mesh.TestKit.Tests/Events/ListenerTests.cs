@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -86,6 +87,7 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
         await using var events = cluster.Listen<ArticlePrinted>("times", _patience.Token).GetAsyncEnumerator();
         await cluster.Get<IPaper>("times").Print("one", "two");
         await NextAsync(events, 2);
+        await Eventually.Async(() => !cluster.Nodes.Any(node => node.HasEventsInMemory), () => "the publisher would send them again", TimeSpan.FromMinutes(1));
 
         await cluster.KillOwnerOf(Topics, Times);
         Clock.Advance(TimeSpan.FromSeconds(1));

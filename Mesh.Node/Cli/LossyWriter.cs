@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json.Nodes;
 using Mesh.Telemetry;
 
 namespace Mesh.Node.Cli;
@@ -36,7 +37,7 @@ internal sealed class LossyWriter(TextWriter inner) : TextWriter(CultureInfo.Inv
     {
         try
         {
-            ReportDropped();
+            ReportDropped(isJson: buffer is ['{', ..]);
             inner.Write(buffer);
         }
         catch (Exception fault) when (IsWriteFault(fault))
@@ -59,14 +60,19 @@ internal sealed class LossyWriter(TextWriter inner) : TextWriter(CultureInfo.Inv
         }
     }
 
-    private void ReportDropped()
+    private void ReportDropped(bool isJson)
     {
         if (Dropped > 0)
         {
-            inner.WriteLine($"{Dropped} {(Dropped == 1 ? "line" : "lines")} could not be written here: {_why}");
+            var message = $"{Dropped} {(Dropped == 1 ? "line" : "lines")} could not be written here: {_why}";
+            inner.WriteLine(isJson ? NewLine + JsonOf(message) : message); // the last line may be torn
             Dropped = 0;
         }
     }
+
+    private static string JsonOf(string message) =>
+        new JsonObject { ["time"] = UtcText.Iso(TimeProvider.System.GetUtcNow()), ["level"] = "warn", ["source"] = "Mesh.Node", ["message"] = message }
+            .ToJsonString();
 
     private static bool IsWriteFault(Exception fault) =>
         fault is IOException or UnauthorizedAccessException or ObjectDisposedException;

@@ -56,7 +56,8 @@ internal sealed class NodeCommandLine
     internal NodeCommandLine(Func<NodeArguments, Task<int>> run)
     {
         _nodes.Validators.Add(NodesInRange);
-        _import.Validators.Add(NotBoth);
+        _import.Validators.Add(result => NotWith(_export, result));
+        _import.Validators.Add(result => NotWith(_check, result));
         Root = new RootCommand("Runs one node of a Mesh cluster, or a few of them to try things with.")
         {
             _nodes, _files, _check, _health, _schema, _export, _import,
@@ -101,11 +102,11 @@ internal sealed class NodeCommandLine
         return null;
     }
 
-    private void NotBoth(OptionResult result)
+    private static void NotWith(Option other, OptionResult result)
     {
-        if (result.GetResult(_export) is not null)
+        if (result.GetResult(other) is { Implicit: false })
         {
-            result.AddError("--state-export and --state-import are both given; one of them is wanted.");
+            result.AddError($"{other.Name} and {result.Option.Name} are both given; one of them is wanted.");
         }
     }
 

@@ -18,7 +18,9 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
     private static readonly TimeSpan JoinTimeout = TimeSpan.FromSeconds(15);
     private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: true, throwOnInvalidBytes: true); // also after a BOM
 
-    private string Name => store.Kind == StateStoreKind.Sqlite ? store.Location : "PostgreSQL";
+    private DatabaseId? _database; // once it is open
+
+    private string Name => store.Kind == StateStoreKind.Sqlite ? store.Location : $"PostgreSQL{(_database is null ? "" : $" ({_database.Name})")}";
 
     /// <summary>Returns 0; or prints why nothing was done, and returns 1.</summary>
     public async Task<int> RunAsync(StateTransferArguments arguments)
@@ -86,7 +88,8 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
     private async Task<(long Keys, long Messages)> ImportAsync(string file)
     {
-        using (var lines = new StreamReader(file, StrictUtf8))
+        await using var content = await OpenAsync(file).ConfigureAwait(false);
+        using (var lines = new StreamReader(content, StrictUtf8, leaveOpen: true))
         {
             var check = new StateReader(lines);
             foreach (var _ in check.Read())
@@ -100,7 +103,8 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
             }
         }
 
-        using var text = new StreamReader(file, StrictUtf8);
+        content.Position = 0;
+        using var text = new StreamReader(content, StrictUtf8);
         var reader = new StateReader(text);
         await UseAsync(archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
         return (reader.Keys, reader.Messages);
@@ -122,11 +126,38 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, timeout.Token).ConfigureAwait(false);
         try
         {
+            _database = shared.Store.Id;
             await use(shared.Store.Archive).ConfigureAwait(false);
         }
         finally
         {
             await shared.LeaveAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Opens a file that can be read twice: a pipe is copied first.</summary>
+    private static async Task<FileStream> OpenAsync(string file)
+    {
+        var source = File.OpenRead(file);
+        if (source.CanSeek)
+        {
+            return source;
+        }
+
+        await using (source.ConfigureAwait(false))
+        {
+            var copy = new FileStream(Path.GetTempFileName(), new FileStreamOptions { Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose });
+            try
+            {
+                await source.CopyToAsync(copy).ConfigureAwait(false);
+                copy.Position = 0;
+                return copy;
+            }
+            catch
+            {
+                await copy.DisposeAsync().ConfigureAwait(false);
+                throw;
+            }
         }
     }
 

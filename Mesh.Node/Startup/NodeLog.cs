@@ -10,6 +10,7 @@ internal static class NodeLog
 {
     private const string AkkaLevel = "akka.loglevel";
     private const string AspNetCore = "Microsoft";
+    private const int MaxWaitingLines = 20_000;
 
     /// <summary>
     /// Adds the log, with events of <c>mesh.log.level</c> and above, which can change while the node runs. Akka.NET logs only its warnings,
@@ -25,8 +26,13 @@ internal static class NodeLog
             // The log that is kept for pbm has a filter of its own for this category. The last one for a category counts.
             .PostConfigure<LogLevels>((filters, levels) => filters.Rules.Add(new LoggerFilterRule(
                 typeof(LogBuffer).FullName, AspNetCore, Higher(LogLevel.Warning, levels.Least ?? configured), filter: null)));
-        logging.AddConsole(console => console.FormatterName =
-            plan.Options.Log.IsJson ? JsonLogFormatter.FormatterName : NodeLogFormatter.FormatterName);
+        logging.AddConsole(console =>
+        {
+            console.FormatterName = plan.Options.Log.IsJson ? JsonLogFormatter.FormatterName : NodeLogFormatter.FormatterName;
+
+            // An output that nobody reads must not hold up the threads that log: they answer requests, and pings.
+            (console.MaxQueueLength, console.QueueFullMode) = (MaxWaitingLines, ConsoleLoggerQueueFullMode.DropWrite);
+        });
         logging.AddConsoleFormatter<NodeLogFormatter, ConsoleFormatterOptions>();
         logging.AddConsoleFormatter<JsonLogFormatter, ConsoleFormatterOptions>();
         logging.Services.AddSingleton(plan);

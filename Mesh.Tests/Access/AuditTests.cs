@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Identity;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -59,6 +60,23 @@ public sealed class AuditTests : IDisposable
 
         Assert.Null(action);
         Assert.StartsWith($"mesh.audit.file is {path}, and can't be written: ", fault, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void WhatTheFileDoesNotTakeIsStillInTheLog()
+    {
+        using var lines = new Lines();
+        using var factory = LoggerFactory.Create(logging => logging.AddProvider(lines));
+        var audit = new Audit("node1", Path, factory, _clock);
+        var action = audit.Begin(Anna, "mesh drain").Action!;
+        File.Delete(Path);
+        Directory.CreateDirectory(Path);
+        lines.All.Clear();
+
+        action.End("done");
+        audit.RecordRefusal(Anna, null, "it wants a token");
+
+        Mentions.Each(lines.All, ["anna", "mesh drain", "done"], ["is lost"], ["anna", "refused", "it wants a token"], ["is lost"]);
     }
 
     [Fact]

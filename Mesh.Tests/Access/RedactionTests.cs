@@ -18,6 +18,10 @@ public sealed class RedactionTests
     [InlineData("\"" + Jwt + "\"", "\"[redacted]\"")]
     [InlineData("Bearer%20" + Jwt, "Bearer%20[redacted]")]
     [InlineData("Bearer [redacted]", "Bearer [redacted]")]
+    [InlineData("wanted Bearer \"xyz\"", "wanted Bearer \"[redacted]\"")]
+    [InlineData(@"{""a"":""Bearer \""[redacted]\""""}", @"{""a"":""Bearer \""[redacted]\""""}")] // a line of JSON is searched once more
+    [InlineData(@"{""a"":""Bearer \""\""""}", @"{""a"":""Bearer \""\""""}")]
+    [InlineData(@"{""a"":""Bearer "",""b"":""Bearer [redacted]\n""}", @"{""a"":""Bearer "",""b"":""Bearer [redacted]\n""}")]
     [InlineData("the bearer", "the bearer")]
     [InlineData("mesh_requests_total", "mesh_requests_total")]
     [InlineData("key = \"" + Pem + "\"", "key = \"[redacted]\"")]

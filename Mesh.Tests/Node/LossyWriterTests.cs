@@ -36,6 +36,19 @@ public sealed class LossyWriterTests : IDisposable
     }
 
     [Fact]
+    public void AmongLinesOfJsonItIsToldAsOne()
+    {
+        _disk.IsFull = true;
+        _writer.WriteLine("{}");
+        _disk.IsFull = false;
+        _writer.WriteLine("{}");
+
+        var lines = _disk.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => System.Text.Json.Nodes.JsonNode.Parse(line)!).ToArray();
+        Assert.Equal(2, lines.Length);
+        Assert.Matches("^1 line .*: No space left$", $"{lines[0]["message"]}");
+    }
+
+    [Fact]
     public void AnythingButTheMediumIsNotItsConcern()
     {
         _disk.Fault = new InvalidOperationException();

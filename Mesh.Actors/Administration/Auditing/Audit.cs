@@ -20,6 +20,7 @@ internal sealed class Audit
     /// <summary>How many of them also go to the log.</summary>
     internal const int ShownRefusals = 5;
 
+    private const string Begun = "begun";
     private const string Refusal = "refused";
     private const int LongestText = 2_000;
 
@@ -59,7 +60,7 @@ internal sealed class Audit
     public (AuditedAction? Action, string? Fault) Begin(AuditCaller who, string command)
     {
         var id = Interlocked.Increment(ref _ids);
-        if (Write(who, id, command, "begun", null) is not { } fault)
+        if (Write(who, id, command, Begun, null) is not { } fault)
         {
             return (new AuditedAction(this, who, id, command), null);
         }
@@ -99,7 +100,8 @@ internal sealed class Audit
             outcome,
             detail is null ? null : Clean(detail),
             omitted == 0 ? null : omitted);
-        if (_file?.Append([.. JsonSerializer.SerializeToUtf8Bytes(entry, AuditJson.Default.AuditEntry), (byte)'\n']) is { } fault)
+        var fault = _file?.Append([.. JsonSerializer.SerializeToUtf8Bytes(entry, AuditJson.Default.AuditEntry), (byte)'\n']);
+        if (fault is not null && outcome == Begun)
         {
             return fault;
         }
@@ -110,9 +112,8 @@ internal sealed class Audit
             return null;
         }
 
-        omitted += silent;
-        WriteToLog(entry, Clean(who.ToString()), omitted);
-        return null;
+        WriteToLog(entry, Clean(who.ToString()), omitted + silent);
+        return fault;
     }
 
     private void WriteToLog(AuditEntry entry, string who, int omitted)
@@ -120,7 +121,7 @@ internal sealed class Audit
         var (role, command) = (entry.Role ?? "caller", entry.Command ?? "session");
         var detail = entry.Detail is null ? "" : $": {entry.Detail}";
         var others = omitted == 0 ? "" : $" ({omitted} more were refused before)";
-        if (entry.Outcome is "begun" or "done")
+        if (entry.Outcome is Begun or "done")
         {
             _log.Audited(entry.Id, who, role, command, entry.Outcome, detail, others);
         }

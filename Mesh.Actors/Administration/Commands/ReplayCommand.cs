@@ -14,7 +14,7 @@ internal static class ReplayCommand
             ArgumentDefinition.Positional("file", "what \"mesh decisions --json\" has printed") with { IsFile = true },
             ArgumentDefinition.Switch(
                 "with",
-                "settings in HOCON: a service's policies, or mesh.ring; for example \"mesh.services.echo.policy = bounded-load\"",
+                "settings in HOCON: a service's policies, or mesh.ring; for example \"mesh.ring.points-per-weight = 512\"",
                 null,
                 "--with"),
         ],
@@ -38,6 +38,10 @@ internal static class ReplayCommand
         {
             var (document, decisions, epochs) = DecisionsFile.Read(text);
             return ReplayReport.Of(document.Node, decisions, epochs, with is null ? null : context.Services.GetRequiredService<IRoutingRulesReader>().Read("--with", with));
+        }
+        catch (NotSupportedException fault)
+        {
+            throw new CommandFailedException(fault.Message);
         }
         catch (FormatException fault)
         {

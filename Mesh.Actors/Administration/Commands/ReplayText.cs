@@ -15,10 +15,14 @@ internal static class ReplayText
         if (report.LeftOut > 0)
         {
             yield return Output.LineOf(Text(
-                $"{report.LeftOut:N0} are left out: they rest on more than {CandidateSnapshot.MaxMembers} nodes, which is more than a record holds."));
+                $"{report.LeftOut:N0} are left out: a record holds neither who stands in for an owner, nor more than {CandidateSnapshot.MaxMembers} nodes."));
         }
 
-        if (report.Differ == 0)
+        if (report.Replayed == 0)
+        {
+            yield return Output.LineOf($"No decision of {report.Node} was made again.");
+        }
+        else if (report.Differ == 0)
         {
             yield return Output.LineOf(new OutputSpan(
                 Text($"All {report.Replayed:N0} decisions of {report.Node} come out alike."), Tone.Good));

@@ -39,6 +39,11 @@ internal sealed class DecisionReplay
         decision.Rule != RouteRule.StandIn
         && (_peers.Length <= CandidateSnapshot.MaxMembers || (decision.Flags & DecisionFlags.UsedPeerState) == 0);
 
+    /// <summary>Whether the rules go by loads, and the record has none, because its own rules did not.</summary>
+    public bool LacksLoadsFor(in Decision decision) => (decision.Flags & DecisionFlags.Keyed) != 0
+        ? !_epoch.Strict && _keyed.NeedsInFlight && !RoutePolicies.Named(_epoch.Policy).NeedsInFlight
+        : _keyless.NeedsInFlight && !RoutePolicies.Named(_epoch.KeylessPolicy).NeedsInFlight;
+
     /// <summary>Repeats the choice.</summary>
     public Route Choose(in Decision decision)
     {

@@ -6,7 +6,7 @@ namespace Mesh.Routing;
 /// <param name="Node">The node that decided.</param>
 /// <param name="Replayed">How many were repeated.</param>
 /// <param name="Differ">How many of these chose another node.</param>
-/// <param name="LeftOut">How many could not be repeated, because they depend on more members than a record holds.</param>
+/// <param name="LeftOut">How many could not be repeated: see <see cref="DecisionReplay.CanReplay"/>.</param>
 /// <param name="Nodes">How often each node was chosen, and how often when repeated, by name; the empty name means no
 /// node.</param>
 internal sealed record ReplayReport(
@@ -17,6 +17,7 @@ internal sealed record ReplayReport(
     /// <param name="decisions">The recorded decisions.</param>
     /// <param name="epochs">The epochs of these decisions.</param>
     /// <param name="other">The rules to decide by; null for the original ones.</param>
+    /// <exception cref="NotSupportedException">The other rules need what the record does not hold.</exception>
     public static ReplayReport Of(
         string node, ImmutableArray<Decision> decisions, ImmutableArray<DecisionEpoch> epochs, RoutingRules? other)
     {
@@ -28,6 +29,12 @@ internal sealed record ReplayReport(
         foreach (var decision in decisions)
         {
             var (epoch, replay) = replays[decision.Epoch];
+            if (replay.LacksLoadsFor(decision))
+            {
+                throw new NotSupportedException(
+                    $"The other policy for {epoch.Service} goes by load, and the file has no loads: the policy that decided did not count them.");
+            }
+
             if (replay.CanReplay(decision))
             {
                 var again = replay.Choose(decision).Member;

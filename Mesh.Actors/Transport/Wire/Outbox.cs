@@ -103,7 +103,8 @@ internal sealed class Outbox(PipeWriter output, TimeProvider clock, int maxBytes
                 return AppendResult.Closed;
             }
 
-            if (bounded && Waiting + size + transfer.Payload.Length > maxBytes)
+            // The limit may be that of a payload, which then has no room for its header.
+            if (bounded && Waiting + size + transfer.Payload.Length > maxBytes && (Waiting > 0 || transfer.Payload.Length > maxBytes))
             {
                 return AppendResult.Full;
             }

@@ -85,6 +85,9 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    public void AnEmptyOneTakesAPayloadAsLargeAsItsLimit() => Assert.Equal(AppendResult.Appended, AppendBounded(new byte[MaxBytes]));
+
+    [Fact]
     public async Task AProducerOfRepliesWaitsUntilThereIsRoom()
     {
         Append(1);

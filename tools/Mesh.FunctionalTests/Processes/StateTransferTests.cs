@@ -37,6 +37,30 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         Assert.Equal((1, ""), await RunAsync(InSqlite("none"), "--state-export", PathOf("none"), error => error.Contains("there is no state.db in", StringComparison.Ordinal)));
     }
 
+    [Fact]
+    public async Task AFileMayBeAPipe()
+    {
+        using var pipe = new System.IO.Pipes.AnonymousPipeServerStream(System.IO.Pipes.PipeDirection.Out);
+        var path = $"/dev/fd/{pipe.GetClientHandleAsString()}";
+        using var reading = pipe.ClientSafePipeHandle;
+        await pipe.WriteAsync("""
+            {"service":"ledger","key":"anna","state":{}}
+            {"keys":1,"messages":0}
+            """u8.ToArray());
+        pipe.Close();
+
+        Assert.Equal((0, "1 keys and 0 messages"), await RunAsync(InSqlite("first"), "--state-import", path));
+    }
+
+    [Fact]
+    public async Task ACheckOfTheConfigurationImportsNothing()
+    {
+        using var error = new StringWriter();
+
+        Assert.Equal(1, await NodeCommand.RunAsync(["--check-config", "--state-import", PathOf("any")], new CommandEnvironment(TextWriter.Null, error, _ => null)));
+        Mentions.All($"{error}", "--check-config", "--state-import", "one of them");
+    }
+
     /// <summary>Starts a node, changes each key once, and stops the node.</summary>
     private static async Task AddAsync(string hocon, int expected)
     {

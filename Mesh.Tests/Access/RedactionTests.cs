@@ -22,6 +22,10 @@ public sealed class RedactionTests
     [InlineData(@"{""a"":""Bearer \""[redacted]\""""}", @"{""a"":""Bearer \""[redacted]\""""}")] // a line of JSON is searched once more
     [InlineData(@"{""a"":""Bearer \""\""""}", @"{""a"":""Bearer \""\""""}")]
     [InlineData(@"{""a"":""Bearer "",""b"":""Bearer [redacted]\n""}", @"{""a"":""Bearer "",""b"":""Bearer [redacted]\n""}")]
+    [InlineData(@"{""a"":[""Bearer ""],""b"":""Bearer ""}", @"{""a"":[""Bearer ""],""b"":""Bearer ""}")]
+    [InlineData(@"{""a"":""Bearer ab\u002Bcd\/e}f==""}", @"{""a"":""Bearer [redacted]""}")]
+    [InlineData(@"Bearer \u0022xyz\u0022", "Bearer [redacted]")]
+    [InlineData("Bearer \"" + Pem + "\"", "Bearer \"[redacted]\"")]
     [InlineData("the bearer", "the bearer")]
     [InlineData("mesh_requests_total", "mesh_requests_total")]
     [InlineData("key = \"" + Pem + "\"", "key = \"[redacted]\"")]

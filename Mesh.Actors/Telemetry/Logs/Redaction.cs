@@ -29,10 +29,10 @@ internal static partial class Redaction
         || text.Contains("-----BEGIN", StringComparison.OrdinalIgnoreCase);
 
     // Names of metrics start with mesh_, too; a token has 43 more characters. A private key may be URL-encoded or truncated.
-    // Whole lines of JSON are searched too, so a credential takes no backslash or brace with it.
+    // Whole lines of JSON are searched too, so a credential takes an escape whole, and not what follows the end of a string.
     [GeneratedRegex(
-        @"(?<kept>\bBearer(?:\s|%20|\+)+(?:\\?[""'])?)(?!\[redacted)[^\s""',;\\}]+|mesh_[A-Za-z0-9_\-]{43,}"
-            + @"|eyJ[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]*"
+        @"(?<kept>\bBearer(?:\s|%20|\+)+(?:\\?[""'](?![}\]:]|-----BEGIN))?)(?!\[redacted)(?:[^\s""',;\\]|\\[^\s""'])+"
+            + @"|mesh_[A-Za-z0-9_\-]{43,}|eyJ[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]+\.[A-Za-z0-9_\-]*"
             + @"|-----BEGIN(?:[ A-Z]|%20|\+)*PRIVATE(?:[ A-Z]|%20|\+)*-----[^\-]*(?:-----END[ A-Z%20+]*-----)?",
         RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
     private static partial Regex Secret();

@@ -26,7 +26,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
         Assert.Equal(new Trip(Day, Flight), await anna.On(Day));
 
         clock.Advance(TimeSpan.FromDays(1));
-        await Eventually.Async(async () => await anna.On(Day) is null, () => "the reminder has not come", TimeSpan.FromMinutes(1));
+        await Eventually.Async(async () => await anna.On(Day.PlusYears(1)) is not null, () => "the reminder has not moved the trip", TimeSpan.FromMinutes(1));
         Assert.Equal([Day.PlusYears(1)], await anna.Days().ToArrayAsync());
     }
 

@@ -149,6 +149,11 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
             var copy = new FileStream(Path.GetTempFileName(), new FileStreamOptions { Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose });
             try
             {
+                if (!OperatingSystem.IsWindows())
+                {
+                    File.Delete(copy.Name); // only Windows deletes it when the process is killed
+                }
+
                 await source.CopyToAsync(copy).ConfigureAwait(false);
                 copy.Position = 0;
                 return copy;

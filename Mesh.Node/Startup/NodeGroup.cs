@@ -6,6 +6,8 @@ namespace Mesh.Node.Startup;
 /// <summary>Runs the nodes of this process, from the first start to the last stop.</summary>
 internal sealed class NodeGroup : IAsyncDisposable
 {
+    private static readonly TimeSpan PrintTimeout = TimeSpan.FromSeconds(5);
+
     private readonly ImmutableArray<NodeHost> _hosts;
     private readonly TextWriter _out;
     private readonly TextWriter _error;
@@ -79,7 +81,7 @@ internal sealed class NodeGroup : IAsyncDisposable
                 if (_hosts[started].Runtime.Lifecycle.Ending is { } end)
                 {
                     // The node ended itself while it was starting, and its start failed because of that.
-                    await _error.WriteLineAsync($"{_hosts[started].Plan.Name}: {end.Why}").ConfigureAwait(false);
+                    await PrintAsync(_error, $"{_hosts[started].Plan.Name}: {end.Why}").ConfigureAwait(false);
                     await StopAsync(_hosts[..started]).ConfigureAwait(false);
                     return end.ExitCode;
                 }
@@ -88,7 +90,7 @@ internal sealed class NodeGroup : IAsyncDisposable
                 var isService = fault is MeshConfigurationException; // its actors are running already, so it stops like the others
                 var isKnown = isPort || isService;
                 var why = isKnown ? fault.GetBaseException().Message : fault.ToString();
-                await _error.WriteLineAsync($"{_hosts[started].Plan.Name} could not start: {why}").ConfigureAwait(false);
+                await PrintAsync(_error, $"{_hosts[started].Plan.Name} could not start: {why}").ConfigureAwait(false);
                 await StopAsync(_hosts[..(isService ? started + 1 : started)]).ConfigureAwait(false);
                 return isKnown ? ExitCode.BadConfiguration : ExitCode.Removed;
             }
@@ -105,7 +107,7 @@ internal sealed class NodeGroup : IAsyncDisposable
         if (code != ExitCode.Stopped)
         {
             var why = host.EndReason ?? "it was removed from the cluster, or could not go on.";
-            await _error.WriteLineAsync($"{host.Plan.Name}: {why}").ConfigureAwait(false);
+            await PrintAsync(_error, $"{host.Plan.Name}: {why}").ConfigureAwait(false);
         }
     }
 
@@ -130,10 +132,15 @@ internal sealed class NodeGroup : IAsyncDisposable
             return;
         }
 
-        foreach (var line in lines)
-        {
-            await _out.WriteLineAsync(line).ConfigureAwait(false);
-        }
+        await PrintAsync(_out, lines).ConfigureAwait(false);
+    }
+
+    /// <summary>Prints, but gives up waiting: while nobody reads standard output, the console's lock holds up standard error too.</summary>
+    private static async Task PrintAsync(TextWriter writer, params IEnumerable<string> lines)
+    {
+        var printing = Task.Factory.StartNew(
+            () => Array.ForEach([.. lines], writer.WriteLine), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await Task.WhenAny(printing, Task.Delay(PrintTimeout)).Unwrap().ConfigureAwait(false);
     }
 
     private async Task<bool> AreReadyAsync(CancellationToken cancellation)

@@ -58,6 +58,17 @@ public sealed class NodeHostTests
     }
 
     [Fact]
+    public async Task ANodeEndsAlthoughNobodyReadsWhy()
+    {
+        var plan = TestPlans.Of(1, Ports.Deployment(out var gatewayPort))[0];
+        using var listener = new TcpListener(IPAddress.Loopback, gatewayPort);
+        listener.Start();
+        using var error = new UnreadWriter();
+
+        Assert.Equal(ExitCode.BadConfiguration, await Task.Run(() => NodeGroup.RunAsync([plan], null, TextWriter.Null, error)).WaitAsync(Patience));
+    }
+
+    [Fact]
     public void AnActorSystemThatEndsForAnyOtherReasonMustStartAnew()
     {
         Assert.Equal(ExitCode.Removed, ExitCode.Of(null));
@@ -169,5 +180,21 @@ public sealed class NodeHostTests
         cluster.RegisterOnMemberUp(up.SetResult);
         await up.Task.WaitAsync(Patience);
         return cluster;
+    }
+
+    /// <summary>Blocks like a full pipe, until it is disposed.</summary>
+    private sealed class UnreadWriter : TextWriter
+    {
+        private readonly TaskCompletionSource _disposed = new();
+
+        public override System.Text.Encoding Encoding => System.Text.Encoding.UTF8;
+
+        public override void Write(char value) => _disposed.Task.Wait();
+
+        protected override void Dispose(bool disposing)
+        {
+            _disposed.TrySetResult();
+            base.Dispose(disposing);
+        }
     }
 }

@@ -55,7 +55,7 @@ public sealed class MeshTestNode
     }
 
     /// <summary>Finishes the requests that run, and lets the actors of keys save their state.</summary>
-    internal Task DrainAsync() => _hasEnded == 0 ? Runtime.Managed.Drain.RunAsync("asked to stop") : Task.CompletedTask;
+    internal Task DrainAsync() => _hasEnded == 0 ? Runtime.ManagedNode.Drain.RunAsync("asked to stop") : Task.CompletedTask;
 
     /// <summary>Stops the node as SIGTERM does. The cluster's time must pass meanwhile.</summary>
     internal async Task StopAsync()

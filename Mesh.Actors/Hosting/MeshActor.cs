@@ -32,7 +32,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         (_runtime, _features) = (runtime, features);
         Receive<MeshView>(view =>
         {
-            _runtime.Managed.StatusCounts.Update(_runtime.View.Members, view.Members);
+            _runtime.ManagedNode.StatusCounts.Update(_runtime.View.Members, view.Members);
             _runtime.State.View = view;
             _viewReceivers.ForEach(child => child.Tell(view));
         });
@@ -66,7 +66,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 _runtime.Node,
                 _runtime.Options.Detection,
                 _runtime.Plane.States,
-                _runtime.Managed.Starvation,
+                _runtime.ManagedNode.Starvation,
                 () => _runtime.Links.Active,
                 _runtime.Router.RerouteFrom)),
             "detector");
@@ -125,9 +125,9 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
 
     private void Remind()
     {
-        foreach (var (alarm, time) in _reminders.Judge(_runtime.State.Alarms, _runtime.Node.Clock.Monotonic()))
+        foreach (var (alarm, activeFor) in _reminders.Judge(_runtime.State.Alarms, _runtime.Node.Clock.Monotonic()))
         {
-            _runtime.Node.Log.AlarmLasts(UtcText.Day(_runtime.Node.Clock.GetUtcNow() - time), alarm.Text);
+            _runtime.Node.Log.AlarmLasts(UtcText.DateAndMinute(_runtime.Node.Clock.GetUtcNow() - activeFor), alarm.Text);
         }
     }
 
@@ -147,9 +147,9 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             {
                 Database = _runtime.Store is { IsOpen: true } store ? store.Store.Id : null,
             };
+            var usesTls = _runtime.Plane.Identity is not null;
             Context.ActorOf(
-                Props.Create(() => new BootstrapActor(
-                    _runtime, _runtime.Node, self, _runtime.Voters, options.Formation, _runtime.Plane.Identity != null)),
+                Props.Create(() => new BootstrapActor(_runtime, _runtime.Node, self, _runtime.Voters, options.Formation, usesTls)),
                 BootstrapActor.Name);
         }
     }

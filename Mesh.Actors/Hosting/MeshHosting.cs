@@ -127,7 +127,7 @@ public static class MeshHosting
         services.AddSingleton(safeguards);
         services.AddSingleton(deployment);
         services.AddSingleton<MeshRuntime>();
-        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Managed);
+        services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().ManagedNode);
         services.AddSingleton<IMeshState>(provider => provider.GetRequiredService<MeshRuntime>().State);
         services.AddSingleton(provider => new MeshClient(provider.GetRequiredService<MeshRuntime>().Router));
         services.AddSingleton(provider => provider.GetRequiredService<MeshRuntime>().Router.Decisions);

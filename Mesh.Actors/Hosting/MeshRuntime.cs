@@ -76,7 +76,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);
         State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads);
-        Managed = new ManagedNode
+        ManagedNode = new ManagedNode
         {
             Context = Node,
             State = State,
@@ -92,9 +92,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),
             Leave = Lifecycle.Leave,
         };
-        Features = NodeFeatures.Of(Managed, options, provider);
+        Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
-        Queries = new NodeQueryHandler(clock, LocalNodeQueries.Of(Managed, Certificates, provider.GetRequiredService<Audit>, () => Store));
+        Queries = new NodeQueryHandler(
+            clock, LocalNodeQueries.Of(ManagedNode, Certificates, provider.GetRequiredService<Audit>, () => Store));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}; it has to start anew.");
@@ -130,7 +131,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public MeshState State { get; }
 
-    public ManagedNode Managed { get; }
+    /// <summary>The parts that operators inspect and control.</summary>
+    public ManagedNode ManagedNode { get; }
 
     /// <summary>The voters, as this node has agreed to them.</summary>
     public VoterRegister Voters { get; }

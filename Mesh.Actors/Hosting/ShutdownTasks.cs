@@ -25,7 +25,7 @@ internal static class ShutdownTasks
         }
         else if (Drains(reason, runtime))
         {
-            await runtime.Managed.Drain.RunAsync(DrainPlan.InWords(reason)).ConfigureAwait(false);
+            await runtime.ManagedNode.Drain.RunAsync(DrainPlan.InWords(reason)).ConfigureAwait(false);
         }
 
         return Done.Instance;
@@ -36,7 +36,7 @@ internal static class ShutdownTasks
     {
         if (Drains(reason, runtime))
         {
-            await runtime.Managed.Drain.HandOverAsync().ConfigureAwait(false);
+            await runtime.ManagedNode.Drain.HandOverAsync().ConfigureAwait(false);
         }
 
         return Done.Instance;

@@ -121,7 +121,7 @@ internal sealed class ChangeReader(Config settings)
         }
         catch (JsonException fault)
         {
-            return (null, [$"The body is no JSON that can be read; {Setting.Plain(fault.Message.TrimEnd('.'))}."]);
+            return (null, [$"The body is no JSON that can be read; {Setting.Printable(fault.Message.TrimEnd('.'))}."]);
         }
         catch (InvalidOperationException)
         {

@@ -37,7 +37,7 @@ internal static class CallerLimits
             share, one => new ConcurrencyLimiterOptions { PermitLimit = one.Limit, QueueLimit = 0 });
 
     /// <summary>A stream of events lasts as long as its client reads it, so the number of streams has its own limit.</summary>
-    private static bool IsStream(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<LongLivedRequest>() is not null;
+    private static bool IsStream(HttpContext context) => context.GetEndpoint()?.Metadata.GetMetadata<NoConcurrencyLimit>() is not null;
 
     private static Share ShareOf(HttpContext context, int limit) => CallerIdentity.Of(context) is { } identity
         ? new(identity.AuthenticationType, identity.Caller.Name, null, limit)

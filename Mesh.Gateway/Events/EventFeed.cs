@@ -45,7 +45,7 @@ internal sealed class EventFeed(EventTypes types, string? lastEventId)
             var traffic = snapshot.Traffic.Where(point => point.At > _trafficAt).ToArray();
             _trafficAt = traffic is [] ? _trafficAt : traffic[^1].At;
             var document = PictureDocument.Of(snapshot, traffic, fresh, _isFirst);
-            events.Add(Item(EventTypes.Picture, document, StateJson.Readable.PictureDocument, IdOf(snapshot, _last)));
+            events.Add(Item(EventTypes.Picture, document, StateJson.RelaxedEscaping.PictureDocument, IdOf(snapshot, _last)));
         }
 
         _isFirst = false;
@@ -84,13 +84,13 @@ internal sealed class EventFeed(EventTypes types, string? lastEventId)
             events.Add(Item(
                 EventTypes.Happening,
                 HappeningDocument.Of(happening),
-                StateJson.Readable.HappeningDocument,
+                StateJson.RelaxedEscaping.HappeningDocument,
                 isNew ? IdOf(snapshot, happening.Id) : null)); // when it is sent again, the client already has later events
         }
     }
 
     private SseItem<byte[]> MissedItem(string detail) =>
-        Item(Missed, new MissedDocument(lastEventId!, detail), StateJson.Readable.MissedDocument, null);
+        Item(Missed, new MissedDocument(lastEventId!, detail), StateJson.RelaxedEscaping.MissedDocument, null);
 
     private SseItem<byte[]> Item<T>(string type, T document, JsonTypeInfo<T> json, string? id) =>
         new(JsonSerializer.SerializeToUtf8Bytes(document, json), type)

@@ -21,7 +21,7 @@ internal static class EventsEndpoint
     private static readonly TimeSpan MaxSnapshotAge = TimeSpan.FromSeconds(2);
 
     internal static void Map(IEndpointRouteBuilder app) => app.MapGet(Path, (RequestDelegate)AnswerAsync)
-        .WithMetadata(GatewayPolicies.Read, LongLivedRequest.Instance);
+        .WithMetadata(GatewayPolicies.Read, NoConcurrencyLimit.Instance);
 
     private static async Task AnswerAsync(HttpContext context)
     {

@@ -17,7 +17,7 @@ internal static class TopicEndpoint
     private const string RetryAfterSeconds = "1";
 
     internal static void Map(IEndpointRouteBuilder app) => app.MapGet(Path, (RequestDelegate)AnswerAsync)
-        .WithMetadata(GatewayPolicies.Listen, LongLivedRequest.Instance);
+        .WithMetadata(GatewayPolicies.Listen, NoConcurrencyLimit.Instance);
 
     private static async Task AnswerAsync(HttpContext context)
     {

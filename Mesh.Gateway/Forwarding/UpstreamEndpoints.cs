@@ -19,7 +19,7 @@ internal static class UpstreamEndpoints
         var state = provider.GetRequiredService<IMeshState>;
         var changes = provider.GetRequiredService<UpstreamChanges>;
         app.MapGet("/v1/upstreams", (RequestDelegate)(context => StateResponse.WriteAsync(
-            context, UpstreamsDocument.Of(state().NodeName, registry()), StateJson.Readable.UpstreamsDocument)))
+            context, UpstreamsDocument.Of(state().NodeName, registry()), StateJson.RelaxedEscaping.UpstreamsDocument)))
             .WithMetadata(GatewayPolicies.Read);
         app.MapGet("/v1/upstreams/{service}", (RequestDelegate)(context => OneAsync(context, registry(), state().NodeName)))
             .WithMetadata(GatewayPolicies.Read);
@@ -37,7 +37,7 @@ internal static class UpstreamEndpoints
     {
         var name = Service(context);
         return UpstreamDocument.Of(node, registry, name) is { } document
-            ? StateResponse.WriteAsync(context, document, StateJson.Readable.UpstreamDocument)
+            ? StateResponse.WriteAsync(context, document, StateJson.RelaxedEscaping.UpstreamDocument)
             : ProblemResponse.WriteAsync(context, ForwardRequests.Unknown(name, registry.Table));
     }
 
@@ -105,7 +105,7 @@ internal static class UpstreamEndpoints
         await (unmade is not null
             ? ProblemResponse.WriteAsync(context, unmade)
             : StateResponse.WriteAsync(
-                context, new ChangeDocument(end == ChangeResult.Agreed ? "agreed" : "local"), GatewayJson.Readable.ChangeDocument));
+                context, new ChangeDocument(end == ChangeResult.Agreed ? "agreed" : "local"), GatewayJson.RelaxedEscaping.ChangeDocument));
     }
 
     private static string Service(HttpContext context) => (string)context.Request.RouteValues["service"]!;

@@ -45,8 +45,8 @@ internal static class GatewayEndpoints
         services.ConfigureHttpJsonOptions(json =>
         {
             json.SerializerOptions.PropertyNamingPolicy = JsonNamingPolicy.CamelCase;
-            json.SerializerOptions.TypeInfoResolverChain.Insert(0, GatewayJson.Readable);
-            json.SerializerOptions.TypeInfoResolverChain.Insert(0, StateJson.Readable);
+            json.SerializerOptions.TypeInfoResolverChain.Insert(0, GatewayJson.RelaxedEscaping);
+            json.SerializerOptions.TypeInfoResolverChain.Insert(0, StateJson.RelaxedEscaping);
         });
         services.Configure<KestrelServerOptions>(server =>
         {

@@ -12,7 +12,7 @@ namespace Mesh.Gateway.Http;
 internal sealed partial class GatewayJson : JsonSerializerContext
 {
     /// <summary>Escapes only what JSON requires, because people read these bodies in terminals, and no page embeds them.</summary>
-    internal static GatewayJson Readable { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.General)
+    internal static GatewayJson RelaxedEscaping { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.General)
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

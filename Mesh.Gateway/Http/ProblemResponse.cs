@@ -72,6 +72,6 @@ internal static class ProblemResponse
         context.Response.StatusCode = problem.Status;
         context.Response.Headers.XContentTypeOptions = "nosniff";
         context.Response.Headers.CacheControl = "no-store";
-        return context.Response.WriteAsJsonAsync(problem, GatewayJson.Readable.Problem, "application/problem+json");
+        return context.Response.WriteAsJsonAsync(problem, GatewayJson.RelaxedEscaping.Problem, "application/problem+json");
     }
 }

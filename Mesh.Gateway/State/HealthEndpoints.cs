@@ -35,7 +35,7 @@ internal static class HealthEndpoints
 
     // Live only means that the process responds: restarting a node that is merely cut off would not help it.
     private static Task LiveAsync(HttpContext context, IMeshState state, bool mayKnow) =>
-        StateResponse.WriteAsync(context, new("live", mayKnow ? state.NodeName : null, null), GatewayJson.Readable.HealthDocument);
+        StateResponse.WriteAsync(context, new("live", mayKnow ? state.NodeName : null, null), GatewayJson.RelaxedEscaping.HealthDocument);
 
     private static Task ReadyAsync(HttpContext context, IMeshState state, bool mayKnow)
     {
@@ -44,7 +44,7 @@ internal static class HealthEndpoints
         if (readiness.IsReady)
         {
             return StateResponse.WriteAsync(
-                context, new("ready", mayKnow ? state.NodeName : null, checks), GatewayJson.Readable.HealthDocument);
+                context, new("ready", mayKnow ? state.NodeName : null, checks), GatewayJson.RelaxedEscaping.HealthDocument);
         }
 
         var detail = mayKnow

@@ -18,17 +18,17 @@ internal static class StateEndpoints
     }
 
     private static Task MembersAsync(HttpContext context, IMeshState state) =>
-        StateResponse.WriteAsync(context, MembersDocument.Of(state), StateJson.Readable.MembersDocument);
+        StateResponse.WriteAsync(context, MembersDocument.Of(state), StateJson.RelaxedEscaping.MembersDocument);
 
     private static Task ServicesAsync(HttpContext context, IMeshState state) =>
-        StateResponse.WriteAsync(context, ServicesDocument.Of(state), StateJson.Readable.ServicesDocument);
+        StateResponse.WriteAsync(context, ServicesDocument.Of(state), StateJson.RelaxedEscaping.ServicesDocument);
 
     private static Task RingAsync(HttpContext context, IMeshState state)
     {
         var name = ServiceOf(context);
         return state.View.Services.TryGetValue(name, out var service)
             ? StateResponse.WriteAsync(
-                context, RingDocument.Of(state, service), StateJson.Readable.RingDocument)
+                context, RingDocument.Of(state, service), StateJson.RelaxedEscaping.RingDocument)
             : ProblemResponse.WriteAsync(context, UnknownService(name, state.View));
     }
 
@@ -42,7 +42,7 @@ internal static class StateEndpoints
         var name = ServiceOf(context);
         return state.Explain(name, key) is { } explanation
             ? StateResponse.WriteAsync(
-                context, RouteDocument.Of(state, explanation), StateJson.Readable.RouteDocument)
+                context, RouteDocument.Of(state, explanation), StateJson.RelaxedEscaping.RouteDocument)
             : ProblemResponse.WriteAsync(context, UnknownService(name, state.View));
     }
 

@@ -66,7 +66,7 @@ public sealed class ProbeSchedulerTests
         }
     }
 
-    private void Look() => _rounds.Evaluate(_clock.GetElapsedTime(0), SuspectVotes.None, doubt: 1);
+    private void Look() => _rounds.Evaluate(_clock.GetElapsedTime(0), SuspectVotes.None, localHealth: 1);
 
     /// <summary>Answers that the instance is healthy, but only when the test lets it.</summary>
     private sealed class HeldProber : IInstanceProber

@@ -29,7 +29,7 @@ internal static class CertsText
             .ToArray();
         var plain = nodes.Where(node => !node.Terms.Any(term => term.Use == CertificateUse.Node)).Select(node => node.Name).ToArray();
         return new(
-            JsonSerializer.SerializeToNode(Document(answers, now), StateJson.Readable.CertificatesDocument),
+            JsonSerializer.SerializeToNode(Document(answers, now), StateJson.RelaxedEscaping.CertificatesDocument),
             [
                 Output.LineOf(Summary(nodes.Sum(node => node.Terms.Length), ending, FormattableString.Invariant($"{warnBefore.TotalDays:0.#} days"))),
                 .. Table(["NODE", "USE", "FOR"], shown.Select(one => (ImmutableArray<OutputSpan>)

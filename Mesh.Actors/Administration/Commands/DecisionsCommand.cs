@@ -39,7 +39,7 @@ internal static class DecisionsCommand
         var origin = clock.GetUtcNow() - clock.Monotonic();
         var document = DecisionsFile.Of(state.NodeName, [.. chosen.TakeLast(count ?? int.MaxValue)], theirs, origin);
         return Output.Only(
-            JsonSerializer.SerializeToNode(document, StateJson.Readable.DecisionsDocument)!,
+            JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.DecisionsDocument)!,
             Parts(document, all.Length, count ?? Rows));
     }
 

@@ -32,7 +32,7 @@ internal static class ExplainCommand
         var agreement = RingAgreementText.Of(
             document.RingDigest, explanation.PreferenceList.Select(one => one.Node), document.Digests);
         return Output.Only(
-            JsonSerializer.SerializeToNode(document, StateJson.Readable.RouteDocument)!,
+            JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.RouteDocument)!,
             ExplanationText.Parts(explanation, state.NodeName, agreement));
     }
 }

@@ -46,7 +46,7 @@ internal static class HotKeysText
     private const double Noteworthy = 0.1; // of a service's requests: such a key is a large part of one node's work
 
     public static Output Of(ImmutableArray<HotKey> keys, ImmutableArray<NodeAnswer<BusiestKeysAnswer>> answers) => new(
-        JsonSerializer.SerializeToNode(Document(keys, answers), StateJson.Readable.HotKeysDocument),
+        JsonSerializer.SerializeToNode(Document(keys, answers), StateJson.RelaxedEscaping.HotKeysDocument),
         [
             .. keys.IsEmpty
                 ? [Output.LineOf("No request with a key came of late.")]

@@ -96,7 +96,7 @@ internal static class PlanCommand
             [.. alike.Select(one => PlanDocument.Of(one.Name, change.Action, change.Node, change.Weight, plan))];
         ImmutableArray<OutputPart> text = [.. PlanText.Parts(documents)];
         return documents.Select((document, index) => new Output(
-            JsonSerializer.SerializeToNode(document, StateJson.Readable.PlanDocument),
+            JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.PlanDocument),
             index > 0 ? [] : isFirst ? text : [Output.LineOf(""), .. text]));
     }
 

@@ -53,7 +53,7 @@ internal static class ReplayText
             report.Differ,
             report.LeftOut,
             [.. report.Nodes.Select(node => new ReplayedNodeDocument(node.Name.Length == 0 ? null : node.Name, node.Before, node.After))]),
-        StateJson.Readable.ReplayDocument)!;
+        StateJson.RelaxedEscaping.ReplayDocument)!;
 
     private static ImmutableArray<OutputSpan> Row((string Name, int Before, int After) node, ReplayReport report) =>
     [

@@ -32,7 +32,7 @@ internal static class RingCommand
         RingDocument[] documents = [.. alike.Select(service => RingDocument.Of(state, service))];
         ImmutableArray<OutputPart> drawing = [.. RingText.Parts(documents, alike[0].Ring)];
         return documents.Select((document, index) => new Output(
-            JsonSerializer.SerializeToNode(document, StateJson.Readable.RingDocument),
+            JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.RingDocument),
             index > 0 ? [] : isFirst ? drawing : [Output.LineOf(""), .. drawing]));
     }
 }

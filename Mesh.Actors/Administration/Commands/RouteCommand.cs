@@ -46,7 +46,7 @@ internal static class RouteCommand
         context.Cancellation.ThrowIfCancellationRequested();
 
         yield return new Output(
-            JsonSerializer.SerializeToNode(document, StateJson.Readable.RequestDocument), [.. Parts(document, payload.Length)]);
+            JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.RequestDocument), [.. Parts(document, payload.Length)]);
         if (!result.IsReplied)
         {
             throw new CommandFailedException($"The request was not replied to: {document.Outcome} ({document.Reason}).");

@@ -24,7 +24,7 @@ internal static class ServicesCommand
     {
         var state = context.Services.GetRequiredService<IMeshState>();
         var document = ServicesDocument.Of(state);
-        return Output.Only(JsonSerializer.SerializeToNode(document, StateJson.Readable.ServicesDocument)!, Parts(document));
+        return Output.Only(JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.ServicesDocument)!, Parts(document));
     }
 
     private static IEnumerable<OutputPart> Parts(ServicesDocument document) => document.Services is []

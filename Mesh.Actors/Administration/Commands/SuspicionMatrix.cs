@@ -30,7 +30,7 @@ internal static class SuspicionMatrix
         var doubts = answers.Sum(one => one.Value?.Peers.Count(IsSuspect) ?? 0);
         var fits = Fits(observed, answers);
         return new(
-            JsonSerializer.SerializeToNode(Document(answers), StateJson.Readable.SuspicionsDocument),
+            JsonSerializer.SerializeToNode(Document(answers), StateJson.RelaxedEscaping.SuspicionsDocument),
             [
                 Summary(doubts, answers),
                 .. fits ? Matrix(observed, answers) : Pairs(answers),

@@ -81,7 +81,7 @@ internal static class TopText
 
     private static JsonObject JsonOf(TopDocument document)
     {
-        var json = JsonSerializer.SerializeToNode(document, StateJson.Readable.TopDocument)!.AsObject();
+        var json = JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.TopDocument)!.AsObject();
         json["at"] = document.At; // written as a time, its plus sign is not escaped
         return json;
     }

@@ -26,11 +26,11 @@ internal static class UpstreamsCommand
         {
             var all = UpstreamsDocument.Of(node, registry);
             return Output.Only(
-                JsonSerializer.SerializeToNode(all, StateJson.Readable.UpstreamsDocument)!, UpstreamsText.Parts(all));
+                JsonSerializer.SerializeToNode(all, StateJson.RelaxedEscaping.UpstreamsDocument)!, UpstreamsText.Parts(all));
         }
 
         var one = UpstreamDocument.Of(node, registry, name) ?? throw new CommandFailedException(Unknown(name, registry));
-        return Output.Only(JsonSerializer.SerializeToNode(one, StateJson.Readable.UpstreamDocument)!, UpstreamsText.Parts(one));
+        return Output.Only(JsonSerializer.SerializeToNode(one, StateJson.RelaxedEscaping.UpstreamDocument)!, UpstreamsText.Parts(one));
     }
 
     private static string Unknown(string name, UpstreamRegistry registry)

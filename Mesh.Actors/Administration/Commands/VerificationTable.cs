@@ -32,7 +32,7 @@ internal sealed record VerificationTable(
 
     /// <summary>Formats the table, the disputed keys and the nodes without an answer.</summary>
     public Output Output() => new(
-        JsonSerializer.SerializeToNode(Document(), StateJson.Readable.VerificationDocument),
+        JsonSerializer.SerializeToNode(Document(), StateJson.RelaxedEscaping.VerificationDocument),
         [
             Inspection.Output.LineOf(Text($"{Keys:N0} keys of each service, seed {Seed}; compared: the owner by each node's ring.")),
             Inspection.Output.LineOf(),

@@ -69,7 +69,7 @@ internal static class DecisionsFile
     {
         try
         {
-            return JsonSerializer.Deserialize(text, StateJson.Readable.DecisionsDocument)
+            return JsonSerializer.Deserialize(text, StateJson.RelaxedEscaping.DecisionsDocument)
                 is { Node: not null, Epochs.IsDefault: false, Decisions.IsDefault: false } document
                 && !document.Epochs.Contains(null!) && !document.Decisions.Contains(null!)
                 && document.Epochs.All(epoch => epoch is { Service: not null, Members.IsDefault: false } && !epoch.Members.Contains(null!))

@@ -26,7 +26,7 @@ namespace Mesh.Administration;
 internal sealed partial class StateJson : JsonSerializerContext
 {
     /// <summary>Escapes only what JSON requires: people read these texts in terminals, and no web page embeds them.</summary>
-    internal static StateJson Readable { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.General)
+    internal static StateJson RelaxedEscaping { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.General)
     {
         PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,

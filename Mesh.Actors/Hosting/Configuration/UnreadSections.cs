@@ -47,5 +47,6 @@ internal static class UnreadSections
 /// <param name="First">Its first setting.</param>
 internal sealed record UnreadSection(string Name, string? Meant, Setting First)
 {
-    public override string ToString() => First.Place($"{Name} is a section that nothing reads; it must be {Meant ?? "mesh, akka or petabridge.cmd"}.");
+    public override string ToString() =>
+        First.WithOrigin($"{Name} is a section that nothing reads; it must be {Meant ?? "mesh, akka or petabridge.cmd"}.");
 }

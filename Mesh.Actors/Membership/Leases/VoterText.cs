@@ -14,7 +14,7 @@ internal static class VoterText
 
     /// <summary>Since when a voter is silent.</summary>
     public static string Since(in SilentVoter voter, DateTimeOffset now) =>
-        voter.For is { } time ? $"since {UtcText.Day(now - time)}" : "since this node has started";
+        voter.For is { } time ? $"since {UtcText.DateAndMinute(now - time)}" : "since this node has started";
 
     /// <summary>What to do about a missing voter.</summary>
     public static string Advice(MissingVoter voter) => voter.MovedTo is { } address

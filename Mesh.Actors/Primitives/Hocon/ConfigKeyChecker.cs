@@ -24,7 +24,7 @@ internal static class ConfigKeyChecker
             .Select(given => (Fault: FaultOf(given.Key, given.Value, known), given.Value))
             .Where(found => found.Fault is not null)
             .DistinctBy(found => found.Fault) // an unknown section has several keys
-            .Select(found => found.Value.Place(found.Fault!));
+            .Select(found => found.Value.WithOrigin(found.Fault!));
     }
 
     private static bool IsChecked(string path) => Roots.Any(root => path == root || IsBelow(path, root));

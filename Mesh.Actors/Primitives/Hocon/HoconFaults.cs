@@ -31,7 +31,7 @@ internal sealed class HoconFaults(string source, HoconCursor cursor)
             return;
         }
 
-        _all.Add($"{source}, line {line}, {Setting.Plain(what)}.");
+        _all.Add($"{source}, line {line}, {Setting.Printable(what)}.");
         if (_all.Count == Max)
         {
             _all.Add($"{source}, line {line}, is where reading stopped: correct the faults before it first.");

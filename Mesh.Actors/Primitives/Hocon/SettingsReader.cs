@@ -5,7 +5,7 @@ using Akka.Configuration;
 namespace Mesh.Primitives;
 
 /// <summary>Reads typed settings, and collects all errors instead of stopping at the first.</summary>
-/// <remarks>An invalid value reads as the smallest valid one, so that reading can continue; the caller discards it.</remarks>
+/// <remarks>An invalid value reads as some valid one, so that reading can continue; the caller discards it.</remarks>
 /// <param name="config">The deployment's configuration; may already include the reference.</param>
 /// <param name="reference">The default values.</param>
 internal sealed class SettingsReader(Config config, Config reference)
@@ -16,7 +16,7 @@ internal sealed class SettingsReader(Config config, Config reference)
     private readonly HashSet<string> _faulty = new(StringComparer.Ordinal);
 
     /// <summary>The errors so far, one sentence each, without duplicates.</summary>
-    internal ImmutableArray<string> Faults => [.. _faults.Select(Setting.Plain).Distinct()];
+    internal ImmutableArray<string> Faults => [.. _faults.Select(Setting.Printable).Distinct()];
 
     /// <summary>All settings of the deployment.</summary>
     internal ImmutableSortedDictionary<string, Setting> Given => _given;
@@ -33,11 +33,11 @@ internal sealed class SettingsReader(Config config, Config reference)
         _faulty.Add(path);
         var sentence = $"{path} is {found}; it must be {wanted}.";
         var key = path.EndsWith(']') ? path[..path.LastIndexOf('[')] : path;
-        _faults.Add(_given.GetValueOrDefault(key)?.Place(sentence) ?? sentence);
+        _faults.Add(_given.GetValueOrDefault(key)?.WithOrigin(sentence) ?? sentence);
     }
 
     /// <summary>Returns the key that has the value: the first one, or the other if the deployment does not set it.</summary>
-    internal string Holder(string path, string orElse) => Has(path) ? path : orElse;
+    internal string EffectivePath(string path, string orElse) => Has(path) ? path : orElse;
 
     /// <summary>Adds an error that is already a sentence.</summary>
     internal void Fault(string sentence) => _faults.Add(sentence);
@@ -180,7 +180,7 @@ internal sealed class SettingsReader(Config config, Config reference)
 
     private T? Parse<T>(string path, string wanted, Func<string, T?> parse, string? orElse = null, Func<string, string>? hint = null)
     {
-        path = orElse is null ? path : Holder(path, orElse);
+        path = orElse is null ? path : EffectivePath(path, orElse);
         var setting = Find(path);
         if (setting?.Text is { } text && parse(text) is { } value)
         {

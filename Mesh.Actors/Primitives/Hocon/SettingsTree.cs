@@ -121,7 +121,7 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
     };
 
     /// <summary>Appends to a sentence where this setting comes from, if that is known.</summary>
-    internal string Place(string sentence) => Origin is null ? sentence : $"{sentence.TrimEnd('.')} ({Origin}).";
+    internal string WithOrigin(string sentence) => Origin is null ? sentence : $"{sentence.TrimEnd('.')} ({Origin}).";
 
     /// <summary>Returns a plain word unchanged, and in quotes what could be misread in a sentence.</summary>
     internal static string Show(string text) =>
@@ -132,5 +132,5 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
     /// <summary>
     /// Replaces control characters with question marks: a parser's errors quote its input, which could control the terminal.
     /// </summary>
-    internal static string Plain(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter));
+    internal static string Printable(string text) => string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter));
 }

@@ -25,7 +25,7 @@ internal sealed partial class DurableKeyHandler<TState>
             var step = MailRules.Judge(tries.Failures, service.IsTrusted ? 0 : tries.UnknownEnds);
             if (store.HoldsReminders && tries.Failures > 0)
             {
-                await ReturnAsync(message.Name, tries, store.Clock.GetUtcNow() + MailRules.HoldPause).ConfigureAwait(false);
+                await ReturnAsync(message.Name, tries, store.Clock.GetUtcNow() + MailRules.HoldRecheckInterval).ConfigureAwait(false);
                 continue;
             }
 

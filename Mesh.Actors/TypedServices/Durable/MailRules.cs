@@ -38,14 +38,17 @@ internal static class MailRules
     /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
     public const int MaxUnknownEnds = 2;
 
-    /// <summary>Within this time a live node has stored the outcome of a message that it has begun.</summary>
-    public static readonly TimeSpan EndIsKnownAfter = CallTime + StoreTime;
+    /// <summary>How long to wait before such a message is parked: the key's previous owner may be alive, and still run it.</summary>
+    public static readonly TimeSpan ParkGracePeriod = CallTime + StoreTime;
 
     /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);
 
-    /// <summary>How long a message that has failed is put back while <c>mesh.state.hold-reminders</c> is on.</summary>
-    public static readonly TimeSpan HoldPause = TimeSpan.FromMinutes(1);
+    /// <summary>
+    /// How long a message that has failed before is postponed while <c>mesh.state.hold-reminders</c> is on: after a restore of the
+    /// database, that holds back retries as well as reminders.
+    /// </summary>
+    public static readonly TimeSpan HoldRecheckInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>By how much the clocks of nodes may differ.</summary>
     private static readonly TimeSpan ClockDifference = TimeSpan.FromSeconds(3);
@@ -59,7 +62,7 @@ internal static class MailRules
     /// suspect, and runs alone the next time. If the process ends again, that call is the cause.
     /// </remarks>
     /// <param name="failures">How often its method has failed.</param>
-    /// <param name="unknownEnds">How often it began without a recorded outcome.</param>
+    /// <param name="unknownEnds">How often it was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
     public static MailStep Judge(int failures, int unknownEnds) =>
         unknownEnds >= MaxUnknownEnds || failures >= MaxTries ? MailStep.Park
         : unknownEnds > 0 ? MailStep.RunAlone

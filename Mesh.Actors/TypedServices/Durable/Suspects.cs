@@ -65,7 +65,7 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
             _firstSeen.TryRemove(stale);
         }
 
-        return now - since < MailRules.EndIsKnownAfter;
+        return now - since < MailRules.ParkGracePeriod;
     }
 
     /// <summary>Called when a message runs or is parked: the next time it gets the whole wait again.</summary>

@@ -159,14 +159,16 @@ internal static class UpstreamReader
         if (!path.StartsWith('/') || path.Any(letter => letter is <= ' ' or > '~'))
         {
             settings.Fault(
-                settings.Holder(at("path"), orElse("path")), Setting.Show(path), "a path that begins with a slash, percent-encoded");
+                settings.EffectivePath(at("path"), orElse("path")), Setting.Show(path), "a path that begins with a slash, percent-encoded");
         }
 
         var range = StatusRange.Parse(status);
         if (range is null)
         {
             settings.Fault(
-                settings.Holder(at("status"), orElse("status")), Setting.Show(status), "a status such as 200, or a range such as 200-299");
+                settings.EffectivePath(at("status"), orElse("status")),
+                Setting.Show(status),
+                "a status such as 200, or a range such as 200-299");
         }
 
         return new()
@@ -240,7 +242,7 @@ internal static class UpstreamReader
             return source;
         }
 
-        settings.Fault(settings.Holder(path, orElse), Setting.Show(text), KeySource.Wanted);
+        settings.Fault(settings.EffectivePath(path, orElse), Setting.Show(text), KeySource.Wanted);
         return KeySource.None;
     }
 }

@@ -32,15 +32,15 @@ internal sealed class ProbeScheduler(IInstanceProber prober, int maxProbes, Rand
 
     /// <summary>Evaluates each instance once.</summary>
     /// <param name="now">The current time.</param>
-    /// <param name="doubts">Which instances each node finds suspect.</param>
-    /// <param name="doubt">This node's local health factor; 1 is healthy.</param>
+    /// <param name="votes">Which instances each node finds suspect.</param>
+    /// <param name="localHealth">This node's local health factor; 1 is healthy.</param>
     /// <returns>The instances that this node's own probes find suspect, sorted.</returns>
-    public ImmutableArray<string> Evaluate(TimeSpan now, SuspectVotes doubts, double doubt)
+    public ImmutableArray<string> Evaluate(TimeSpan now, SuspectVotes votes, double localHealth)
     {
         var suspects = ImmutableArray.CreateBuilder<string>();
         foreach (var one in _watched)
         {
-            var found = one.Candidate.Evaluate(now, doubt, doubts.HasMajority(one.Key, one.Probers));
+            var found = one.Candidate.Evaluate(now, localHealth, votes.HasMajority(one.Key, one.Probers));
             if (found.IsProbeDue)
             {
                 Due(one);
@@ -60,7 +60,7 @@ internal sealed class ProbeScheduler(IInstanceProber prober, int maxProbes, Rand
     {
         if (Volatile.Read(ref _running) >= maxProbes)
         {
-            one.Candidate.ProbeDelayed();
+            one.Candidate.ExcuseSilence();
         }
 
         _queue.Enqueue((one.Candidate, one.Upstream, random.NextDouble()));

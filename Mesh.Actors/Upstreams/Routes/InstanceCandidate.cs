@@ -190,12 +190,12 @@ internal sealed class InstanceCandidate : ICandidate, IDisposable
         }
     }
 
-    /// <summary>Records that the due probe has to wait for others to end.</summary>
-    public void ProbeDelayed()
+    /// <inheritdoc cref="InstanceMonitor.ExcuseSilence"/>
+    public void ExcuseSilence()
     {
         lock (_gate)
         {
-            _monitor.ProbeDelayed();
+            _monitor.ExcuseSilence();
         }
     }
 

@@ -115,9 +115,9 @@ internal sealed class InstanceMonitor
     public void ProbeTaken() => _isProbing = true;
 
     /// <summary>
-    /// Records that the due probe has to wait for others to end: this node causes the silence, not the instance.
+    /// Makes silence no cause for suspicion until a probe is answered. For a probe that must queue: this node causes that silence.
     /// </summary>
-    public void ProbeDelayed() => _peer.IdlePace = Never;
+    public void ExcuseSilence() => _peer.IdlePace = Never;
 
     /// <summary>Records that a probe is sent.</summary>
     /// <param name="now">The current time.</param>

@@ -15,7 +15,7 @@ internal static class DrainPages
 
     private static async Task AnswerAsync(HttpContext context)
     {
-        if (await SmallForm.ReadAsync(context) is not { } form)
+        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
         {
             return;
         }

@@ -21,7 +21,7 @@ internal sealed class SignInLimits : IDisposable
         PartitionedRateLimiter.Create<IPAddress, bool>(_ => RateLimitPartition.GetFixedWindowLimiter(true, _ => Of(MaxTotal))));
 
     /// <summary>Counts an attempt, and returns whether it is allowed.</summary>
-    internal bool Allows(IPAddress? address)
+    internal bool TryAcquire(IPAddress? address)
     {
         using var lease = _limiter.AttemptAcquire(address ?? IPAddress.None);
         return lease.IsAcquired;

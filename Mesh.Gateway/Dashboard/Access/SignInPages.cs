@@ -41,14 +41,14 @@ internal static class SignInPages
 
     private static async Task EnterAsync(HttpContext context)
     {
-        if (!context.RequestServices.GetRequiredService<SignInLimits>().Allows(context.Connection.RemoteIpAddress))
+        if (!context.RequestServices.GetRequiredService<SignInLimits>().TryAcquire(context.Connection.RemoteIpAddress))
         {
             context.Response.Headers.RetryAfter = SignInLimits.Window.TotalSeconds.ToString(CultureInfo.InvariantCulture);
             await AnswerAsync(context, StatusCodes.Status429TooManyRequests, "Too many attempts from there; try again in a minute.", null);
             return;
         }
 
-        if (await SmallForm.ReadAsync(context) is not { } form)
+        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
         {
             return;
         }
@@ -68,7 +68,7 @@ internal static class SignInPages
 
     private static async Task LeaveAsync(HttpContext context)
     {
-        if (await SmallForm.ReadAsync(context) is not null)
+        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not null)
         {
             await context.SignOutAsync();
             Go(context, context.Request.PathBase + Path);

@@ -38,7 +38,7 @@ internal static class DashboardEndpoints
     private static Task RootAsync(HttpContext context) =>
         context.RequestServices.GetRequiredService<GatewayOptions>().Dashboard && IsBrowser(context.Request)
             ? PassAsync(context)
-            : StateResponse.WriteAsync(context, RootDocument.Below(RootPath.Of(context)), GatewayJson.Readable.RootDocument);
+            : StateResponse.WriteAsync(context, RootDocument.Below(RootPath.Of(context)), GatewayJson.RelaxedEscaping.RootDocument);
 
     private static Task PassAsync(HttpContext context)
     {

@@ -22,7 +22,7 @@ public sealed class SuspectMessageTests : MailTest
             };
             await Task.WhenAny(Rig.Activate("b").Look(), running.Task);
             Rig.EndProcess();
-            Rig.Clock.Advance(MailRules.EndIsKnownAfter);
+            Rig.Clock.Advance(MailRules.ParkGracePeriod);
         }
 
         Assert.Equal(2, begun);
@@ -172,6 +172,6 @@ public sealed class SuspectMessageTests : MailTest
         };
         await Task.WhenAny(Rig.Activate(key).Look(), died.Task);
         Rig.EndProcess();
-        Rig.Clock.Advance(MailRules.EndIsKnownAfter);
+        Rig.Clock.Advance(MailRules.ParkGracePeriod);
     }
 }

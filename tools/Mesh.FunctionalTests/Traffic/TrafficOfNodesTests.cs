@@ -50,7 +50,7 @@ public sealed class TrafficOfNodesTests
         await using var cluster = await TestCluster.StartAsync(1, mesh => mesh.AddService<FailingHandler>("failing"));
         Assert.Equal(Outcome.HandlerFailed, (await cluster[0].Client.SendAsync("failing", "key", default)).Outcome);
 
-        var now = TrafficAnswer.Of(cluster[0].Runtime.Managed);
+        var now = TrafficAnswer.Of(cluster[0].Runtime.ManagedNode);
         Assert.Equal((1, 1, 1), (now.Sent, now.Failed, now.Came));
     }
 

@@ -4,12 +4,12 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Mesh.Gateway.Dashboard.Access;
 
 /// <summary>Reads the forms of the dashboard's own pages.</summary>
-internal static class SmallForm
+internal static class AntiforgeryForm
 {
     private const long MaxBytes = 16 * 1024;
 
     /// <summary>Returns the form; or null when it did not come from a page of this node, and the response has been written.</summary>
-    internal static async Task<IFormCollection?> ReadAsync(HttpContext context)
+    internal static async Task<IFormCollection?> ValidateAndReadAsync(HttpContext context)
     {
         if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size)
         {

@@ -79,6 +79,22 @@ public sealed class PostgresConnectionTests : StoreTest
     public Task SoItIsByTheCheckOfANodeThatAnswersFromMemory() => CutIdleAsync(database => database.Archive!.PingAsync(default));
 
     [StoreFact]
+    public async Task AConnectionThatIsLostJustAfterItWasTakenIsALostOne()
+    {
+        await using var connections = new PostgresConnections($"{_database.ConnectionString};Maximum Pool Size=1");
+        var session = await connections.OpenAsync(default);
+        await session.DisposeAsync(); // it is the only one, so the statement gets it
+
+        // Npgsql's keepalive closes a connection on a thread of its own, at any moment.
+        var fault = await Assert.ThrowsAsync<DatabaseException>(
+            () => connections.RunAsync("select 1", _ => session.Connection.Close(), rows => rows.ReadAsync()));
+
+        Assert.Equal(DatabaseFault.InDoubt, fault.Fault);
+        Assert.True(await connections.RunAsync("select 1", _ => { }, rows => rows.ReadAsync()));
+        Assert.Equal(1, connections.Lost);
+    }
+
+    [StoreFact]
     public async Task ReadsLeaveConnectionsToClaimsAndCommits()
     {
         var name = $"reads_{Guid.NewGuid():N}";

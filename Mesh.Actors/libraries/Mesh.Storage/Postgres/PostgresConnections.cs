@@ -69,7 +69,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
             OnAnswered();
             return result;
         }
-        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException)
+        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException
+            || (failure is InvalidOperationException && !session.IsOpen)) // Npgsql's keepalive closed it after it was taken
         {
             var fault = session.IsOpen && failure is not PostgresException
                 ? PostgresFaults.Cancelled(failure)

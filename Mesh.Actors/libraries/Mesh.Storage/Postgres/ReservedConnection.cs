@@ -31,7 +31,7 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
             {
                 return await ask(_connection ??= await connect(giveUp).ConfigureAwait(false)).ConfigureAwait(false);
             }
-            catch (NpgsqlException) when (!isNew && IsLost)
+            catch (Exception failure) when (failure is NpgsqlException or InvalidOperationException && !isNew && IsLost)
             {
                 await CloseAsync().ConfigureAwait(false);
                 return await ask(_connection = await connect(giveUp).ConfigureAwait(false)).ConfigureAwait(false);

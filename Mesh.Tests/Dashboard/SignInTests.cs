@@ -100,6 +100,15 @@ public sealed class SignInTests
         Assert.Equal("/", entered.Headers.Location!.ToString());
     }
 
+    [Fact]
+    public async Task AnAddressThatNoHeaderCanHoldIsEscaped()
+    {
+        await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
+        using var entered = await gateway.SignInAsync(DashboardGateway.Reader, "/?service=echo&key=J\u00f6rg%2F1 a\nb");
+
+        Assert.Equal("/?service=echo&key=J%C3%B6rg%2F1%20a%0Ab", entered.Headers.Location!.OriginalString);
+    }
+
     [Theory]
     [InlineData("/sign-in")]
     [InlineData("/sign-out")]
@@ -124,9 +133,10 @@ public sealed class SignInTests
             Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
         }
 
-        using var last = await gateway.SignInAsync(DashboardGateway.Reader);
+        using var last = await gateway.SignInAsync(DashboardGateway.Reader, "/?key=k");
         Assert.Equal(HttpStatusCode.TooManyRequests, last.StatusCode);
         Assert.Equal("60", Assert.Single(last.Headers.GetValues("Retry-After")));
+        Mentions.All(await last.Content.ReadAsStringAsync(), "value=\"/?key=k\"");
     }
 
     [Fact]

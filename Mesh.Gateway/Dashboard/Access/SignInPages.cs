@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Gateway.Http;
@@ -41,15 +42,15 @@ internal static class SignInPages
 
     private static async Task EnterAsync(HttpContext context)
     {
-        if (!context.RequestServices.GetRequiredService<SignInLimits>().TryAcquire(context.Connection.RemoteIpAddress))
+        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
         {
-            context.Response.Headers.RetryAfter = SignInLimits.Window.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-            await AnswerAsync(context, StatusCodes.Status429TooManyRequests, "Too many attempts from there; try again in a minute.", null);
             return;
         }
 
-        if (await AntiforgeryForm.ValidateAndReadAsync(context) is not { } form)
+        if (!context.RequestServices.GetRequiredService<SignInLimits>().TryAcquire(context.Connection.RemoteIpAddress))
         {
+            context.Response.Headers.RetryAfter = SignInLimits.Window.TotalSeconds.ToString(CultureInfo.InvariantCulture);
+            await AnswerAsync(context, StatusCodes.Status429TooManyRequests, "Too many attempts; try again in a minute.", form[To]);
             return;
         }
 
@@ -85,8 +86,11 @@ internal static class SignInPages
     private static string WayBack(HttpContext context, string? to)
     {
         var root = RootPath.Of(context);
-        return to?.StartsWith($"{root}?", StringComparison.Ordinal) == true ? to : root;
+        return to?.StartsWith($"{root}?", StringComparison.Ordinal) == true ? string.Concat(to.EnumerateRunes().Select(Escape)) : root;
     }
+
+    /// <summary>Leaves what a URL may have as it is. Kestrel throws on a header with anything else.</summary>
+    private static string Escape(Rune letter) => letter.Value is > ' ' and <= '~' ? $"{letter}" : Uri.EscapeDataString($"{letter}");
 
     private static Task AnswerAsync(HttpContext context, int status, string? fault, string? to)
     {

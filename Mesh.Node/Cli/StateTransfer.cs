@@ -55,13 +55,8 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
     private async Task<(long Keys, long Messages)> ExportAsync(string file)
     {
-        if (store.Kind == StateStoreKind.Sqlite && !File.Exists(Path.Combine(store.Location, "state.db")))
-        {
-            throw new IOException($"there is no state.db in {store.Location}. See mesh.state.directory.");
-        }
-
         var (keys, messages) = (0L, 0L);
-        await UseAsync(async archive =>
+        await UseAsync(mustExist: true, async archive =>
         {
             var output = new StreamWriter(Create(file));
             try
@@ -106,11 +101,11 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         content.Position = 0;
         using var text = new StreamReader(content, StrictUtf8);
         var reader = new StateReader(text);
-        await UseAsync(archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
+        await UseAsync(mustExist: false, archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
         return (reader.Keys, reader.Messages);
     }
 
-    private async Task UseAsync(Func<IStateArchive, Task> use)
+    private async Task UseAsync(bool mustExist, Func<IStateArchive, Task> use)
     {
         if (store.Kind == StateStoreKind.Memory)
         {
@@ -123,7 +118,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         }
 
         using var timeout = new CancellationTokenSource(JoinTimeout);
-        var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, timeout.Token).ConfigureAwait(false);
+        var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, mustExist, timeout.Token).ConfigureAwait(false);
         try
         {
             _database = shared.Store.Id;

@@ -71,7 +71,7 @@ internal sealed partial class NodeStore
     /// </summary>
     private async Task<SharedStore> JoinAsync(CancellationToken giveUp)
     {
-        var shared = await SharedStore.JoinAsync(options, node.Safeguards.Store, giveUp).ConfigureAwait(false);
+        var shared = await SharedStore.JoinAsync(options, node.Safeguards.Store, mustExist: false, giveUp).ConfigureAwait(false);
         try
         {
             await Retry.UntilAsync(() => shared.Store.Archive.PingAsync(giveUp), new StoreOptions(), giveUp).ConfigureAwait(false);

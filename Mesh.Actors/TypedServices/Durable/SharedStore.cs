@@ -22,13 +22,23 @@ internal sealed class SharedStore
     public static SharedStore Of(StateStore store) => new(default, store) { _users = 1 };
 
     /// <summary>Opens a store, or joins the nodes that have it open.</summary>
+    /// <param name="options">Which store.</param>
+    /// <param name="safeguards">Which guards are on.</param>
+    /// <param name="mustExist">Whether a store that no node has used is refused, instead of being created.</param>
+    /// <param name="giveUp">Ends the attempts to reach it.</param>
     /// <exception cref="StoreRefusedException">It can't be used.</exception>
     /// <exception cref="StoreUnavailableException">It could not be reached in time.</exception>
     /// <exception cref="OperationCanceledException">Another node of this process is still opening one.</exception>
-    public static async Task<SharedStore> JoinAsync(StateOptions options, StoreSafeguards safeguards, CancellationToken giveUp)
+    public static async Task<SharedStore> JoinAsync(
+        StateOptions options, StoreSafeguards safeguards, bool mustExist, CancellationToken giveUp)
     {
         var isFile = options.Kind == StateStoreKind.Sqlite;
         var place = new Place(options.Kind, isFile ? Path.GetFullPath(options.Location) : options.Location, Syncs: !options.IsDefault);
+        if (mustExist && isFile && !File.Exists(Path.Combine(place.Location, "state.db")))
+        {
+            throw new StoreRefusedException($"there is no state.db in {options.Location}. See mesh.state.directory.");
+        }
+
         await Opening.WaitAsync(giveUp).ConfigureAwait(false);
         try
         {
@@ -36,7 +46,7 @@ internal sealed class SharedStore
             {
                 IStateDatabase database = isFile
                     ? new SqliteDatabase(place.Location, safeguards, place.Syncs)
-                    : new PostgresDatabase(place.Location, safeguards);
+                    : new PostgresDatabase(place.Location, safeguards) { MustExist = mustExist };
                 Open[place] = shared = new(
                     place,
                     await StateStore.OpenAsync(database, new StoreOptions { Together = PostponedWrites.Run }, giveUp)

@@ -28,6 +28,20 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         Assert.Equal((1, ""), await RunAsync(last, "--state-export", PathOf("to-sqlite"), error => error.Contains("already exists", StringComparison.Ordinal)));
     }
 
+    [PostgresFact]
+    public async Task AnExportFromADatabaseWithoutTablesFailsAndCreatesNothing()
+    {
+        await using var beside = Npgsql.NpgsqlDataSource.Create(postgres.ConnectionTo("other"));
+        await using var create = beside.CreateCommand("create schema other");
+        await create.ExecuteNonQueryAsync();
+        var database = $"mesh.state.postgres = \"{postgres.ConnectionTo("other")}\"";
+
+        var run = await RunAsync(database, "--state-export", PathOf("none"), error => error.Contains("schema other", StringComparison.Ordinal));
+
+        await using var count = beside.CreateCommand("select count(*) from pg_tables where schemaname = 'other'");
+        Assert.Equal((1, 0L, false), (run.ExitCode, await count.ExecuteScalarAsync(), File.Exists(PathOf("none"))));
+    }
+
     [Fact]
     public async Task AFileThatWasCutOffIsRefusedBeforeAnythingIsStored()
     {

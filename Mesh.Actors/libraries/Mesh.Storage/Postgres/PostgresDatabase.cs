@@ -24,6 +24,9 @@ internal sealed class PostgresDatabase : IStateDatabase
         _replies = new PostgresReplies(_connections, Older);
     }
 
+    /// <summary>Whether <see cref="OpenAsync"/> refuses a database without Mesh's tables, instead of creating them.</summary>
+    public bool MustExist { get; init; }
+
     /// <inheritdoc/>
     public int Writers => 2; // more would make smaller groups, which cost more each
 
@@ -42,7 +45,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     /// <inheritdoc/>
     public async Task OpenAsync(CancellationToken cancellation)
     {
-        _connections.Database = Id = await PostgresMigration.RunAsync(_connections, cancellation).ConfigureAwait(false);
+        _connections.Database = Id = await PostgresMigration.RunAsync(_connections, MustExist, cancellation).ConfigureAwait(false);
         await _connections.ReserveAsync(cancellation).ConfigureAwait(false);
         await _replies.OpenAsync().ConfigureAwait(false);
     }

@@ -13,9 +13,12 @@ internal static class PostgresMigration
         "select current_database() || case current_schema() when 'public' then '' else ', schema ' || current_schema() end";
 
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
+    /// <param name="connections">They lead to the database.</param>
+    /// <param name="mustExist">Whether a database without the tables is refused.</param>
+    /// <param name="cancellation">Gives up.</param>
     /// <exception cref="StoreRefusedException">The tables can't be used or made.</exception>
     /// <exception cref="DatabaseException">The database could not be reached, or another session is still changing the tables.</exception>
-    public static async Task<DatabaseId?> RunAsync(PostgresConnections connections, CancellationToken cancellation)
+    public static async Task<DatabaseId?> RunAsync(PostgresConnections connections, bool mustExist, CancellationToken cancellation)
     {
         try
         {
@@ -26,6 +29,12 @@ internal static class PostgresMigration
             }
 
             var version = await ReadVersionAsync(connection).ConfigureAwait(false);
+            if (version == 0 && mustExist)
+            {
+                throw new StoreRefusedException(
+                    $"the database {await NameAsync(connection).ConfigureAwait(false)} has no tables of Mesh. See mesh.state.postgres.");
+            }
+
             if (version is > 0 && version < PostgresSchema.Version)
             {
                 if (connections.IsPooled)
@@ -46,7 +55,7 @@ internal static class PostgresMigration
             }
 
             return await ExecuteAsync(connection, "select id from mesh_schema").ConfigureAwait(false) is Guid id
-                ? new(id, $"{await ExecuteAsync(connection, Place).ConfigureAwait(false)} at {connection.Host}:{connection.Port}")
+                ? new(id, await NameAsync(connection).ConfigureAwait(false))
                 : null;
         }
         catch (PostgresException error) when (Explain(error) is { } explanation)
@@ -99,6 +108,9 @@ internal static class PostgresMigration
 
         await transaction.CommitAsync().ConfigureAwait(false);
     }
+
+    private static async Task<string> NameAsync(NpgsqlConnection connection) =>
+        $"{await ExecuteAsync(connection, Place).ConfigureAwait(false)} at {connection.Host}:{connection.Port}";
 
     private static async Task<int> ReadVersionAsync(NpgsqlConnection connection)
     {

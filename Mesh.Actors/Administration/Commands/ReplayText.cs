@@ -12,6 +12,13 @@ internal static class ReplayText
 {
     public static IEnumerable<OutputPart> Parts(ReplayReport report, string? with)
     {
+        if (!report.Unused.IsEmpty)
+        {
+            yield return Output.LineOf(
+                $"Not used: {string.Join(", ", report.Unused)}. "
+                + "A replay reads mesh.ring.points-per-weight, and policy and keyless-policy of the services in the file.");
+        }
+
         if (report.LeftOut > 0)
         {
             yield return Output.LineOf(Text(
@@ -52,7 +59,8 @@ internal static class ReplayText
             report.Replayed,
             report.Differ,
             report.LeftOut,
-            [.. report.Nodes.Select(node => new ReplayedNodeDocument(node.Name.Length == 0 ? null : node.Name, node.Before, node.After))]),
+            [.. report.Nodes.Select(node => new ReplayedNodeDocument(node.Name.Length == 0 ? null : node.Name, node.Before, node.After))],
+            report.Unused),
         StateJson.RelaxedEscaping.ReplayDocument)!;
 
     private static ImmutableArray<OutputSpan> Row((string Name, int Before, int After) node, ReplayReport report) =>

@@ -8,7 +8,9 @@ namespace Mesh.Administration;
 /// <param name="Differ">How many of these chose another node.</param>
 /// <param name="LeftOut">How many could not be made again.</param>
 /// <param name="Nodes">How often each node was chosen.</param>
-internal sealed record ReplayDocument(string Node, int Replayed, int Differ, int LeftOut, ImmutableArray<ReplayedNodeDocument> Nodes);
+/// <param name="Unused">The settings of <c>--with</c> that a replay does not read.</param>
+internal sealed record ReplayDocument(
+    string Node, int Replayed, int Differ, int LeftOut, ImmutableArray<ReplayedNodeDocument> Nodes, ImmutableArray<string> Unused);
 
 /// <summary>How often a node was chosen.</summary>
 /// <param name="Name">Its name; null for decisions that found no node.</param>

@@ -21,6 +21,6 @@ internal sealed class RoutingRulesReader(Deployment deployment) : IRoutingRulesR
         var (options, faults) = MeshOptionsReader.Read(rules.Values.WithFallback(deployment.Hocon));
         return options is null
             ? throw new CommandFailedException(string.Join('\n', faults))
-            : new RoutingRules(options.DefinitionOf, options.Ring.PointsPerWeight);
+            : new RoutingRules(options.DefinitionOf, options.Ring.PointsPerWeight, [.. SettingsTree.Leaves(rules.Values).Keys]);
     }
 }

@@ -12,6 +12,9 @@ namespace Mesh.Routing;
 internal sealed record ReplayReport(
     string Node, int Replayed, int Differ, int LeftOut, ImmutableArray<(string Name, int Before, int After)> Nodes)
 {
+    /// <summary>The settings that were given, and that the replay has not read.</summary>
+    public ImmutableArray<string> Unused { get; private init; } = [];
+
     /// <summary>Repeats decisions, and counts the differences.</summary>
     /// <param name="node">The node that decided.</param>
     /// <param name="decisions">The recorded decisions.</param>
@@ -46,7 +49,10 @@ internal sealed record ReplayReport(
         }
 
         return new(
-            node, replayed, differ, decisions.Length - replayed, [.. counts.Select(one => (one.Key, one.Value.Before, one.Value.After))]);
+            node, replayed, differ, decisions.Length - replayed, [.. counts.Select(one => (one.Key, one.Value.Before, one.Value.After))])
+        {
+            Unused = other?.UnusedBy(epochs.Select(epoch => epoch.Service)) ?? [],
+        };
 
         void Count(string name, (int Before, int After) more)
         {

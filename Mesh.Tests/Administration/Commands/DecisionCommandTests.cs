@@ -99,6 +99,23 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData("mesh.services.s.load-factor = 2", "mesh.services.s.load-factor")]
+    [InlineData("mesh.services.misspelt.keyless-policy = round-robin", "mesh.services.misspelt.keyless-policy")]
+    [InlineData("mesh.services.s.keyless-policy = round-robin", null)]
+    [InlineData("mesh.service-defaults.keyless-policy = round-robin", null)]
+    public async Task ASettingThatAReplayDoesNotUseIsNamed(string with, string? unused)
+    {
+        await SaveAsync();
+
+        var text = await RunAsync("replay", _file, "--with", with);
+        var json = await RunAsync("replay", _file, "--with", with, "--json");
+
+        Assert.Equal((0, 0), (text.ExitCode, json.ExitCode));
+        Assert.Equal(unused is not null, text.Output.Contains(with.Split(' ')[0], StringComparison.Ordinal));
+        Assert.Equal(unused, (string?)System.Text.Json.Nodes.JsonNode.Parse(json.Output)!["unused"]?.AsArray().SingleOrDefault());
+    }
+
+    [Theory]
     [InlineData("mesh.ring.points-per-weight = 0", "mesh.ring.points-per-weight")]
     [InlineData("mesh.rings.points = 8", "mesh.rings")]
     [InlineData("mesh {", "--with")]

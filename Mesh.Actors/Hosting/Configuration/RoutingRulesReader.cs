@@ -18,9 +18,14 @@ internal sealed class RoutingRulesReader(Deployment deployment) : IRoutingRulesR
             throw new CommandFailedException(string.Join('\n', rules.Faults));
         }
 
-        var (options, faults) = MeshOptionsReader.Read(rules.Values.WithFallback(deployment.Hocon));
+        var all = rules.Values.WithFallback(deployment.Hocon);
+        var (options, faults) = MeshOptionsReader.Read(all);
         return options is null
             ? throw new CommandFailedException(string.Join('\n', faults))
-            : new RoutingRules(options.DefinitionOf, options.Ring.PointsPerWeight, [.. SettingsTree.Leaves(rules.Values).Keys]);
+            : new RoutingRules(
+                options.DefinitionOf,
+                options.Ring.PointsPerWeight,
+                [.. SettingsTree.Leaves(rules.Values).Keys],
+                SettingsTree.Leaves(all).ContainsKey);
     }
 }

@@ -103,6 +103,7 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     [InlineData("mesh.services.misspelt.keyless-policy = round-robin", "mesh.services.misspelt.keyless-policy")]
     [InlineData("mesh.services.s.keyless-policy = round-robin", null)]
     [InlineData("mesh.service-defaults.keyless-policy = round-robin", null)]
+    [InlineData("mesh.service-defaults.policy = bounded-load\nmesh.services.s.policy = consistent-hash", "mesh.service-defaults.policy")]
     public async Task ASettingThatAReplayDoesNotUseIsNamed(string with, string? unused)
     {
         await SaveAsync();

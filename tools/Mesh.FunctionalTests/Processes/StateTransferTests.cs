@@ -33,13 +33,18 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
     {
         await using var beside = Npgsql.NpgsqlDataSource.Create(postgres.ConnectionTo("other"));
         await using var create = beside.CreateCommand("create schema other");
-        await create.ExecuteNonQueryAsync();
         var database = $"mesh.state.postgres = \"{postgres.ConnectionTo("other")}\"";
 
-        var run = await RunAsync(database, "--state-export", PathOf("none"), error => error.Contains("schema other", StringComparison.Ordinal));
+        var withoutSchema = await ExportAsync();
+        await create.ExecuteNonQueryAsync();
+        var withoutTables = await ExportAsync();
 
         await using var count = beside.CreateCommand("select count(*) from pg_tables where schemaname = 'other'");
-        Assert.Equal((1, 0L, false), (run.ExitCode, await count.ExecuteScalarAsync(), File.Exists(PathOf("none"))));
+        Assert.Equal((1, 1), (withoutSchema.ExitCode, withoutTables.ExitCode));
+        Assert.Equal((0L, false), (await count.ExecuteScalarAsync(), File.Exists(PathOf("none"))));
+
+        Task<(int ExitCode, string Output)> ExportAsync() =>
+            RunAsync(database, "--state-export", PathOf("none"), error => error.Contains("schema other", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -10,7 +10,8 @@ internal static class PostgresMigration
 
     /// <summary>Several clusters may share a database, each with a schema of its own.</summary>
     private const string Place =
-        "select current_database() || case current_schema() when 'public' then '' else ', schema ' || current_schema() end";
+        "select current_database() || case current_schema() when 'public' then '' "
+        + "else ', schema ' || coalesce(current_schema()::text, current_setting('search_path')) end"; // null if no such schema exists
 
     /// <summary>Brings the tables to the version of this build, and returns the id of the database.</summary>
     /// <param name="connections">They lead to the database.</param>

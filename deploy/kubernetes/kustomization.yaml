@@ -16,4 +16,4 @@ configMapGenerator:
 images:
   - name: mesh
     newName: mesh # REGISTRY/mesh
-    newTag: "1.2.2"
+    newTag: "1.3.0"

@@ -48,6 +48,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
     {
         var self = Self;
         Timers.StartPeriodicTimer("alarms", PollAlarms.Instance, AlarmInterval);
+        _runtime.Node.Alarms.Observe(AlarmPublisher("raised"));
         var services = Context.ActorOf(
             Props.Create(() => new ServicesActor(_runtime.Services, _runtime.HandlerFactoryOf, () => _runtime.View)), "services");
         _router = Context.ActorOf(
@@ -154,7 +155,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         }
     }
 
-    /// <summary>The current alarms of one feature, or of the lease.</summary>
+    /// <summary>The current alarms of one feature, of the lease, or of <see cref="RaisedAlarms"/>.</summary>
     private sealed record AlarmsOf(string Source, ImmutableArray<Alarm> All) : INoSerializationVerificationNeeded;
 
     private sealed class PollAlarms : INoSerializationVerificationNeeded, IDeadLetterSuppression

@@ -29,6 +29,9 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>The same log, for events that may recur in quick succession.</summary>
     public ThrottledLog ThrottledLog { get; } = new(log, clock);
 
+    /// <summary>The alarms that the node's components have raised.</summary>
+    public RaisedAlarms Alarms { get; } = new(name);
+
     /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 

@@ -46,8 +46,17 @@ public sealed class ServiceSettings
     /// <summary>How long a key may be idle before it is stopped.</summary>
     public TimeSpan? PassivateAfter { get; set; }
 
-    /// <summary>How long a key keeps its <see cref="IState{T}"/> without a request; zero is for ever.</summary>
+    /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
     public TimeSpan? ForgetAfter { get; set; }
+
+    /// <summary>How long the method of a message, an event or a reminder may run.</summary>
+    public TimeSpan? BackgroundTimeout { get; set; }
+
+    /// <summary>Number of keys that may run messages, events and reminders on one node at the same time.</summary>
+    public int? BackgroundLimit { get; set; }
+
+    /// <summary>Whether a failed message or event blocks the later ones to the same key.</summary>
+    public MessageOrder? MessageOrder { get; set; }
 
     /// <summary>Where the <see cref="IState{T}"/> of the keys is: <c>auto</c> for the node's store, or <c>memory</c>.</summary>
     public string? State { get; set; }
@@ -71,6 +80,9 @@ public sealed class ServiceSettings
         ("key-limit", KeyLimit?.ToString(CultureInfo.InvariantCulture)),
         ("passivate-after", Text(PassivateAfter)),
         ("forget-after", Text(ForgetAfter)),
+        ("background-timeout", Text(BackgroundTimeout)),
+        ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
+        ("message-order", MessageOrder?.ToString()),
         ("state", State),
         ("deactivate-timeout", Text(DeactivateTimeout)),
     }.Where(setting => setting.Value is not null).Select(setting => (setting.Key, setting.Value!));

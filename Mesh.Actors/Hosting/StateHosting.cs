@@ -71,12 +71,15 @@ internal static class StateHosting
                 runtime.Node,
                 [.. runtime.Options.Services.Where(service => service.IsDurable).Select(service => service.Name)],
                 () => runtime.State.View,
-                NotifierOf(runtime.Router, runtime.Options.Requests));
+                NotifierOf(runtime.Router, runtime.Options.Requests, () => Task.Delay(MailSweep.DelayedKeyPause, runtime.Node.RequestClock)));
         });
     }
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
-    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits)
+    /// <param name="router">Sends the request.</param>
+    /// <param name="limits">Has the longest deadline.</param>
+    /// <param name="onDelayed">Awaited if the key replies that it cannot check its mailbox soon.</param>
+    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits, Func<Task>? onDelayed = null)
     {
         var options = new RequestOptions
         {
@@ -85,6 +88,13 @@ internal static class StateHosting
             IsReadOnly = true,
             IsSystemRequest = true,
         };
-        return async key => await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
+        return async key =>
+        {
+            var result = await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
+            if (onDelayed is not null && result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span))
+            {
+                await onDelayed().ConfigureAwait(false);
+            }
+        };
     }
 }

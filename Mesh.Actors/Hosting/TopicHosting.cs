@@ -31,6 +31,8 @@ internal static class TopicHosting
                     Policy = ServiceDefinitionReader.OwnerPolicy,
                     QueueLimit = topics.QueueLimit + RecentEvents.MaxWaiting,
                     MailboxLimit = Math.Max(topics.MailboxLimit, 1_024),
+                    BackgroundLimit = null,
+                    MessageOrder = MessageOrder.Relaxed, // its messages never fail
                 },
             ],
         };
@@ -94,7 +96,8 @@ internal static class TopicHosting
         }
         else
         {
-            store.Topics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline);
+            store.Topics.StartInMemory(
+                client.SendAsync, runtime.Options.Requests.MaxDeadline, service => runtime.Options.DefinitionOf(service).BackgroundTimeout);
         }
     }
 }

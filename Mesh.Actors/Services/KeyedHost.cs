@@ -23,7 +23,14 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     private int _unanswered;
 
     public KeyedHost(ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests running)
-        : base(definition, maxPayloadBytes, clock, running) => _clock = clock;
+        : base(definition, maxPayloadBytes, clock, running)
+    {
+        _clock = clock;
+        Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule);
+    }
+
+    /// <summary>Limits the keys that run messages, events and reminders.</summary>
+    public BackgroundSlots Background { get; }
 
     /// <summary>The keys that are active here.</summary>
     public ConcurrentDictionary<string, Activation> Activations { get; } = new();
@@ -253,17 +260,26 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <param name="runsHere">Whether it may run on this thread, and block it.</param>
     internal void Run(KeyedCall call, bool runsHere = false)
     {
-        if (Pool is { } pool)
-        {
-            pool(call);
-        }
-        else if (runsHere && DirectExecutor.CanRunHere())
+        if (Pool is null && runsHere && DirectExecutor.CanRunHere())
         {
             call.RunHere();
         }
         else
         {
-            WorkPool.Queue(call, preferLocal: false);
+            Schedule(call);
+        }
+    }
+
+    /// <summary>Runs work on a thread that may run service code.</summary>
+    internal void Schedule(IThreadPoolWorkItem work)
+    {
+        if (Pool is { } pool)
+        {
+            pool(work);
+        }
+        else
+        {
+            WorkPool.Queue(work, preferLocal: false);
         }
     }
 }

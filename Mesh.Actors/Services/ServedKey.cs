@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Contracts;
 
 namespace Mesh.Services;
@@ -8,6 +9,15 @@ internal class ServedKey(KeyedHost host, Activation activation)
 {
     /// <summary>The name of its service.</summary>
     public string Service => host.Definition.Name;
+
+    /// <summary>The settings of its service.</summary>
+    public ServiceDefinition Definition => host.Definition;
+
+    /// <inheritdoc cref="KeyedHost.Background"/>
+    public BackgroundSlots Background => host.Background;
+
+    /// <inheritdoc cref="KeyedHost.Schedule"/>
+    public void Schedule(IThreadPoolWorkItem work) => host.Schedule(work);
 
     /// <summary>Takes a request that the key sends to itself: it gets its turn behind those that wait.</summary>
     public void Accept(in IncomingRequest request) => host.Accept(request);

@@ -71,8 +71,23 @@ public sealed record ServiceDefinition
     /// <summary>How long a keyed actor may be idle before it is stopped.</summary>
     public required TimeSpan PassivateAfter { get; init; }
 
-    /// <summary>How long a key of a typed service keeps its state without a request; zero is for ever.</summary>
+    /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
     public TimeSpan ForgetAfter { get; init; }
+
+    /// <summary>How long the method of a message, an event or a reminder may run.</summary>
+    public TimeSpan BackgroundTimeout { get; init; } = DefaultBackgroundTimeout;
+
+    /// <summary>
+    /// Number of keys that may run messages, events and reminders on a node at the same time; 1 upward. Null means a quarter of
+    /// <see cref="QueueLimit"/>.
+    /// </summary>
+    public int? BackgroundLimit { get; init; }
+
+    /// <summary>Whether a failed message or event blocks the later ones to the same key.</summary>
+    public MessageOrder MessageOrder { get; init; }
+
+    /// <summary>The <see cref="BackgroundTimeout"/> unless <c>mesh.requests.default-deadline</c> is longer.</summary>
+    internal static TimeSpan DefaultBackgroundTimeout => TimeSpan.FromSeconds(20);
 
     /// <summary>Whether the state of a typed service stays in memory although the node has a store.</summary>
     internal bool KeepsStateInMemory { get; init; }
@@ -96,5 +111,15 @@ public enum Affinity
     /// <summary>
     /// Requests wait for the owner until membership assigns the key to another node; two nodes never serve the same key.
     /// </summary>
+    Strict,
+}
+
+/// <summary>What happens to the later messages and events of a key while an earlier one waits to be retried.</summary>
+public enum MessageOrder
+{
+    /// <summary>Later messages run, and overtake the failed message.</summary>
+    Relaxed,
+
+    /// <summary>Later messages wait until the failed message has succeeded, or an operator has dropped it.</summary>
     Strict,
 }

@@ -29,6 +29,22 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task FindPostponed_MessageIsParkedOrNotDue_ReturnsItsNumber()
+    {
+        await SendAsync("ben", "1", "2");
+        var first = (await Store.TakeAsync(Key("ben"), default))[0];
+        Assert.Null(await Store.FindPostponedAsync(Key("ben"), Now, default));
+
+        await Store.PostponeAsync(Key("ben"), first.Name, 1, Now, default);
+        Assert.Equal(first.Seq, await Store.FindPostponedAsync(Key("ben"), Now.AddMilliseconds(-1), default));
+        Assert.Null(await Store.FindPostponedAsync(Key("ben"), Now, default));
+
+        await Store.PostponeAsync(Key("ben"), first.Name, 10, null, default);
+        Assert.Equal(first.Seq, await Store.FindPostponedAsync(Key("ben"), Now.AddYears(1), default));
+        Assert.Null(await Store.FindPostponedAsync(Key("carl"), Now, default));
+    }
+
+    [StoreFact]
     public async Task ACommitWhoseMessageIsNotThereStoresNothing()
     {
         await SendAsync("ben", "1", "2");

@@ -24,6 +24,16 @@ internal static class ServiceMeter
             "mesh.service.keys", () => Each(hosts, host => host.Keys), "{key}", "Keys that have an actor here.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.key.limit", () => Each(hosts, host => host.KeyLimit), "{key}", "How many keys may have an actor here.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.service.background.running",
+            () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Running ?? 0),
+            "{key}",
+            "Keys that run messages, events or reminders on this node.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.service.background.waiting",
+            () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Waiting ?? 0),
+            "{key}",
+            "Keys whose messages, events or reminders wait because the service's background-limit is reached.");
     }
 
     private static IEnumerable<Measurement<T>> Each<T>(ServiceHosts hosts, Func<ServiceHost, T> value)

@@ -47,18 +47,21 @@ public static class MeshOptionsReader
 
         var node = NodeOptionsReader.Read(settings, machine);
         node = node with { Directory = NodeOptionsReader.Directory(settings, node, environment, machine) };
+        var formation = Formation(settings);
+        var ring = new RingOptions(settings.Number("mesh.ring.points-per-weight", 1, 4_096));
+        var requests = Requests(settings);
         var options = new MeshOptions(
             node,
-            Formation(settings),
-            new RingOptions(settings.Number("mesh.ring.points-per-weight", 1, 4_096)),
-            Requests(settings),
+            formation,
+            ring,
+            requests,
             Links(settings),
             Detection(settings),
             Lease(settings),
             Ejection(settings),
             Pbm(settings),
-            ServiceDefinitionReader.ReadDefaults(settings),
-            ServiceDefinitionReader.Read(settings))
+            ServiceDefinitionReader.ReadDefaults(settings, requests),
+            ServiceDefinitionReader.Read(settings, requests))
         {
             Dedup = new DedupOptions(
                 settings.Duration("mesh.requests.dedup-window", Millisecond, TimeSpan.FromHours(1)),

@@ -19,17 +19,17 @@ internal static class ServiceDefinitionReader
     private const int MaxKeys = 100_000_000;
 
     /// <summary>Reads all services that have a section, sorted by name.</summary>
-    internal static ImmutableArray<ServiceDefinition> Read(SettingsReader settings)
+    internal static ImmutableArray<ServiceDefinition> Read(SettingsReader settings, RequestLimits requests)
     {
         return
         [
-            .. Names(settings).Select(name => Definition(settings, $"{Services}.{name}", name, TypeOf(settings, name))),
+            .. Names(settings).Select(name => Definition(settings, requests, $"{Services}.{name}", name, TypeOf(settings, name))),
         ];
     }
 
     /// <summary>Reads the settings of services that have no section; the name is empty.</summary>
-    internal static ServiceDefinition ReadDefaults(SettingsReader settings) =>
-        Definition(settings, Defaults, string.Empty, null);
+    internal static ServiceDefinition ReadDefaults(SettingsReader settings, RequestLimits requests) =>
+        Definition(settings, requests, Defaults, string.Empty, null);
 
     /// <summary>Rejects a service added in code whose name or class is invalid.</summary>
     internal static void Check(string name, Type type)
@@ -81,7 +81,7 @@ internal static class ServiceDefinitionReader
         }
     }
 
-    private static ServiceDefinition Definition(SettingsReader settings, string section, string name, Type? type) => new()
+    private static ServiceDefinition Definition(SettingsReader settings, RequestLimits requests, string section, string name, Type? type) => new()
     {
         Name = name,
         Type = type,
@@ -105,12 +105,23 @@ internal static class ServiceDefinitionReader
         KeepsStateInMemory = settings.Choice($"{section}.state", ["auto", "memory"], $"{Defaults}.state") == "memory",
         ForgetAfter = settings.Duration(
             $"{section}.forget-after", TimeSpan.Zero, TimeSpan.FromDays(365), $"{Defaults}.forget-after"),
+        BackgroundTimeout = settings.DurationOr(
+            "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
+            ?? GetAutomaticBackgroundTimeout(requests),
+        BackgroundLimit = settings.NumberOr("auto", $"{section}.background-limit", 1, MaxQueue, $"{Defaults}.background-limit"),
+        MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
+            ? MessageOrder.Strict
+            : MessageOrder.Relaxed,
         DeactivateTimeout = settings.Duration(
             $"{section}.deactivate-timeout",
             TimeSpan.FromMilliseconds(10),
             TimeSpan.FromMinutes(1),
             $"{Defaults}.deactivate-timeout"),
     };
+
+    /// <summary>The same time that a call to a service with stored state has by default.</summary>
+    private static TimeSpan GetAutomaticBackgroundTimeout(RequestLimits requests) =>
+        requests.DefaultDeadline > ServiceDefinition.DefaultBackgroundTimeout ? requests.DefaultDeadline : ServiceDefinition.DefaultBackgroundTimeout;
 
     private static Affinity AffinityOf(string word) => word switch
     {

@@ -109,6 +109,17 @@ internal sealed class SettingsReader(Config config, Config reference)
         most,
         orElse) ?? least;
 
+    /// <summary>Reads a duration within an inclusive range, or null for the given word.</summary>
+    internal TimeSpan? DurationOr(string word, string path, TimeSpan least, TimeSpan most, string orElse)
+    {
+        var duration = Parse<TimeSpan?>(
+            path,
+            $"{word}, or a duration with its unit from {Quantity.Show(least)} to {Quantity.Show(most)}",
+            text => text == word ? TimeSpan.MinValue : Quantity.Duration(text) is { } value && value >= least && value <= most ? value : null,
+            orElse);
+        return duration == TimeSpan.MinValue ? null : duration;
+    }
+
     /// <summary>Reads a number of bytes within an inclusive range.</summary>
     internal int Bytes(string path, int least, int most, string? orElse = null) => (int)(Within(
         path,

@@ -9,13 +9,19 @@ internal sealed partial class DurableKeyHandler<TState>
 {
     private const string NotAccepted = "the store does not accept what it changed.";
 
-    /// <summary>Waits for a look at the mail that begins from now on.</summary>
+    /// <summary>Requests a mailbox turn, and waits for it unless it is delayed: waiting would use a place in the service's queue.</summary>
     private async ValueTask<Reply> LookAsync(CancellationToken cancellation)
     {
-        var answer = await _mailboxTurns.AskAsync().WaitAsync(cancellation).ConfigureAwait(false);
+        var turn = _mailboxTurns.AskAsync();
+        if (_mailboxTurns.IsDelayed)
+        {
+            return Reply.With(KeyCalls.Delayed);
+        }
+
+        var answer = await turn.WaitAsync(cancellation).ConfigureAwait(false);
         return answer.Outcome switch
         {
-            Outcome.Replied => Reply.Empty,
+            Outcome.Replied => Reply.With(answer.Payload),
             Outcome.Rejected => Reply.Rejected(answer.Reason, answer.Detail ?? "", answer.RetryAfter),
             Outcome.Unreachable => Moved,
             _ => Reply.Unknown(answer.Reason, answer.Detail ?? ""),
@@ -26,7 +32,7 @@ internal sealed partial class DurableKeyHandler<TState>
     private async ValueTask<Reply> RunMailAsync(Request turn, CancellationToken cancellation)
     {
         _mailboxTurns.Begin();
-        var run = new MailRun(turn, store.Clock, stopping, cancellation);
+        var run = new MailRun(turn, served.Definition, store.Clock, stopping, cancellation);
         try
         {
             var (isReminder, isEmpty) = (true, true);

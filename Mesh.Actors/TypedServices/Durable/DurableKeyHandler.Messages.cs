@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -8,6 +9,9 @@ internal sealed partial class DurableKeyHandler<TState>
 {
     private readonly TakenMail _taken = new();
     private long _aloneUpTo = long.MinValue; // messages up to this one have a commit each: one that they shared was refused
+    private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
+
+    private bool HasStrictOrder => served.Definition.MessageOrder == MessageOrder.Strict;
 
     /// <summary>Whether what can't be read was probably stored by a newer version of the service, which runs elsewhere.</summary>
     private bool IsOfNewerVersion => store.HasNewerVersionOf(key.Service);
@@ -15,7 +19,8 @@ internal sealed partial class DurableKeyHandler<TState>
     /// <summary>Runs some of the messages that wait; returns null if there are none, or if others have to come first.</summary>
     private async Task<CommitResult?> RunMessagesAsync(LoadedState<TState> loaded, MailRun run, StoreDeadline deadline)
     {
-        var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
+        var messages = await (HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped))
+            .ConfigureAwait(false);
         var changes = loaded.Begin(service.Class, store);
         var (ran, failed) = (0, new List<(StoredMessage Message, MailFault Fault)>(0));
 
@@ -26,6 +31,11 @@ internal sealed partial class DurableKeyHandler<TState>
             if (store.HoldsReminders && tries.Failures > 0)
             {
                 await ReturnAsync(message.Name, tries, store.Clock.GetUtcNow() + MailRules.HoldRecheckInterval).ConfigureAwait(false);
+                if (HasStrictOrder)
+                {
+                    break;
+                }
+
                 continue;
             }
 
@@ -59,7 +69,7 @@ internal sealed partial class DurableKeyHandler<TState>
                 await ReturnAsync(message.Name, tries, MailRules.AtOnce(store.Clock.GetUtcNow())).ConfigureAwait(false);
             }
 
-            if (step == MailStep.RunAlone || message.Seq <= _aloneUpTo)
+            if (step == MailStep.RunAlone || message.Seq <= _aloneUpTo || (fault is not null && HasStrictOrder))
             {
                 break;
             }
@@ -88,6 +98,37 @@ internal sealed partial class DurableKeyHandler<TState>
         }
 
         return messages.Count == 0 ? null : result;
+    }
+
+    /// <summary>Takes the messages that are ready; returns none while a failed message waits for its retry or is parked.</summary>
+    private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
+    {
+        // Read before the messages are taken: a failed message that becomes due in between is missing from them, and must still block.
+        var now = store.Clock.GetUtcNow();
+        if (_wasBlocked && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
+        {
+            return [];
+        }
+
+        var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
+        foreach (var message in messages)
+        {
+            _taken.TriesOf(message); // the store counts a taken message as begun, although it may not run
+        }
+
+        // Checked after the messages are taken: the key's previous owner may record a failure at any moment.
+        return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false) ? [] : messages;
+    }
+
+    private async Task<bool> IsBlockedAsync(DateTimeOffset now, StoreDeadline deadline)
+    {
+        var blocker = await store.Store.FindPostponedAsync(key, now, deadline.OrStopped).ConfigureAwait(false);
+        if (blocker is { } number && !_wasBlocked)
+        {
+            store.Log.Of(key.Service).MailboxBlocked(key.Service, key.Key, number);
+        }
+
+        return _wasBlocked = blocker is not null;
     }
 
     /// <summary>Runs a message; returns why it failed, or null.</summary>
@@ -126,7 +167,10 @@ internal sealed partial class DurableKeyHandler<TState>
         try
         {
             await _key.PauseUnreadableAsync(store.Clock.GetUtcNow(), deadline.OrStopped).ConfigureAwait(false);
-            foreach (var message in await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false))
+            var messages = HasStrictOrder
+                ? (await TakeInOrderAsync(deadline).ConfigureAwait(false)).Take(1)
+                : await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
+            foreach (var message in messages)
             {
                 await SetAsideAsync(message, message.Tried with { UnknownEnds = 0 }, new(fault.Message, IsOfNewerVersion))
                     .ConfigureAwait(false);
@@ -149,7 +193,7 @@ internal sealed partial class DurableKeyHandler<TState>
         var log = store.Log.Of($"{key.Service} {message.Method}");
         if (due is { } next)
         {
-            log.MessageFailed(fault.Exception, key.Service, message.Method, next - now, fault.Why);
+            log.MessageFailed(fault.Exception, key.Service, message.Method, key.Key, next - now, fault.Why);
         }
         else
         {
@@ -178,7 +222,7 @@ internal sealed partial class DurableKeyHandler<TState>
     {
         try
         {
-            foreach (var (message, tries) in _taken.All)
+            foreach (var (message, tries) in HasStrictOrder ? _taken.All.Take(MailRules.MaxReturnedInOrder) : _taken.All)
             {
                 await store.Store.PostponeAsync(key, message, tries.Stored, MailRules.AtOnce(store.Clock.GetUtcNow()), giveUp)
                     .ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal sealed partial class DurableKeyHandler<TState>
 
         // Not even its try can be stored, so it stays due. The next sweep comes back to it; this turn would do so without a pause.
         store.Log.Of($"{key.Service} {reminder.Method}")
-            .ReminderFailed(null, key.Service, reminder.Method, MailSweep.Interval, refused.Detail ?? NotAccepted);
+            .ReminderFailed(null, key.Service, reminder.Method, key.Key, name, MailSweep.Interval, refused.Detail ?? NotAccepted);
         return null;
     }
 
@@ -69,8 +69,7 @@ internal sealed partial class DurableKeyHandler<TState>
     {
         var id = await MailNames.OfAsync(store, key, name, reminder, makesCalls: service.Class is { MakesCalls: true })
             .ConfigureAwait(false);
-        var now = store.Clock.GetUtcNow();
-        var begun = MailRules.Begin(reminder, now);
+        var begun = MailRules.Begin(reminder, store.Clock.GetUtcNow());
         _lastBegun = (name, reminder, begun.UnknownEnds);
         var (before, begin) = await ReplaceAsync(loaded, name, begun).ConfigureAwait(false);
         if (begin.Outcome != CommitOutcome.Committed)
@@ -110,9 +109,11 @@ internal sealed partial class DurableKeyHandler<TState>
             return null;
         }
 
+        var now = store.Clock.GetUtcNow();
+        var failed = MailRules.Fail(begun, now);
         store.Log.Of($"{key.Service} {reminder.Method}")
-            .ReminderFailed(fault.Value.Exception, key.Service, reminder.Method, begun.NextAttemptAt - now, fault.Value.Why);
-        return (await ReplaceAsync(before, name, begun with { UnknownEnds = 0 }).ConfigureAwait(false)).Result;
+            .ReminderFailed(fault.Value.Exception, key.Service, reminder.Method, key.Key, name, failed.NextAttemptAt - now, fault.Value.Why);
+        return (await ReplaceAsync(before, name, failed).ConfigureAwait(false)).Result;
     }
 
     /// <summary>Turns a reminder into a parked message to its key, which operators can list, retry or drop.</summary>

@@ -17,7 +17,7 @@ internal sealed partial class DurableKeyHandler<TState>(
     where TState : class, new()
 {
     private readonly StoredKey<TState> _key = new(store, key, served);
-    private readonly MailboxTurns _mailboxTurns = new(key, served, store.Clock);
+    private readonly MailboxTurns _mailboxTurns = new(key, served, store);
     private volatile bool _runsMethod; // false in the steps before and after the method, which all wait for the store
 
     /// <inheritdoc/>
@@ -194,6 +194,10 @@ internal sealed partial class DurableKeyHandler<TState>(
         {
             store.Notices?.Add(changes.Sent);
             changes.OnCommitted();
+            if (changes.Reminders != before.Reminders)
+            {
+                store.FailingReminders.Update(key, changes.Reminders, served.Definition.BackgroundTimeout);
+            }
         }
 
         return result;

@@ -15,6 +15,9 @@ internal static class KeyCalls
     /// </summary>
     public static ReadOnlyMemory<byte> Refresh { get; } = TypedCall.ToPayload("$refresh", default);
 
+    /// <summary>The reply to <see cref="Mail"/> from a key that cannot check its mailbox soon. Otherwise the reply is empty.</summary>
+    public static ReadOnlyMemory<byte> Delayed { get; } = "delayed"u8.ToArray();
+
     public static bool IsMail(ReadOnlySpan<byte> payload) => payload.StartsWith(Mail.Span);
 
     public static bool IsRefresh(ReadOnlySpan<byte> payload) => payload.StartsWith(Refresh.Span);

@@ -3,8 +3,8 @@ namespace Mesh.TypedServices;
 /// <summary>When stored calls run, and when they are tried again. Pure.</summary>
 internal static class MailRules
 {
-    /// <summary>How long the method of a message or a reminder may take.</summary>
-    public static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
+    /// <summary>How long a method may continue after its key has begun to move: the key is not served until the method ends.</summary>
+    public static readonly TimeSpan HandoverTime = TimeSpan.FromSeconds(20);
 
     /// <summary>
     /// How long a key waits for its state and its mail before it leaves them to the next mailbox turn, since its callers wait, too.
@@ -16,9 +16,6 @@ internal static class MailRules
 
     /// <summary>After this time no further method begins: the key's callers get their turn first.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
-
-    /// <summary>The time limit of a whole mailbox turn: one that takes longer hangs.</summary>
-    public static readonly TimeSpan TurnTimeout = TurnTime + LoadTime + CallTime + (2 * StoreTime);
 
     /// <summary>When messages have sent this many bytes, their changes are committed before the next one begins.</summary>
     public const int MaxSentBytes = 262_144;
@@ -32,14 +29,23 @@ internal static class MailRules
     /// </summary>
     public const int MailboxLimitForMail = 10 * MailboxLimit;
 
+    /// <summary>
+    /// How many taken messages a key with strict order returns to the store. The store finds at most 16 postponed messages at a time, by
+    /// due time, and a failed message before the returned ones must be among them.
+    /// </summary>
+    public const int MaxReturnedInOrder = 15;
+
     /// <summary>How often a message is tried. After that it is parked.</summary>
     public const int MaxTries = 10;
 
     /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
     public const int MaxUnknownEnds = 2;
 
-    /// <summary>How long to wait before such a message is parked: the key's previous owner may be alive, and still run it.</summary>
-    public static readonly TimeSpan ParkGracePeriod = CallTime + StoreTime;
+    /// <summary>
+    /// How long to wait before such a message is parked: the key's previous owner may be alive, and still run it. That owner cancels the
+    /// method <see cref="HandoverTime"/> after it has lost the key.
+    /// </summary>
+    public static readonly TimeSpan ParkGracePeriod = HandoverTime + StoreTime;
 
     /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);
@@ -55,6 +61,10 @@ internal static class MailRules
 
     private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+
+    /// <summary>Returns the time limit of a whole mailbox turn: a turn that takes longer hangs.</summary>
+    /// <param name="backgroundTimeout">The time limit of one method.</param>
+    public static TimeSpan GetTurnTimeout(TimeSpan backgroundTimeout) => TurnTime + LoadTime + backgroundTimeout + (2 * StoreTime);
 
     /// <summary>Decides how a message or a reminder may run.</summary>
     /// <remarks>
@@ -86,6 +96,12 @@ internal static class MailRules
     /// <summary>Returns a reminder as it is stored before its method begins: the method may crash the process.</summary>
     public static StoredReminder Begin(StoredReminder reminder, DateTimeOffset now) =>
         reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + Pause(reminder.Tries) };
+
+    /// <summary>Returns a reminder as it is stored after its method has failed. The pause counts from the failure.</summary>
+    /// <param name="begun">The result of <see cref="Begin"/>.</param>
+    /// <param name="now">The time of the failure.</param>
+    public static StoredReminder Fail(StoredReminder begun, DateTimeOffset now) =>
+        begun with { UnknownEnds = 0, Next = now + Pause(begun.Tries - 1) };
 
     private static TimeSpan Pause(int tries) => FirstPause * Math.Min(1L << Math.Min(tries, 30), LongestPause / FirstPause);
 }

@@ -1,19 +1,23 @@
+using Mesh.Configuration;
 using Mesh.Primitives;
 
 namespace Mesh.TypedServices;
 
 /// <summary>One turn in which a key runs its mail.</summary>
 /// <param name="turn">The request of that turn.</param>
+/// <param name="settings">The settings of the key's service.</param>
 /// <param name="clock">Measures it.</param>
 /// <param name="stopping">Cancelled when the key is to be served elsewhere: no further method begins.</param>
 /// <param name="cancellation">Cancelled when methods must stop.</param>
-internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToken stopping, CancellationToken cancellation)
+internal sealed class MailRun(
+    Request turn, ServiceDefinition settings, TimeProvider clock, CancellationToken stopping, CancellationToken cancellation)
 {
     private readonly TimeSpan _end = clock.Monotonic() + MailRules.TurnTime;
     private bool _wasTooSlow; // the last method
+    private bool _wasHandedOver; // the last method was cancelled because the key moves
 
     /// <summary>Whether the method that has just failed is not at fault. One that has had all of its time is.</summary>
-    public bool IsInterrupted => cancellation.IsCancellationRequested && !_wasTooSlow;
+    public bool IsInterrupted => (cancellation.IsCancellationRequested || _wasHandedOver) && !_wasTooSlow;
 
     /// <summary>Whether the key is to be served elsewhere.</summary>
     public bool IsStopping => stopping.IsCancellationRequested || cancellation.IsCancellationRequested;
@@ -32,12 +36,16 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
     /// <param name="maxReplyBytes">The largest result of a method that has succeeded.</param>
     public async Task<MailFault?> CallAsync(IKeyRequests service, KeyState changes, string id, byte[] payload, int maxReplyBytes)
     {
-        using var limit = new CancellationTokenSource(MailRules.CallTime, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation);
+        var timeout = settings.BackgroundTimeout;
+        using var limit = new CancellationTokenSource(timeout, clock);
+        using var handover = timeout > MailRules.HandoverTime ? new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock) : null;
+        using var onMove = handover is null ? default : stopping.UnsafeRegister(StartHandoverTime, handover);
+        using var either = handover is null
+            ? CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation)
+            : CancellationTokenSource.CreateLinkedTokenSource(limit.Token, cancellation, handover.Token);
         try
         {
-            var request =
-                turn with { Payload = payload, TimeLeft = MailRules.CallTime, AttemptsId = id, MayHaveRun = true, IsStored = true };
+            var request = turn with { Payload = payload, TimeLeft = timeout, AttemptsId = id, MayHaveRun = true, IsStored = true };
             var reply = await service.HandleAsync(request, changes, either.Token).ConfigureAwait(false);
             return reply.Reason != Reason.None
                 ? new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable)
@@ -46,7 +54,10 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
         }
         catch (Exception fault) when (limit.IsCancellationRequested)
         {
-            return new($"it was cancelled after {MailRules.CallTime.TotalSeconds} s.", Exception: fault);
+            return new(
+                $"it was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
+                + $"raise mesh.services.{settings.Name}.background-timeout.",
+                Exception: fault);
         }
         catch (Exception fault)
         {
@@ -55,8 +66,11 @@ internal sealed class MailRun(Request turn, TimeProvider clock, CancellationToke
         finally
         {
             _wasTooSlow = limit.IsCancellationRequested;
+            _wasHandedOver = handover is { IsCancellationRequested: true };
         }
     }
+
+    private static void StartHandoverTime(object? handover) => ((CancellationTokenSource)handover!).CancelAfter(MailRules.HandoverTime);
 }
 
 /// <summary>Why a stored call failed.</summary>

@@ -20,6 +20,9 @@ internal sealed class MailSweep(
     /// <summary>The longest delay of a reminder on an idle system.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>How long to wait after a key has replied that its work is delayed. This bounds the rate of repeated notifications.</summary>
+    public static readonly TimeSpan DelayedKeyPause = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// After a round of this length the clock has jumped, or the machine was suspended: something may have become due meanwhile.
     /// </summary>
@@ -28,7 +31,6 @@ internal sealed class MailSweep(
     private const int RoundsBetweenMail = 4; // a message counts as stranded when two searches have found it
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly MailNotices _notices = new(checkMailbox); // apart from those for messages that were just sent
 
     /// <summary>Begins, once the store is open.</summary>
     public void Start()
@@ -43,7 +45,7 @@ internal sealed class MailSweep(
 
     private async Task RunAsync(string service)
     {
-        var (search, began) = (new Search(), node.RequestClock.Monotonic());
+        var (search, began) = (new Search(checkMailbox), node.RequestClock.Monotonic());
         for (var round = 1; !_stop.IsCancellationRequested; round++)
         {
             if (node.RequestClock.Monotonic() - began < LongRound)
@@ -53,6 +55,7 @@ internal sealed class MailSweep(
 
             began = node.RequestClock.Monotonic();
             store.NoticeVersions(service, view());
+            store.FailingReminders.RemoveStale(service);
             if (SweepRules.LateFor(service, node.Name, view()) is not { } late)
             {
                 continue;
@@ -92,7 +95,7 @@ internal sealed class MailSweep(
         {
             var found = await store.Store.FindDueAsync(service, search.Due, late, _stop.Token).ConfigureAwait(false);
             hasFound |= found.Keys.Count > 0;
-            if (!Wake(found.Keys))
+            if (!search.Wake(found.Keys))
             {
                 return true;
             }
@@ -112,7 +115,7 @@ internal sealed class MailSweep(
             var found = await store.Store.FindMailAsync(service, search.Mail, _stop.Token).ConfigureAwait(false);
             DurableKey[] left = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
             hasFound |= left.Length > 0;
-            if (!Wake(left))
+            if (!search.Wake(left))
             {
                 return true;
             }
@@ -125,12 +128,12 @@ internal sealed class MailSweep(
         return hasFound;
     }
 
-    /// <summary>Wakes keys; false if so many wait that the others have to wait for the next round.</summary>
-    private bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNewMessage: false));
-
     /// <summary>The cursors at which the searches for a service continue in the next round.</summary>
-    private sealed class Search
+    private sealed class Search(CheckMailbox checkMailbox)
     {
+        // One for each service, so that a service with a backlog delays neither other services nor messages that were just sent.
+        private readonly MailNotices _notices = new(checkMailbox);
+
         /// <summary>The cursor of the search for due work; null for the start.</summary>
         public DuePlace? Due { get; set; }
 
@@ -142,5 +145,8 @@ internal sealed class MailSweep(
 
         /// <summary>The newest message that the previous search has found.</summary>
         public long NewestBefore { get; set; }
+
+        /// <summary>Wakes keys; false if so many wait that the others have to wait for the next round.</summary>
+        public bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNewMessage: false));
     }
 }

@@ -9,13 +9,25 @@ namespace Mesh.TypedServices;
 /// Gives a key turns to process its mailbox, between the turns of its callers. All notifications that arrive before a turn begins share it.
 /// Thread-safe.
 /// </summary>
-internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvider clock)
+/// <remarks>A turn needs one of the service's <see cref="BackgroundSlots"/>. A key holds or waits for one slot at a time.</remarks>
+internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore store)
 {
+    /// <summary>A turn that has run for this long is not expected to end soon.</summary>
+    private static readonly TimeSpan SlowTurn = TimeSpan.FromSeconds(1);
+
     /// <summary>The payload of such a turn. Compared by reference: no payload from the network can equal it.</summary>
     public static ReadOnlyMemory<byte> Turn { get; } = KeyCalls.Mail.ToArray();
 
     private readonly Lock _gate = new();
-    private MailboxTurn? _next; // it waits for its turn
+    private MailboxTurn? _current; // holds the key's slot, or waits for it
+    private MailboxTurn? _next; // has not begun; either _current, or the turn after it
+
+    /// <summary>Whether the next turn waits for a slot, or behind a slow turn. Then nobody should wait for it.</summary>
+    public bool IsDelayed => Volatile.Read(ref _current) is { IsDelayed: true };
+
+    private TimeSpan Now => store.Clock.Monotonic();
+
+    private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
 
     /// <summary>Whether a request is such a turn.</summary>
     public static bool IsTurn(ReadOnlySpan<byte> payload) => payload == Turn.Span;
@@ -31,10 +43,20 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
                 return waiting.End;
             }
 
-            _next = turn = new MailboxTurn(this, clock);
+            _next = turn = new MailboxTurn(this);
+            if (_current is not null)
+            {
+                return turn.End;
+            }
+
+            _current = turn;
         }
 
-        served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, clock.Monotonic() + MailRules.TurnTimeout));
+        if (TryAcquireSlot(turn))
+        {
+            turn.Execute();
+        }
+
         return turn.End;
     }
 
@@ -43,38 +65,92 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     {
         lock (_gate)
         {
-            _next?.Begin();
-            _next = null;
+            if (_next == _current)
+            {
+                _next?.Begin();
+                _next = null;
+            }
         }
     }
 
-    /// <summary>Called when a turn has ended, possibly without having begun.</summary>
-    private void OnEnded(MailboxTurn turn)
+    /// <summary>Returns whether the turn has a slot. Otherwise it is scheduled when it gets one, or it has been refused.</summary>
+    private bool TryAcquireSlot(MailboxTurn turn)
     {
+        var entry = served.Background.Acquire(turn);
+        if (entry == Entry.Begins)
+        {
+            return true;
+        }
+
+        turn.OnQueued();
+        store.Log.Of(key.Service).BackgroundLimitReached(key.Service, served.Background.Limit);
+        if (entry == Entry.Full)
+        {
+            OnEnded(turn, AttemptReply.Replied(KeyCalls.Delayed));
+        }
+
+        return false;
+    }
+
+    private void Submit(MailboxTurn turn) => served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, Now + Timeout));
+
+    /// <summary>Called when a turn that had a slot has ended, possibly without having begun.</summary>
+    private void OnReplied(MailboxTurn turn, in AttemptReply answer)
+    {
+        served.Background.Release();
+        OnEnded(turn, answer);
+    }
+
+    private void OnEnded(MailboxTurn turn, in AttemptReply answer)
+    {
+        MailboxTurn? next;
         lock (_gate)
         {
-            _next = _next == turn ? null : _next;
+            _current = _next = next = _next == turn ? null : _next;
         }
+
+        if (next is not null && TryAcquireSlot(next))
+        {
+            served.Schedule(next); // this may be any component's thread
+        }
+
+        turn.Complete(answer);
     }
 
     /// <summary>One mailbox turn; the reply sink of its request.</summary>
-    private sealed class MailboxTurn(MailboxTurns turns, TimeProvider clock) : IReplySink
+    private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IThreadPoolWorkItem
     {
+        private const long NotBegun = -1;
+
         private readonly TaskCompletionSource<AttemptReply> _end = new(); // continuations run inline: they only forward the answer
-        private long _began = -1; // monotonic time
+        private long _began = NotBegun; // monotonic time
+        private volatile bool _wasQueued;
+        private int _isAnswered;
 
         public Task<AttemptReply> End => _end.Task;
 
-        /// <summary>It waits for its turn as long as that takes. From then on its time is limited.</summary>
-        public TimeSpan? WaitsUntil =>
-            (Volatile.Read(ref _began) is >= 0 and var began ? new TimeSpan(began) : clock.Monotonic()) + MailRules.TurnTimeout;
+        public bool IsDelayed => Began is { } began ? turns.Now - began >= SlowTurn : _wasQueued;
 
-        public void Begin() => Volatile.Write(ref _began, clock.Monotonic().Ticks);
+        /// <summary>It waits for its turn as long as that takes. From then on its time is limited.</summary>
+        public TimeSpan? WaitsUntil => (Began ?? turns.Now) + turns.Timeout;
+
+        private TimeSpan? Began => Volatile.Read(ref _began) is not NotBegun and var ticks ? new TimeSpan(ticks) : null;
+
+        public void OnQueued() => _wasQueued = true;
+
+        /// <summary>Enters the key's queue. Called once the turn has a slot.</summary>
+        public void Execute() => turns.Submit(this);
+
+        public void Begin() => Volatile.Write(ref _began, turns.Now.Ticks);
+
+        public void Complete(in AttemptReply answer) => _end.TrySetResult(answer);
 
         public void Reply(ulong id, in AttemptReply answer)
         {
-            turns.OnEnded(this);
-            _end.TrySetResult(answer);
+            if (Interlocked.Exchange(ref _isAnswered, 1) == 0)
+            {
+                turns.OnReplied(this, answer);
+            }
         }
     }
 }

@@ -13,6 +13,9 @@ internal sealed partial class NodeStore
     /// <summary>The calls that may have crashed a process. Available once the store is open.</summary>
     public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
 
+    /// <summary>Raises the alarm for reminders that keep failing.</summary>
+    public FailingReminders FailingReminders { get; } = new(node);
+
     /// <summary>Whether this node sweeps the mail of a service although it is not first in line.</summary>
     public bool SweepsFor(string service) =>
         _sweeps.TryGetValue(service, out var since) && node.RequestClock.Monotonic() - since < SweepRules.TakenFor;

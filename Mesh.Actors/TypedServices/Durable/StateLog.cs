@@ -24,17 +24,21 @@ internal static partial class StateLog
     [LoggerMessage(2305, LogLevel.Warning, "The connection was lost while a key of '{Service}' was stored; the key is loaded again")]
     public static partial void CommitInDoubt(this ILogger log, string service);
 
-    [LoggerMessage(2306, LogLevel.Warning, "A message for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
+    [LoggerMessage(
+        2306, LogLevel.Warning, "A message for {Method} of '{Service}' failed for key '{Key}', and is tried again in {Pause}: {Why}")]
     public static partial void MessageFailed(
-        this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
+        this ILogger log, Exception? exception, string service, string method, string key, TimeSpan pause, string why);
 
     [LoggerMessage(2307, LogLevel.Error, "Message {Number} for {Method} of '{Service}' to '{Key}' is parked after {Tries} tries: {Why}")]
     public static partial void MessageParked(
         this ILogger log, Exception? exception, string service, string method, string key, long number, int tries, string why);
 
-    [LoggerMessage(2308, LogLevel.Warning, "A reminder for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
+    [LoggerMessage(
+        2308,
+        LogLevel.Warning,
+        "A reminder for {Method} of '{Service}' failed for key '{Key}' (reminder '{Reminder}'), and is tried again in {Pause}: {Why}")]
     public static partial void ReminderFailed(
-        this ILogger log, Exception? exception, string service, string method, TimeSpan pause, string why);
+        this ILogger log, Exception? exception, string service, string method, string key, string reminder, TimeSpan pause, string why);
 
     [LoggerMessage(
         2309,

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about topics: 2330 to 2399 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about topics: 2330 to 2339 of <c>docs/logs.md</c>.</summary>
 internal static partial class TopicLog
 {
     [LoggerMessage(
@@ -24,6 +24,7 @@ internal static partial class TopicLog
     [LoggerMessage(2334, LogLevel.Information, "'{Service}' has no method for the events of '{Topic}' on any node: they are dropped")]
     public static partial void EventsNotTaken(this ILogger log, string service, string topic);
 
-    [LoggerMessage(2335, LogLevel.Warning, "An event for {Method} of '{Service}' failed, and is tried again in {Pause}: {Why}")]
-    public static partial void EventFailed(this ILogger log, string service, string method, TimeSpan pause, string why);
+    [LoggerMessage(
+        2335, LogLevel.Warning, "An event for {Method} of '{Service}' failed for key '{Key}', and is tried again in {Pause}: {Why}")]
+    public static partial void EventFailed(this ILogger log, string service, string method, string key, TimeSpan pause, string why);
 }

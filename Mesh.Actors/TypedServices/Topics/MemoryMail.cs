@@ -34,6 +34,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private long _failingBytes;
     private long _requests;
 
+    /// <summary>Returns the <c>background-timeout</c> of a service.</summary>
+    public Func<string, TimeSpan> GetTimeout { get; init; } = static _ => CallTime;
+
     /// <summary>Whether no message waits.</summary>
     public bool IsEmpty
     {
@@ -137,7 +140,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                     return;
                 }
 
-                node.ThrottledLog.Of($"{message.To.Service} {message.Method}").EventFailed(message.To.Service, message.Method, pause, why);
+                node.ThrottledLog.Of($"{message.To.Service} {message.Method}")
+                    .EventFailed(message.To.Service, message.Method, message.To.Key, pause, why);
                 id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
             }
 
@@ -184,9 +188,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             return null;
         }
 
+        var timeout = GetTimeout(to.Service);
         var options = new RequestOptions
         {
-            Deadline = CallTime < maxDeadline ? CallTime : maxDeadline,
+            Deadline = timeout < maxDeadline ? timeout : maxDeadline,
             Idempotent = true,
             RequestId = id,
             IsSystemRequest = true,

@@ -32,10 +32,11 @@ internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshV
     /// <summary>Begins without a store.</summary>
     /// <param name="send">Delivers events.</param>
     /// <param name="maxDeadline">The longest deadline of a request.</param>
-    public void StartInMemory(SendRequest send, TimeSpan maxDeadline)
+    /// <param name="getTimeout">Returns the <c>background-timeout</c> of a service.</param>
+    public void StartInMemory(SendRequest send, TimeSpan maxDeadline, Func<string, TimeSpan> getTimeout)
     {
         node.Log.EventsInMemory();
-        Mail = new(send, maxDeadline, node, _stop.Token);
+        Mail = new(send, maxDeadline, node, _stop.Token) { GetTimeout = getTimeout };
     }
 
     public void Dispose() => _stop.Cancel(); // it has no timer, and nothing to free

@@ -200,6 +200,11 @@ internal sealed class StateStore : IAsyncDisposable
         },
         giveUp);
 
+    /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now, CancellationToken cancellationToken) =>
+        WaitAsync(() => _database.FindPostponedAsync(key, now), cancellationToken);
+
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     /// <remarks>It goes before other reads: a commit waits for it, and after a fault thousands of keys read at once.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>

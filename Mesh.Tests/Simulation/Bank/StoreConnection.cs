@@ -58,6 +58,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(database => Done(database.NoteReminderAsync(id, key, mark)));
 
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => RunAsync(database => database.FindPostponedAsync(key, now));
+
     public Task<int> CountMailAsync(DurableKey key, int most) => RunAsync(database => database.CountMailAsync(key, most));
 
     public Task<MailFound> FindMailAsync(string service, string from) => RunAsync(database => database.FindMailAsync(service, from));

@@ -77,6 +77,12 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         await database.NoteReminderAsync(id, key, mark);
     }
 
+    public async Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now)
+    {
+        await Before();
+        return await database.FindPostponedAsync(key, now);
+    }
+
     public async Task<int> CountMailAsync(DurableKey key, int most)
     {
         await Before();

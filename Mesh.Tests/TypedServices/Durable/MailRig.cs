@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
@@ -44,6 +45,9 @@ internal sealed class MailRig : IAsyncDisposable
 
     public NodeStore Store { get; }
 
+    /// <summary>The settings of the keys that are activated next.</summary>
+    public ServiceDefinition Settings { get; set; } = TestOptions.Of().ServiceDefaults with { Name = "account", Type = typeof(KeyedActor) };
+
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
 
@@ -81,8 +85,7 @@ internal sealed class MailRig : IAsyncDisposable
     /// <summary>Lets a node have a key.</summary>
     public Account Activate(string key, CancellationToken stopping = default)
     {
-        var host = new KeyedHost(
-            TestOptions.Of().ServiceDefaults with { Name = "account", Type = typeof(KeyedActor) }, 1_000, Clock, new(Clock, TimeSpan.FromMinutes(1)));
+        var host = new KeyedHost(Settings, 1_000, Clock, new(Clock, TimeSpan.FromMinutes(1)));
         var served = new ServedKey(host, host.NewActivation(key));
         return new(key, new(_service, Store, new DurableKey("account", key), served, stopping));
     }

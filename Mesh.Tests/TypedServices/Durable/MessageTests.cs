@@ -201,10 +201,10 @@ public sealed class MessageTests : MailTest
         await PayAsync(1);
         for (var look = 0; look < MailRules.MaxTries; look++)
         {
-            using var turn = new CancellationTokenSource(MailRules.TurnTimeout, Rig.Clock);
+            using var turn = new CancellationTokenSource(MailRules.GetTurnTimeout(TimeSpan.FromSeconds(20)), Rig.Clock);
             Rig.OnDeposit = (_, _) =>
             {
-                Rig.Clock.Advance(MailRules.TurnTimeout);
+                Rig.Clock.Advance(MailRules.GetTurnTimeout(TimeSpan.FromSeconds(20)));
                 return Task.CompletedTask;
             };
             await Receiver.Look(turn.Token);

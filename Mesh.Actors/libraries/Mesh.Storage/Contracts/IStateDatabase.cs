@@ -74,6 +74,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <param name="mark">A text that is in the key's reminders for as long as this one is.</param>
     Task NoteReminderAsync(Guid id, DurableKey key, string mark);
 
+    /// <summary>Returns the number of a message to a key that is parked, or postponed beyond a time; null if there is none.</summary>
+    Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now);
+
     /// <summary>Counts the messages to a key, including postponed and parked ones, up to a limit.</summary>
     Task<int> CountMailAsync(DurableKey key, int most);
 

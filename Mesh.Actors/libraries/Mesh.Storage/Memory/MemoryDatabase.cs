@@ -94,6 +94,9 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => RunAsync(tables => (tables.NoteReminder(id, key, mark), true));
 
     /// <inheritdoc/>
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => RunAsync(tables => (tables, tables.FindPostponed(key, now)));
+
+    /// <inheritdoc/>
     public Task<int> CountMailAsync(DurableKey key, int most) => RunAsync(tables => (tables, tables.CountMail(key, most)));
 
     /// <inheritdoc/>

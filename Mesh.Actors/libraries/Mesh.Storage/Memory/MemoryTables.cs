@@ -97,6 +97,10 @@ internal sealed partial record MemoryTables
             ? Change(found.Key, message.Seq, mail => new(mail.Message with { Tries = tries }, ToMilliseconds(due), IsParked: true))
             : this;
 
+    /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
+    public long? FindPostponed(DurableKey key, DateTimeOffset now) =>
+        MailOf(key).Find(mail => mail.IsParked && (mail.Due is null || mail.Due > now))?.Message.Seq;
+
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     public int CountMail(DurableKey key, int most) => Math.Min(MailOf(key).Count, most);
 

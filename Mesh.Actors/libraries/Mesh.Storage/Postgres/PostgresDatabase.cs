@@ -109,6 +109,9 @@ internal sealed class PostgresDatabase : IStateDatabase
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => _replies.NoteReminderAsync(id, key, mark);
 
     /// <inheritdoc/>
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => _mailboxes.FindPostponedAsync(key, now);
+
+    /// <inheritdoc/>
     public Task<int> CountMailAsync(DurableKey key, int most) => _mailboxes.CountMailAsync(key, most);
 
     /// <inheritdoc/>

@@ -32,6 +32,9 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
          where seq = $1 and {(safeguards.MessageIds ? "" : "true or ")}(id is not distinct from $4 and service = $5 and key = $6)
         """;
 
+    public const string FindPostponed =
+        "select seq from mesh_message where service = $1 and key = $2 and parked and (due is null or due > $3) limit 1";
+
     public const string Count = """
         select count(*) from (
           select 1 from ((select 1 from mesh_message where service = $1 and key = $2 and not parked)
@@ -114,6 +117,17 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
             Add(parameters, key.Key);
         },
         _ => Task.FromResult(true));
+
+    /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => connections.RunAsync(
+        FindPostponed,
+        parameters =>
+        {
+            Add(parameters, key.Service);
+            Add(parameters, key.Key);
+            Add(parameters, now);
+        },
+        async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : (long?)null);
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     public Task<int> CountMailAsync(DurableKey key, int most) => connections.RunAsync(

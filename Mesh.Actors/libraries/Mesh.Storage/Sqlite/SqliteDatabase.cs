@@ -72,6 +72,10 @@ internal sealed class SqliteDatabase : IStateDatabase
         _writer!.WriteAsync(isDurable: false, session => SqliteReplies.NoteReminder(session, id, key, mark));
 
     /// <inheritdoc/>
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) =>
+        _reader!.RunAsync(session => SqliteMailboxes.FindPostponed(session, key, now));
+
+    /// <inheritdoc/>
     public Task<int> CountMailAsync(DurableKey key, int most) => _reader!.RunAsync(session => SqliteMailboxes.Count(session, key, most));
 
     /// <inheritdoc/>

@@ -48,6 +48,12 @@ internal static class SqliteMailboxes
             Id = SqliteStatements.Bytes(row, column + 4) is { } id ? new Guid(id, bigEndian: true) : null,
         };
 
+    /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
+    public static long? FindPostponed(SqliteSession session, DurableKey key, DateTimeOffset now) => session.First<long?>(
+        "select seq from mesh_message where service = $0 and key = $1 and parked and (due is null or due > $2) limit 1",
+        row => row.GetInt64(0),
+        key.Service, key.Key, now.ToUnixTimeMilliseconds());
+
     /// <summary>Counts the messages to a key, as far as wanted.</summary>
     public static int Count(SqliteSession session, DurableKey key, int most) => (int)session.First(
         """

@@ -1,0 +1,70 @@
+namespace Mesh.Services;
+
+/// <summary>
+/// Limits how many keys of a service run background work (messages, events and reminders) at the same time. The other keys wait here, in
+/// order of arrival, and use no place in the service's request queue. Thread-safe.
+/// </summary>
+/// <param name="limit">The number of slots.</param>
+/// <param name="schedule">Runs the work of a key that has been given a slot, on another thread.</param>
+internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> schedule)
+{
+    /// <summary>The maximum number of waiting keys. The work of further keys stays in the store, where a later sweep finds it.</summary>
+    public const int MaxWaiting = 10_000;
+
+    private readonly Lock _lock = new();
+    private readonly Queue<IThreadPoolWorkItem> _waiting = new();
+    private int _running;
+
+    /// <summary>The number of slots.</summary>
+    public int Limit => limit;
+
+    /// <summary>The number of slots in use, and of keys that wait for a slot.</summary>
+    public (int Running, int Waiting) Count
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return (_running, _waiting.Count);
+            }
+        }
+    }
+
+    /// <summary>Takes a slot, or queues the work until a slot is free. <see cref="Release"/> must follow unless the queue is full.</summary>
+    /// <param name="work">Scheduled later if the result is <see cref="Entry.Waits"/>; otherwise not used.</param>
+    public Entry Acquire(IThreadPoolWorkItem work)
+    {
+        lock (_lock)
+        {
+            if (_running < limit)
+            {
+                _running++;
+                return Entry.Begins;
+            }
+
+            if (_waiting.Count == MaxWaiting)
+            {
+                return Entry.Full;
+            }
+
+            _waiting.Enqueue(work);
+            return Entry.Waits;
+        }
+    }
+
+    /// <summary>Passes a slot to the key that has waited longest.</summary>
+    public void Release()
+    {
+        IThreadPoolWorkItem? next;
+        lock (_lock)
+        {
+            if (!_waiting.TryDequeue(out next))
+            {
+                _running--;
+                return;
+            }
+        }
+
+        schedule(next);
+    }
+}

@@ -1,0 +1,28 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Log events about messages, events and reminders that wait or fail: 2380 to 2399 of <c>docs/logs.md</c>.</summary>
+internal static partial class BackgroundLog
+{
+    [LoggerMessage(
+        2380,
+        LogLevel.Information,
+        "Background limit reached: {Limit} keys of '{Service}' are running messages or reminders, so other keys wait. "
+        + "If the delay matters, raise the service's background-limit or add nodes")]
+    public static partial void BackgroundLimitReached(this ILogger log, string service, int limit);
+
+    [LoggerMessage(
+        2381,
+        LogLevel.Error,
+        "Reminder keeps failing: '{Reminder}' of key '{Key}' of '{Service}' has failed at least {Failures} times in a row, and is retried "
+        + "forever. Event 2308 has the cause: fix the method, or cancel the reminder")]
+    public static partial void ReminderKeepsFailing(this ILogger log, string service, string key, string reminder, int failures);
+
+    [LoggerMessage(
+        2382,
+        LogLevel.Warning,
+        "Mailbox blocked: messages to key '{Key}' of '{Service}' wait behind failed message {Number}, because message-order is strict. "
+        + "Fix the cause of the failure. If the message is parked, use \"pbm state retry\" or \"pbm state drop\"")]
+    public static partial void MailboxBlocked(this ILogger log, string service, string key, long number);
+}

@@ -177,9 +177,12 @@ internal sealed class ContractSchemas(OpenApiDocument document, JsonSerializerOp
             .Where(kind => kind.TypeDiscriminator is not null)
             .Select(kind => (Kind: $"{kind.TypeDiscriminator}", Schema: Kind(json.Type, kind, derived.TypeDiscriminatorPropertyName, isInput)))
             .ToArray();
-        if (!json.Type.IsAbstract && !derived.DerivedTypes.Any(kind => kind.DerivedType == json.Type))
+        if (!json.Type.IsAbstract && !derived.DerivedTypes.Any(kind => kind.DerivedType == json.Type && kind.TypeDiscriminator is not null))
         {
-            return new OpenApiSchema { OneOf = [Object(MembersOf(json, isInput)), .. kinds.Select(kind => kind.Schema)] };
+            // A value must match exactly one branch, and a derived value has all members of its base.
+            var baseBranch = Object(MembersOf(json, isInput));
+            baseBranch.Not = new OpenApiSchema { Required = new HashSet<string> { derived.TypeDiscriminatorPropertyName } };
+            return new OpenApiSchema { OneOf = [baseBranch, .. kinds.Select(kind => kind.Schema)] };
         }
 
         return new OpenApiSchema

@@ -52,9 +52,25 @@ public sealed class ContractDocumentTests
     [Theory]
     [InlineData("Tree", """{"type":"object","additionalProperties":{"$ref":"#/components/schemas/Tree"}}""")] // without a name it would have no end
     [InlineData("Circle", """{"required":["$type","radius"],"type":"object","properties":{"$type":{"enum":[1],"type":"integer"},"radius":{"type":"integer","format":"int32"}}}""")]
-    [InlineData("Shape", """{"oneOf":[{"type":"object"},{"$ref":"#/components/schemas/Circle"}]}""")] // a shape that is no circle has no $type
+    [InlineData("Shape", """{"oneOf":[{"type":"object","not":{"required":["$type"]}},{"$ref":"#/components/schemas/Circle"}]}""")] // a shape that is no circle has no $type
     public async Task OddTypesAreDescribedAsTheyAreWritten(string name, string schema) =>
         Equal(schema, (await Shapes)["components"]!["schemas"]![name]);
+
+    [Fact]
+    public async Task OneOf_ConcreteBaseType_EachValueMatchesExactlyOneBranch()
+    {
+        var schemas = (await Shapes)["components"]!["schemas"]!;
+
+        int[] matches =
+        [
+            CountMatchingBranches(schemas, new Shape()),
+            CountMatchingBranches<Shape>(schemas, new Circle()),
+            CountMatchingBranches(schemas, new Pen()),
+            CountMatchingBranches<Pen>(schemas, new Marker()),
+        ];
+
+        Assert.Equal([1, 1, 1, 1], matches);
+    }
 
     [Fact]
     public async Task ATypeThatOnlyArgumentsHaveIsDescribedOnceAndAsTheyMaySendIt()
@@ -76,6 +92,24 @@ public sealed class ContractDocumentTests
 
     private static async Task<JsonNode> SchemaAsync(string name) => (await Document)["components"]!["schemas"]![name]!;
 
+    private static int CountMatchingBranches<T>(JsonNode schemas, T value)
+    {
+        var json = JsonSerializer.SerializeToNode(value, ContractJson.Options)!.AsObject();
+        return schemas[typeof(T).Name]!["oneOf"]!.AsArray().Count(branch => Matches(branch!));
+
+        // Evaluates the keywords that distinguish the branches.
+        bool Matches(JsonNode schema)
+        {
+            if (schema["$ref"] is { } reference)
+            {
+                return Matches(schemas[((string)reference!).Split('/')[^1]]!);
+            }
+
+            var hasRequired = schema["required"]?.AsArray().All(name => json.ContainsKey((string)name!)) ?? true;
+            return hasRequired && (schema["not"] is not { } excluded || !Matches(excluded));
+        }
+    }
+
     private static void Equal(string wanted, JsonNode? found) =>
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(wanted), found), found?.ToJsonString(ContractJson.Options));
 
@@ -91,6 +125,8 @@ public sealed class ContractDocumentTests
     private interface IShapes
     {
         ValueTask<Shape> Draw();
+
+        ValueTask<Pen> Choose();
 
         ValueTask<List<Tree>> Grow();
 
@@ -122,6 +158,15 @@ public sealed class ContractDocumentTests
     {
         public int Radius { get; set; }
     }
+
+    [JsonDerivedType(typeof(Pen))] // listed, but without a discriminator
+    [JsonDerivedType(typeof(Marker), "marker")]
+    private class Pen
+    {
+        public int Width { get; set; }
+    }
+
+    private sealed class Marker : Pen;
 
     private sealed class Tree : Dictionary<string, Tree>;
 }

@@ -56,6 +56,28 @@ public sealed partial class SampleMetricsTests
     }
 
     [Fact]
+    public void Units_ExportedOverOtlp_DoNotChangeTheNames()
+    {
+        // Prometheus appends "_ratio" to an OTLP gauge whose unit is "1". MetricsTableTests compares the table with the instruments.
+        var renamed = Read("../../docs/metrics.md").Split('\n')
+            .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
+            .Where(cells => cells is ["", var name, "gauge", "`1`", ..] && !name.EndsWith("_ratio`", StringComparison.Ordinal))
+            .Select(cells => cells[1]);
+
+        Assert.Empty(renamed);
+    }
+
+    [Fact]
+    public void Expressions_ThatUseTheScrapeSeriesUp_AlsoCoverNodesThatPush()
+    {
+        string[] expressions = [.. RulesOf(Recording), .. RulesOf(Alerts), .. Panels()];
+
+        Assert.All(
+            expressions.Where(expression => Names(expression).Contains("up") && !expression.Contains("last_over_time(up", StringComparison.Ordinal)),
+            expression => Assert.Contains("mesh_instance:otlp:up", expression, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void EachAlertSaysWhatItIsAndWhatToDo()
     {
         var alerts = Alerts.Split("- alert: ")[1..];

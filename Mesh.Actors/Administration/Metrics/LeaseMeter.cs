@@ -11,7 +11,7 @@ internal static class LeaseMeter
     public static void Create(Meter meter, NodeLeases leases, TimeProvider clock)
     {
         meter.CreateObservableGauge(
-            "mesh.lease.held", () => leases.Own.Holds(clock.Monotonic()) ? 1 : 0, "1", "Whether this node may start strict work: 1 or 0.");
+            "mesh.lease.held", () => leases.Own.Holds(clock.Monotonic()) ? 1 : 0, "{state}", "Whether this node may start strict work: 1 or 0.");
         meter.CreateObservableGauge(
             "mesh.lease.time_left", () => TimeLeft(leases, clock.Monotonic()), "s", "Time until the lease ends unless it is granted anew.");
         meter.CreateObservableUpDownCounter(

@@ -15,11 +15,11 @@ internal static class NodeMeter
 
     public static void Create(Meter meter, IMeshState mesh, StarvationProbe probe, ImmutableArray<IRefusingPort> ports, DroppedMessages dropped)
     {
-        meter.CreateObservableGauge("mesh.node.ready", () => mesh.Readiness.IsReady ? 1 : 0, "1", "Whether this node takes requests: 1 or 0.");
+        meter.CreateObservableGauge("mesh.node.ready", () => mesh.Readiness.IsReady ? 1 : 0, "{state}", "Whether this node takes requests: 1 or 0.");
         meter.CreateObservableGauge(
-            "mesh.node.draining", () => mesh.IsDraining ? 1 : 0, "1", "Whether this node takes no new work, because it is leaving: 1 or 0.");
+            "mesh.node.draining", () => mesh.IsDraining ? 1 : 0, "{state}", "Whether this node takes no new work, because it is leaving: 1 or 0.");
         meter.CreateObservableGauge(
-            "mesh.node.doubt", () => mesh.Doubt, "1", "How many times this node has raised its thresholds, being starved itself.");
+            "mesh.node.doubt", () => mesh.Doubt, "{level}", "How many times this node has raised its thresholds, being starved itself.");
         meter.CreateObservableCounter(
             "mesh.connection.refusals",
             () => ports.Select(port => Labels.Of(port.Refused, Labels.Plane, port.Plane)),

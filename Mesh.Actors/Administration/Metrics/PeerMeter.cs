@@ -13,7 +13,7 @@ internal static class PeerMeter
     public static void Create(Meter meter, IMeshState mesh)
     {
         meter.CreateObservableGauge(
-            "mesh.link.up", () => Each(mesh, peer => peer.Connected ? 1 : 0), "1", "Whether there is a connection to the peer: 1 or 0.");
+            "mesh.link.up", () => Each(mesh, peer => peer.Connected ? 1 : 0), "{state}", "Whether there is a connection to the peer: 1 or 0.");
         meter.CreateObservableGauge(
             "mesh.link.round_trip",
             () => mesh.Peers.Where(peer => peer.RoundTrip is not null)
@@ -22,12 +22,12 @@ internal static class PeerMeter
             "The smoothed round trip of pings.");
         meter.CreateObservableUpDownCounter(
             "mesh.peer.active", () => Each(mesh, peer => peer.InFlight), "{request}", "Requests that were sent to the peer and are not answered.");
-        meter.CreateObservableGauge("mesh.peer.phi", () => Each(mesh, peer => peer.Suspicion.Phi), "1", "How suspicious the peer's silence is.");
+        meter.CreateObservableGauge("mesh.peer.phi", () => Each(mesh, peer => peer.Suspicion.Phi), "{phi}", "How suspicious the peer's silence is.");
         meter.CreateObservableGauge(
             "mesh.peer.state",
             () => mesh.Peers.SelectMany(peer => States.Select(state => Labels.Of(
                 peer.Suspicion.State == state ? 1 : 0, Labels.Peer, peer.Node, Labels.State, EnumNames.Of(state)))),
-            "1",
+            "{state}",
             "This node's verdict on the peer: 1 for the one that holds.");
         meter.CreateObservableGauge(
             "mesh.peer.ejected", () => Ejected(mesh), "{service}", "Services whose routes leave the node out, because it keeps failing them.");

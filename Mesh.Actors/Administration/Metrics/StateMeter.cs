@@ -33,7 +33,7 @@ internal static class StateMeter
             () => backlog.Current.Select(one => Labels.Of(one.Late, Labels.Service, one.Service)),
             "{key}",
             "Keys with a reminder that should have come 10 s ago or earlier.");
-        meter.CreateObservableGauge("mesh.state.store.up", () => UpOf(store), "1", "Whether the store takes what this node writes: 1 or 0.");
+        meter.CreateObservableGauge("mesh.state.store.up", () => UpOf(store), "{state}", "Whether the store takes what this node writes: 1 or 0.");
     }
 
     private static IEnumerable<Measurement<int>> UpOf(NodeStore store) =>

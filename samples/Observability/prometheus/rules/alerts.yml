@@ -3,7 +3,7 @@ groups:
   - name: mesh-alerts
     rules:
       - alert: MeshNodeDown
-        expr: up{job="mesh"} == 0
+        expr: up{job="mesh"} == 0 or mesh_instance:otlp:up == 0
         for: 15s
         labels: { severity: critical }
         annotations:

@@ -25,6 +25,30 @@ tests:
                 majority of the voters is up.
       - { eval_time: 175s, alertname: MeshNodeDown }
 
+  - name: of three nodes that push over OTLP, one is killed and one is stopped
+    interval: 30s
+    input_series:
+      - { series: 'mesh_node_draining{job="shop",instance="node1"}', values: '0x10' }
+      - { series: 'mesh_node_draining{job="shop",instance="node2"}', values: '0 0 1' }
+      - { series: 'mesh_node_draining{job="shop",instance="node3"}', values: '0 0 0' }
+      - { series: 'mesh_peer_state{job="shop",instance="node1",mesh_peer="node3",mesh_state="suspect"}', values: '0 0 0 1x7' }
+    promql_expr_test:
+      - expr: mesh_peer:suspected:ratio
+        eval_time: 160s
+        exp_samples: [{ labels: 'mesh_peer:suspected:ratio{job="shop",mesh_peer="node3"}', value: 1 }]
+    alert_rule_test:
+      - { eval_time: 130s, alertname: MeshNodeDown }
+      - eval_time: 160s
+        alertname: MeshNodeDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: shop, instance: node3 }
+            exp_annotations:
+              summary: "node3 does not answer Prometheus"
+              description: >-
+                The process is gone, frozen or cut off, or its gateway refuses Prometheus' token. Look whether it runs and what it logged last:
+                event 1000 (NodeEnds) says why it ended, with 70 it must start anew, with 78 its configuration is wrong. The others go on while a
+                majority of the voters is up.
+
   - name: one node alone suspects another, then most do
     interval: 5s
     input_series:

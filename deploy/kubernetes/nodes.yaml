@@ -5,7 +5,7 @@ metadata:
   labels: { app.kubernetes.io/name: mesh }
 spec:
   serviceName: mesh
-  replicas: 3
+  replicas: 3 # never fewer than the voters in MESH_SEEDS: see "Protect the quorum" in README.md
   podManagementPolicy: Parallel # no node is ready before a majority of the voters runs
   updateStrategy: { type: RollingUpdate } # one node at a time, each when the one before is ready
   selector:

@@ -8,6 +8,7 @@ internal static class References
     internal static IEnumerable<string> FaultsOf(ManifestSet sent) =>
     [
         .. SetFaultsOf(sent), .. ServiceFaultsOf(sent), .. PolicyFaultsOf(sent), .. VolumeFaultsOf(sent), .. CertificateFaultsOf(sent),
+        .. ValidateDisruptionBudget(sent),
     ];
 
     private static IEnumerable<string> SetFaultsOf(ManifestSet sent)
@@ -60,6 +61,24 @@ internal static class References
             if (!HasPort(sent, port.Port.Value))
             {
                 yield return $"The NetworkPolicy opens the port {port.Port.Value}, which no pod has.";
+            }
+        }
+    }
+
+    /// <summary>The budget must keep a majority of the voters available, whatever the number of replicas.</summary>
+    private static IEnumerable<string> ValidateDisruptionBudget(ManifestSet sent)
+    {
+        var seeds = sent.Nodes.Spec.Template.Spec.Containers[0].Env.Single(variable => variable.Name == "MESH_SEEDS").Value;
+        var voters = seeds.Split(',').Select(seed => seed.Split('.')[0]).ToHashSet();
+        var quorum = (voters.Count / 2) + 1;
+        foreach (var budget in sent.All<V1PodDisruptionBudget>())
+        {
+            var selectsVoters = budget.Spec.Selector.MatchExpressions is [{ Key: "statefulset.kubernetes.io/pod-name", OperatorProperty: "In" } pods]
+                && voters.SetEquals(pods.Values);
+            if (!selectsVoters || budget.Spec.MinAvailable?.Value != $"{quorum}")
+            {
+                yield return $"The PodDisruptionBudget {budget.Metadata.Name} does not protect the quorum. "
+                    + $"It must select the pods {string.Join(", ", voters)}, with minAvailable: {quorum}.";
             }
         }
     }

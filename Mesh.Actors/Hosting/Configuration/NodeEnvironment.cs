@@ -9,6 +9,14 @@ namespace Mesh.Hosting;
 /// <param name="IsLocal">Whether an address is one of this machine's.</param>
 internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> IsLocal)
 {
+    private static readonly TimeSpan ResolveTimeout = TimeSpan.FromSeconds(2);
+
+    /// <summary>Whether the machine has an IPv6 address other than a loopback or link-local address.</summary>
+    internal bool HasRoutableIPv6 { get; init; }
+
+    /// <summary>Resolves a host name; returns no addresses if the lookup fails.</summary>
+    internal Func<string, IPAddress[]> Resolve { get; init; } = static _ => [];
+
     /// <summary>Whether other machines can only be reached by IPv6.</summary>
     internal bool HasOnlyIPv6 { get; init; }
 
@@ -23,11 +31,31 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
     {
         HasOnlyIPv6 = Socket.OSSupportsIPv6
             && !Addresses().Any(own => own.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(own)),
+        HasRoutableIPv6 = Socket.OSSupportsIPv6 && Addresses().Any(IsRoutableIPv6),
+        Resolve = ResolveWithDns,
     };
+
+    /// <summary>Whether an address is an IPv6 address that other machines can connect to by name.</summary>
+    internal static bool IsRoutableIPv6(IPAddress address) =>
+        address is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv6LinkLocal: false, IsIPv4MappedToIPv6: false }
+        && !IPAddress.IsLoopback(address);
 
     /// <summary>Whether this is a container, whose files end with it. .NET's images set the variable.</summary>
     internal static bool IsContainer(Func<string, string?> environment) =>
         environment("DOTNET_RUNNING_IN_CONTAINER") is { } value && (value == "1" || (bool.TryParse(value, out var isOne) && isOne));
+
+    private static IPAddress[] ResolveWithDns(string hostname)
+    {
+        try
+        {
+            // The timeout is applied from outside, because a lookup cannot be cancelled on every platform.
+            return Dns.GetHostAddressesAsync(hostname).WaitAsync(ResolveTimeout).GetAwaiter().GetResult();
+        }
+        catch (Exception exception) when (exception is SocketException or TimeoutException or ArgumentException)
+        {
+            return [];
+        }
+    }
 
     private static bool IsOfThisMachine(IPAddress address) =>
         IPAddress.IsLoopback(address)

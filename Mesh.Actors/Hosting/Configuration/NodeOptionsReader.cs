@@ -38,7 +38,7 @@ internal static partial class NodeOptionsReader
     /// </summary>
     internal static string? Directory(SettingsReader settings, NodeOptions node, Func<string, string?> environment, NodeEnvironment machine) =>
         settings.Text("mesh.node.directory") is { Length: > 0 } given ? given
-        : machine.Program.IsTest || NodeEnvironment.IsContainer(environment) || StateDirectory.Find(environment) is not { } home ? null
+        : machine.Program.IsTest || machine.Program.IsBuildTool || NodeEnvironment.IsContainer(environment) || StateDirectory.Find(environment) is not { } home ? null
         : Path.Combine(
             home,
             machine.Program.PlaceName(machine.Exists),
@@ -117,9 +117,27 @@ internal static partial class NodeOptionsReader
             return IPAddress.Loopback.ToString();
         }
 
-        return IPAddress.TryParse(hostname, out var address) && machine.IsLocal(address)
-            ? hostname
-            : (machine.HasOnlyIPv6 ? IPAddress.IPv6Any : IPAddress.Any).ToString(); // the first one takes IPv4 as well
+        var isAddress = IPAddress.TryParse(hostname, out var address);
+        if (isAddress && machine.IsLocal(address!))
+        {
+            return hostname;
+        }
+
+        var needsIPv6 = machine.HasOnlyIPv6 || (!isAddress && MayResolveToIPv6(hostname, machine));
+        return (needsIPv6 ? IPAddress.IPv6Any : IPAddress.Any).ToString(); // "::" accepts IPv4 connections as well
+    }
+
+    /// <summary>Whether peers may connect over IPv6 when they look up the node's name.</summary>
+    private static bool MayResolveToIPv6(string hostname, NodeEnvironment machine)
+    {
+        if (!machine.HasRoutableIPv6)
+        {
+            return false;
+        }
+
+        // A pod's name may not be in DNS yet, and many machines map their own name to a loopback address. Neither tells what peers get.
+        var addresses = machine.Resolve(hostname).Where(address => !Loopback.Has(address)).ToArray();
+        return addresses.Length == 0 || addresses.Any(NodeEnvironment.IsRoutableIPv6);
     }
 
     /// <summary>

@@ -15,6 +15,15 @@ internal sealed record RunningProgram(string Name, string Folder, bool IsTest)
     private static readonly string[] TestRunners =
         ["Microsoft.TestPlatform.", "Microsoft.VisualStudio.TestPlatform.", "Microsoft.Testing.Platform", "xunit.", "nunit."];
 
+    /// <summary>
+    /// The entry assemblies of tools that start an application's host to read its OpenAPI document: those of
+    /// Microsoft.Extensions.ApiDescription.Server, Swashbuckle and NSwag. <c>dotnet ef</c> builds the host, but does not start it.
+    /// </summary>
+    private static readonly string[] BuildTools = ["GetDocument.Insider", "dotnet-swagger", "NSwag.AspNetCore.Launcher", "dotnet-nswag"];
+
+    /// <summary>Whether a build tool runs the application only to inspect it.</summary>
+    public bool IsBuildTool => BuildTools.Contains(Name, StringComparer.OrdinalIgnoreCase);
+
     /// <summary>The program of this process.</summary>
     public static RunningProgram Current => new(
         Assembly.GetEntryAssembly()?.GetName().Name ?? "program",

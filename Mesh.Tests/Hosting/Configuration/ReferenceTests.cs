@@ -1,3 +1,4 @@
+using System.Net;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Routing;
@@ -166,6 +167,27 @@ public sealed class ReferenceTests
     public void WhereThereIsOnlyIPv6ItListensThere(string hostname, string listensOn)
     {
         var node = TestDeployment.Read($"mesh.node.hostname = \"{hostname}\"", TestDeployment.Box with { HasOnlyIPv6 = true }, []).Options!.Node;
+
+        Assert.Equal(listensOn, node.BindHostname);
+    }
+
+    [Theory]
+    [InlineData(true, "fd00::1", "::")]
+    [InlineData(true, "10.0.0.1 fd00::1", "::")]
+    [InlineData(true, "", "::")] // not in DNS yet
+    [InlineData(true, "127.0.1.1", "::")] // from the machine's own hosts file
+    [InlineData(true, "10.0.0.1", "0.0.0.0")]
+    [InlineData(true, "10.0.0.1 fe80::1", "0.0.0.0")]
+    [InlineData(false, "", "0.0.0.0")]
+    public void BindHostname_MachineHasIPv4_FollowsTheAddressesOfTheName(bool hasIPv6, string addresses, string listensOn)
+    {
+        var machine = TestDeployment.Box with
+        {
+            HasRoutableIPv6 = hasIPv6,
+            Resolve = _ => [.. addresses.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(IPAddress.Parse)],
+        };
+
+        var node = TestDeployment.Read("mesh.node.hostname = node1", machine, []).Options!.Node;
 
         Assert.Equal(listensOn, node.BindHostname);
     }

@@ -26,6 +26,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
     private readonly ProbeScheduler _probes;
     private readonly ProbeAssignments _assignments;
     private readonly RegistrationExpiry _timeToLives = new();
+    private readonly PauseDetector _pauses = new(TimeSpan.FromSeconds(1));
     private readonly PublishDelay _publishDelay = new();
     private readonly Dictionary<string, IImmutableDictionary<string, UpstreamEntry>> _buckets = [];
     private readonly InstanceSuspicionLogger _suspicionReporter;
@@ -230,6 +231,7 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
         _upkeep.Publish(new SuspectsEntry(_probes.Evaluate(now, _suspectVotes, _localHealth())));
         _registry.Table = _builder.Refresh(_registry.Table);
         _suspicionReporter.Report(_registry.Table);
+        _timeToLives.ExcludePause(_pauses.Observe(now), now);
         if (_timeToLives.Expire(now) is not { IsEmpty: false } over)
         {
             return;

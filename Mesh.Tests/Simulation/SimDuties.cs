@@ -21,6 +21,7 @@ internal sealed class SimDuties
     private readonly Action<string> _end;
     private readonly SeededRandom _random;
     private readonly StatePublisher _publisher;
+    private readonly LeaseLossTimer _lossTimer = new();
     private Dictionary<NodeIdentity, int> _voters = [];
     private TimeSpan _publishedAt;
     private bool _isPublishing;
@@ -90,7 +91,8 @@ internal sealed class SimDuties
     {
         _process.Schedule(Look, OnLook);
         Keys.CheckExpiredLeases();
-        if (_plane.Leases.Own.Check(Now) is { } lost && lost >= _plane.Options.Lease.ExitAfter)
+        var lost = _lossTimer.Advance(Now, _plane.Leases.Own.Check(Now));
+        if (lost >= _plane.Options.Lease.ExitAfter)
         {
             _end($"no lease for {lost.TotalSeconds:0.0} s");
         }

@@ -31,6 +31,19 @@ public sealed class RegistrationExpiryTests
         Assert.False(_lives.IsExpired("orders/a"));
     }
 
+    [Theory]
+    [InlineData(45, 55)]
+    [InlineData(500, 60)] // never more than the full time-to-live
+    public void Expire_NodeWasPaused_ExcludesThePause(double pause, double expiresAt)
+    {
+        _lives.Update([Entry(heartbeat: 1)], At(0));
+
+        _lives.ExcludePause(TimeSpan.FromSeconds(pause), At(50));
+
+        Assert.Empty(_lives.Expire(At(expiresAt - 0.1)));
+        Assert.Equal("orders/a", Assert.Single(_lives.Expire(At(expiresAt))));
+    }
+
     [Fact]
     public void WithoutATimeToLiveItStays()
     {

@@ -27,6 +27,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
     private readonly bool _isSecure;
     private readonly Cluster _cluster = Cluster.Get(Context.System);
     private readonly CoordinatedShutdown _shutdown = CoordinatedShutdown.Get(Context.System);
+    private readonly PauseDetector _pauses = new(2 * AskInterval);
     private BootstrapRules _rules;
     private JoiningNode _self;
     private BootstrapState _state;
@@ -78,6 +79,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         }
 
         _rounds++;
+        _state = _state.ExcludePause(_pauses.Observe(Now));
         FollowVoters();
         if (IsMember)
         {
@@ -161,7 +163,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
             return;
         }
 
-        _state = _state.WithLastDialledAt(_host.LastDialledAt).WithVote(Now);
+        _state = _state.ExcludePause(_pauses.Observe(Now)).WithLastDialledAt(_host.LastDialledAt).WithVote(Now);
         var decision = _state.Judge(Now);
         switch (decision)
         {

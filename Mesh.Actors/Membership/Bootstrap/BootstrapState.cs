@@ -95,6 +95,10 @@ internal sealed record BootstrapState
     /// <summary>Records that the cluster has stopped replying. Akka keeps trying to join it, so its time limit still runs.</summary>
     public BootstrapState Withdraw() => this with { IsCommitted = false };
 
+    /// <summary>Excludes a pause of this node from the time that it may take to become Up.</summary>
+    public BootstrapState ExcludePause(TimeSpan pause) =>
+        Attempt is { } attempt && pause > TimeSpan.Zero ? this with { Attempt = attempt with { Since = attempt.Since + pause } } : this;
+
     /// <summary>Returns what to do next.</summary>
     public BootstrapDecision Judge(TimeSpan now)
     {

@@ -30,6 +30,9 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     private readonly VoterWatch _voters;
     private readonly Action<NodeIdentity, NodeState> _onStateReceived;
     private readonly TimeSpan _lapsesIn;
+    private readonly LeaseLossTimer _lossTimer = new();
+    private readonly PauseDetector _reportPauses = new(VoterWatch.MissingAfter / 2);
+    private TimeSpan _reportsResumeAt = TimeSpan.MinValue;
     private Dictionary<NodeIdentity, int> _voterIndexes = []; // replaced as a whole, since connections read it
     private MeshView _view = MeshView.Empty;
     private TimeSpan? _upSince;
@@ -94,12 +97,19 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     {
         var (now, exitAfter) = (_node.Clock.Monotonic(), _leases.Options.ExitAfter);
         Timers.StartSingleTimer("check", CheckLease.Instance, _leases.Own.NextCheckIn(now, CheckInterval));
-        if (_leases.Own.Check(now, _upSince) is { } lost && lost >= exitAfter)
+        var lost = _lossTimer.Advance(now, _leases.Own.Check(now, _upSince));
+        if (lost < exitAfter)
+        {
+            return;
+        }
+
+        var silentVoters = SilentVoters();
+        if (!_leases.Own.Holds(now)) // a grant may have arrived since the check
         {
             _end(
                 ExitCode.Removed,
                 $"no lease for {lost.TotalSeconds:0.0} s, and mesh.lease.exit-after is {exitAfter.TotalSeconds:0.0} s. "
-                + $"Silent voters: {SilentVoters()}.");
+                + $"Silent voters: {silentVoters}.");
         }
     }
 
@@ -127,6 +137,16 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         }
 
         var (now, time) = (_node.Clock.Monotonic(), _node.Clock.GetUtcNow());
+        if (_reportPauses.Observe(now) > TimeSpan.Zero)
+        {
+            _reportsResumeAt = now + _leases.Options.Duration; // after a long pause, every voter looks missing until it has answered
+        }
+
+        if (now < _reportsResumeAt)
+        {
+            return;
+        }
+
         var silent = _leases.Own.SilentAt(now).Select(voter => voter with { For = voter.For ?? now - upSince }).ToImmutableArray();
         var missing = _voters.Judge(silent, _view, out var returned);
         var state = _leases.Own.StateAt(now);

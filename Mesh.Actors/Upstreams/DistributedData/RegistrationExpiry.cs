@@ -28,6 +28,23 @@ internal sealed class RegistrationExpiry
     /// <summary>Whether an entry has expired.</summary>
     public bool IsExpired(string key) => _lifetimes.TryGetValue(key, out var lifetime) && lifetime.IsOver;
 
+    /// <summary>
+    /// Excludes a pause of this node, during which it could not receive heartbeats. No entry gets more than its full time-to-live.
+    /// </summary>
+    public void ExcludePause(TimeSpan pause, TimeSpan now)
+    {
+        if (pause <= TimeSpan.Zero)
+        {
+            return;
+        }
+
+        foreach (var (key, lifetime) in _lifetimes.ToArray())
+        {
+            var (postponed, latest) = (lifetime.Until + pause, now + lifetime.Entry.Instance.TimeToLive!.Value);
+            _lifetimes[key] = lifetime with { Until = postponed < latest ? postponed : latest };
+        }
+    }
+
     /// <summary>Marks the entries whose time is over as expired, and returns their keys.</summary>
     public ImmutableArray<string> Expire(TimeSpan now)
     {

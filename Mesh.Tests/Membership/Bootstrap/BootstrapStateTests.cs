@@ -237,6 +237,16 @@ public sealed class BootstrapStateTests
     }
 
     [Fact]
+    public void Overdue_NodeWasPausedWhileJoining_ExcludesThePause()
+    {
+        var second = TimeSpan.FromSeconds(1);
+        var formation = Of("a", 3).Commit(Old, second).ExcludePause(second * 45);
+
+        Assert.Null(formation.Overdue(second * 65.9));
+        Assert.NotNull(formation.Overdue(second * 66));
+    }
+
+    [Fact]
     public void WhatNeverComesAboutIsGivenUpCountedFromTheFirstAttempt()
     {
         var second = TimeSpan.FromSeconds(1);

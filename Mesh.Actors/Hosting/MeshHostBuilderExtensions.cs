@@ -23,6 +23,7 @@ public static class MeshHostBuilderExtensions
     /// <c>appsettings.json</c> and all else that it is made of when this method is called; environment variables (<c>MESH_PORT</c>).
     /// <para>
     /// In a program that a test runs by <c>WebApplicationFactory</c>, the node has free ports and a cluster of its own, whatever is configured.
+    /// The same applies while a build tool runs the program to generate an OpenAPI document; that node also keeps its state in memory.
     /// </para>
     /// </remarks>
     /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault with its source.</exception>
@@ -42,13 +43,15 @@ public static class MeshHostBuilderExtensions
         configure?.Invoke(mesh);
         var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(one => (string)one.Key, one => (string)one.Value!);
         var config = ProgramConfig.Load(mesh, builder.Configuration, builder.Environment.ContentRootPath, variables);
-        if (ProgramUnderTest.IsRunning())
+        var deployment = new Deployment(config.Hocon) { Unread = config.Unread };
+        var program = RunningProgram.Current;
+        if (program.IsBuildTool || ProgramUnderTest.IsRunning())
         {
-            ProgramUnderTest.AddMesh(builder.Services, config, mesh);
+            ProgramUnderTest.AddMesh(builder.Services, deployment, mesh, program);
         }
         else
         {
-            builder.Services.AddMesh(new Deployment(config.Hocon) { Unread = config.Unread }, mesh, Safeguards.All).AddProcess();
+            builder.Services.AddMesh(deployment, mesh, Safeguards.All).AddProcess();
         }
 
         return builder;

@@ -45,7 +45,21 @@ public static class MeshHosting
     public static IServiceCollection AddMesh(
         this IServiceCollection services,
         Config hocon,
-        Action<MeshBuilder>? configure = null) => services.AddMesh(hocon, configure, Safeguards.All).AddProcess();
+        Action<MeshBuilder>? configure = null) => services.AddMeshFor(RunningProgram.Current, hocon, configure);
+
+    /// <summary>Adds the configured node, or an isolated node if a build tool runs the application.</summary>
+    internal static IServiceCollection AddMeshFor(
+        this IServiceCollection services, RunningProgram program, Config hocon, Action<MeshBuilder>? configure)
+    {
+        if (!program.IsBuildTool)
+        {
+            return services.AddMesh(hocon, configure, Safeguards.All).AddProcess();
+        }
+
+        var builder = new MeshBuilder { IsConfigured = true };
+        configure?.Invoke(builder);
+        return ProgramUnderTest.AddMesh(services, new Deployment(hocon.WithFallback(builder.Settings)), builder, program);
+    }
 
     /// <summary>Adds what a process of its own needs besides the node: Mesh.Node has its own ways.</summary>
     internal static IServiceCollection AddProcess(this IServiceCollection services)
@@ -245,6 +259,10 @@ public static class MeshHosting
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
         LogUnread(provider.GetRequiredService<Deployment>(), provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
+        if (runtime.Plane.Identity is not null)
+        {
+            TlsPlatform.Current.Report(runtime.Node);
+        }
 
         if (SerializationSelfTest.Run(system, runtime.Options.Serializers) is { IsEmpty: false } faults)
         {

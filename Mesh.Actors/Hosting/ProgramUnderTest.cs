@@ -13,7 +13,7 @@ namespace Mesh.Hosting;
 
 /// <summary>
 /// A program that a test runs by <c>WebApplicationFactory</c>. Several of them run in one process with one configuration, so the node of each has
-/// free ports and a cluster of its own.
+/// free ports and a cluster of its own. A program that a build tool runs gets such a node too, and never its configured store.
 /// </summary>
 internal static class ProgramUnderTest
 {
@@ -26,6 +26,15 @@ internal static class ProgramUnderTest
           drain.announce = 0ms
         }
         petabridge.cmd { host = "127.0.0.1", port = 0 }
+        """;
+
+    /// <summary>Keeps the node of a build tool away from everything that the deployed application stores or audits.</summary>
+    private const string WithoutStorage = """
+        mesh {
+          state { store = memory, directory = "", local-directory = "", postgres = "" }
+          http.store = ""
+          audit.file = ""
+        }
         """;
 
     /// <summary>Settings that name a store.</summary>
@@ -43,17 +52,24 @@ internal static class ProgramUnderTest
 
     /// <summary>Adds the node.</summary>
     /// <param name="services">The program's services.</param>
-    /// <param name="config">The program's configuration.</param>
+    /// <param name="deployment">The program's configuration.</param>
     /// <param name="mesh">What its code has set.</param>
+    /// <param name="program">The test or the build tool.</param>
     /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault.</exception>
-    public static void AddMesh(IServiceCollection services, ProgramConfig config, MeshBuilder mesh)
+    public static IServiceCollection AddMesh(IServiceCollection services, Deployment deployment, MeshBuilder mesh, RunningProgram program)
     {
         ThrownText.IsWhole = true;
         var ports = new HeldPorts();
         var port = ports.HoldFree(IPAddress.Loopback).ToString(CultureInfo.InvariantCulture);
-        var hocon = ConfigurationFactory.ParseString(Alone.Replace("PORT", port, StringComparison.Ordinal)).WithFallback(config.Hocon);
+        var hocon = ConfigurationFactory.ParseString(Alone.Replace("PORT", port, StringComparison.Ordinal)).WithFallback(deployment.Hocon);
+        if (program.IsBuildTool)
+        {
+            hocon = ConfigurationFactory.ParseString(WithoutStorage).WithFallback(hocon);
+            mesh.State = StateOptions.Of(new MemoryDatabase());
+        }
+
         mesh.State ??= NamesStore(hocon) ? null : StateOptions.Of(new MemoryDatabase());
-        services.AddMesh(new Deployment(hocon) { Unread = config.Unread }, mesh, Safeguards.All)
+        return services.AddMesh(new Deployment(hocon) { Unread = deployment.Unread }, mesh, Safeguards.All)
             .AddSingleton(_ => ports) // by a factory, so that the container disposes of it
             .AddSingleton(new NodeSubstitutes(TimeProvider.System, TimeProvider.System, Connect: null, Hocon: "")) // the test's clock may stand still
             .AddHostedService<ReadyStart>();

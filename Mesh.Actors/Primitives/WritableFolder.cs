@@ -36,16 +36,26 @@ internal static class WritableFolder
         }
     }
 
-    private static void Try(string directory, Action? check)
+    /// <summary>Returns a directory and those of its parents that do not exist, the outermost on top.</summary>
+    /// <exception cref="DriveNotFoundException">Not even the root exists, which is possible on Windows.</exception>
+    internal static Stack<string> FindMissing(string directory, Func<string, bool> exists)
     {
         var missing = new Stack<string>();
+        var folder = Path.GetFullPath(directory);
+        while (!exists(folder))
+        {
+            missing.Push(folder);
+            folder = Path.GetDirectoryName(folder) ?? throw new DriveNotFoundException($"The drive or network share {folder} does not exist");
+        }
+
+        return missing;
+    }
+
+    private static void Try(string directory, Action? check)
+    {
+        var missing = FindMissing(directory, Directory.Exists);
         try
         {
-            for (var folder = Path.GetFullPath(directory); !Directory.Exists(folder); folder = Path.GetDirectoryName(folder)!)
-            {
-                missing.Push(folder);
-            }
-
             Directory.CreateDirectory(directory);
             check?.Invoke();
             var probe = Path.Combine(directory, Path.GetRandomFileName());

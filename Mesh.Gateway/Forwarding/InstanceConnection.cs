@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Mesh.Primitives;
 
 namespace Mesh.Gateway.Forwarding;
 
@@ -24,6 +25,7 @@ internal sealed class InstanceConnection : NetworkStream
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
+            LoopbackConnections.DisableRetries(socket, context.DnsEndPoint.Host);
             await socket.ConnectAsync(context.DnsEndPoint, cancellation).ConfigureAwait(false);
             return new InstanceConnection(socket);
         }

@@ -41,6 +41,7 @@ internal static class HealthProbe
     private static async Task<string> AskAsync(Uri url, TlsFiles? tls, CancellationToken cancellation)
     {
         using var connection = new TcpClient();
+        LoopbackConnections.DisableRetries(connection.Client, url.Host);
         await connection.ConnectAsync(url.Host, url.Port, cancellation).ConfigureAwait(false);
         Stream stream = connection.GetStream();
         if (url.Scheme == Uri.UriSchemeHttps)

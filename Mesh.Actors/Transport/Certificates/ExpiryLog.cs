@@ -22,4 +22,7 @@ internal static partial class ExpiryLog
 
     [LoggerMessage(2111, LogLevel.Warning, "{Peer} is removed from the cluster: {Why}")]
     public static partial void PeerRemovedForItsCertificate(this ILogger log, string peer, string why);
+
+    [LoggerMessage(2112, LogLevel.Warning, "Other nodes cannot connect to this node over TLS: {Limitation}. {Remedy}")]
+    public static partial void TlsUnsupported(this ILogger log, string limitation, string remedy);
 }

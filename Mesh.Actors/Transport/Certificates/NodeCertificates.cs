@@ -15,6 +15,11 @@ internal static class NodeCertificates
             return (null, []);
         }
 
+        if (TlsPlatform.Current.Validate(node) is { } unsupported)
+        {
+            return (null, [unsupported]);
+        }
+
         var (material, fault) = TlsMaterial.Read(files);
         if (material is null)
         {

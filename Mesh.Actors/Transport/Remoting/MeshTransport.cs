@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Remote.Transport;
 using Mesh.Identity;
+using Mesh.Primitives;
 using Mesh.Transport;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
@@ -129,6 +130,7 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
         try
         {
             Retransmission.UseLinearTimeoutsWithReno(socket); // heartbeats and gossip go over the connection that their sender has dialled
+            LoopbackConnections.DisableRetries(socket, remote.Host!);
             await socket.ConnectAsync(remote.Host!, remote.Port!.Value, cancellation).ConfigureAwait(false);
             connection = _factory.Create(socket);
             return _identity is null

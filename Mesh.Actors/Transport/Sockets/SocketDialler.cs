@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Mesh.Primitives;
 
 namespace Mesh.Transport;
 
@@ -11,7 +12,8 @@ internal static class SocketDialler
     public static async Task<Socket> ConnectAsync(string host, int port, CancellationToken cancellation)
     {
         var fault = new SocketException((int)SocketError.HostNotFound);
-        foreach (var address in await Dns.GetHostAddressesAsync(host, cancellation).ConfigureAwait(false))
+        var addresses = await Dns.GetHostAddressesAsync(host, cancellation).ConfigureAwait(false);
+        foreach (var address in LoopbackConnections.PreferIPv4(addresses))
         {
             try
             {
@@ -32,6 +34,7 @@ internal static class SocketDialler
         var socket = new Socket(peer.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
         {
+            LoopbackConnections.DisableRetries(socket, peer.Address.ToString());
             using var stop = cancellation.UnsafeRegister(static socket => ((Socket)socket!).Dispose(), socket);
             await new Attempt(socket, peer).ConnectAsync().ConfigureAwait(false);
             KeepAlive.Begin(socket); // a firewall may forget this connection, and would let a new one pass

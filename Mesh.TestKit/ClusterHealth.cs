@@ -1,4 +1,5 @@
 using Akka.Cluster;
+using Mesh.Administration;
 using Mesh.Services;
 
 namespace Mesh.TestKit;
@@ -25,9 +26,11 @@ internal static class ClusterHealth
             return $"{node.Name} sees {(seen.Any() ? string.Join(", ", seen) : "no members")}; {string.Join(", ", names)} are wanted.";
         }
 
-        if (node.State.Readiness is { IsReady: false } readiness)
+        var readiness = node.State.Readiness;
+        if (!readiness.IsReadyAndLinked())
         {
-            return $"{node.Name} is not ready: {string.Join(' ', readiness.Faults)}";
+            var problems = readiness.Checks.Select(check => check.Reason ?? check.Warning).OfType<string>();
+            return $"{node.Name} is not ready: {string.Join(' ', problems)}";
         }
 
         var waiting = node.Runtime.Services.All.OfType<KeyedHost>()

@@ -84,6 +84,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <summary>What the nodes have stored.</summary>
     internal MemoryDatabase Database { get; } = new();
 
+    /// <summary>The clock of heartbeats, leases and elections.</summary>
+    internal ClusterTime ClusterTime => _clusterTime;
+
+    /// <summary>The connections between the nodes.</summary>
+    internal MemoryNetwork Network => _network;
+
     private string LastLines => $"{Environment.NewLine}The nodes' last log lines:{Environment.NewLine}{_log.Last}";
 
     private MeshTestNode ClientNode => _client ?? throw new InvalidOperationException("The cluster has not started.");
@@ -98,7 +104,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="configure">Adds the services, to each node.</param>
     /// <param name="options">Optional settings.</param>
     /// <exception cref="MeshConfigurationException">The nodes can't start so; lists every fault.</exception>
-    /// <exception cref="TimeoutException">The cluster did not form in time.</exception>
+    /// <exception cref="TimeoutException">The cluster did not form in time. The message says what it was waiting for.</exception>
     public static async Task<MeshTestCluster> StartAsync(
         int nodes, TimeProvider clock, Action<MeshBuilder> configure, MeshTestOptions? options = null)
     {
@@ -265,7 +271,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         if (!await Task.Run(() => _work.WaitUntilQuiet(_options.Timeout)).ConfigureAwait(false))
         {
-            throw new TimeoutException($"After {_options.Timeout} a service still runs. It may block its thread.{LastLines}");
+            throw CreateTimeout("Settle was waiting for all work to finish, but a service still runs. It may block its thread.");
         }
     }
 
@@ -278,7 +284,11 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public Task Pass(TimeSpan time)
     {
         var end = _clusterTime.Elapsed + time;
-        return PassAsync(() => _clusterTime.Elapsed >= end ? null : $"{end - _clusterTime.Elapsed} are left.", $"{time}", time);
+        return PassAsync(DescribeRemainingTime, $"Pass({time})", time);
+
+        string? DescribeRemainingTime() => _clusterTime.Elapsed >= end
+            ? null
+            : $"The cluster's clock still has to advance by {end - _clusterTime.Elapsed}. A service that blocks its thread slows the clock down.";
     }
 
     /// <inheritdoc/>
@@ -311,15 +321,37 @@ public sealed class MeshTestCluster : IAsyncDisposable
         await SettleAsync("its start").ConfigureAwait(false);
     }
 
-    private Task StartAsync(MeshTestNode node) => Task.Run(node.StartAsync).WaitAsync(_options.Timeout);
+    private async Task StartAsync(MeshTestNode node)
+    {
+        using var timeout = new CancellationTokenSource(_options.Timeout, _options.StartClock);
+        try
+        {
+            await Task.Run(node.StartAsync).WaitAsync(timeout.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException cancelled) when (cancelled.CancellationToken == timeout.Token)
+        {
+            throw CreateTimeout($"The node {node.Name} did not start. It was waiting for {node.StartProgress.Describe()}.");
+        }
+    }
+
+    private TimeoutException CreateTimeout(string problem) =>
+        new($"{problem} The time limit is {_options.Timeout} (MeshTestOptions.Timeout).{LastLines}");
 
     private async Task StopAllAsync(params MeshTestNode[] nodes)
     {
         // First without the cluster's time, which would be over before a service has saved what it has.
         await Task.WhenAny(Task.WhenAll(nodes.Select(node => node.DrainAsync())), Task.Delay(DrainTimeout)).ConfigureAwait(false);
-        var stopped = Task.WhenAll(nodes.Select(node => Task.Run(node.StopAsync)));
-        await PassAsync(() => stopped.IsCompleted ? null : "Nodes did not stop.", "the end of nodes", LongestChange).ConfigureAwait(false);
-        await stopped.ConfigureAwait(false);
+        var stops = nodes.Select(node => (node.Name, Task: Task.Run(node.StopAsync))).ToArray();
+        await PassAsync(DescribeRunningNodes, "the request to stop", LongestChange).ConfigureAwait(false);
+        await Task.WhenAll(stops.Select(stop => stop.Task)).ConfigureAwait(false);
+
+        string? DescribeRunningNodes()
+        {
+            var running = stops.Where(stop => !stop.Task.IsCompleted).Select(stop => stop.Name).ToArray();
+            return running.Length == 0
+                ? null
+                : $"These nodes did not stop: {string.Join(", ", running)}. Check for a service that blocks in StopAsync or Dispose.";
+        }
     }
 
     private Task SettleAsync(string change) => PassAsync(() => ClusterHealth.MissingOf(Running), change, LongestChange);
@@ -328,8 +360,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         if (await _run.RunUntilAsync(missing, most, _options.Timeout).ConfigureAwait(false) is { } left)
         {
-            throw new TimeoutException(
-                $"The cluster has not settled after {change}. {left}{LastLines}");
+            throw CreateTimeout($"The cluster has not settled after {change}. {left}");
         }
     }
 

@@ -1,5 +1,6 @@
 using Mesh.Hosting;
 using Mesh.TestKit.Actors;
+using Mesh.TestKit.Nodes;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -14,7 +15,8 @@ public sealed class MeshTestNode
     private volatile NodeStore? _store; // kept, since the host may be disposed of while somebody asks
     private int _hasEnded;
 
-    internal MeshTestNode(string name, int port, IHost host, NodeParts parts) => (Name, Port, _host, _parts) = (name, port, host, parts);
+    internal MeshTestNode(string name, int port, IHost host, NodeParts parts, StartProgress progress) =>
+        (Name, Port, _host, _parts, StartProgress) = (name, port, host, parts, progress);
 
     /// <summary>The node's name: <c>node1</c>, <c>node2</c>, …</summary>
     public string Name { get; }
@@ -32,6 +34,8 @@ public sealed class MeshTestNode
     public bool IsRunning => _hasEnded == 0 && Runtime.Lifecycle.ShutdownReason is null;
 
     internal int Port { get; }
+
+    internal StartProgress StartProgress { get; }
 
     internal MeshRuntime Runtime => Services.GetRequiredService<MeshRuntime>();
 

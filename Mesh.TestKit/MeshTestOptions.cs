@@ -22,6 +22,9 @@ public sealed class MeshTestOptions
     /// <summary>How long the cluster may take in real time for what a test asks of it.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
+    /// <summary>The clock that measures <see cref="Timeout"/> while a node starts. Only the test kit's own tests replace it.</summary>
+    internal TimeProvider StartClock { get; init; } = TimeProvider.System;
+
     /// <inheritdoc cref="Timeout"/>
     [Obsolete("Use Timeout.", DiagnosticId = FormerNames.DiagnosticId)]
     [EditorBrowsable(EditorBrowsableState.Never)]

@@ -71,8 +71,9 @@ internal sealed class NodeFactory(
             var nodeLog = new NodeLog(name, life, log, clocks.Services);
             var config = ConfigOf(name, PortOf(number), mesh); // callers, too, have settings of services
             mesh.State = NamesStore(config) ? null : StateOptions.Of(database);
-            var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().WithJsonOf(mesh));
-            return new MeshTestNode(name, PortOf(number), host, parts);
+            var progress = new StartProgress();
+            var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().WithJsonOf(mesh), progress);
+            return new MeshTestNode(name, PortOf(number), host, parts, progress);
         }
         catch
         {

@@ -32,6 +32,7 @@ internal sealed class MeshState(
     private Alarm[] _alarms = [];
     private StoreFault? _storeFault;
     private string? _waitsFor;
+    private volatile bool _hasBeenReady;
 
     public string NodeName => node.Name;
 
@@ -81,7 +82,22 @@ internal sealed class MeshState(
     /// <summary>Returns the readiness checks of the node's features. Set while the node is created.</summary>
     public Func<IEnumerable<ReadinessCheck>> FeatureChecks { get; set; } = static () => [];
 
-    public Readiness Readiness => new([.. CoreReadiness.Checks, .. FeatureChecks()]);
+    /// <summary>Why the node has exited; null while it starts, runs or drains.</summary>
+    public string? ExitDescription => router.Start.ExitDescription;
+
+    public Readiness Readiness
+    {
+        get
+        {
+            var readiness = new Readiness([.. CoreReadiness.Checks, .. FeatureChecks()]);
+            if (readiness.IsReady)
+            {
+                _hasBeenReady = true;
+            }
+
+            return readiness;
+        }
+    }
 
     private Readiness CoreReadiness => ReadinessPolicy.Judge(
         View,
@@ -91,7 +107,8 @@ internal sealed class MeshState(
         router.Routes.IsInCluster,
         plane.Leases.Own.Holds(node.Clock.Monotonic())
             ? string.Empty
-            : VoterText.List(plane.Leases.Own.SilentAt(node.Clock.Monotonic()), node.Clock.GetUtcNow()));
+            : VoterText.List(plane.Leases.Own.SilentAt(node.Clock.Monotonic()), node.Clock.GetUtcNow()),
+        _hasBeenReady);
 
     public ImmutableArray<RingDigest> DigestsOf(string service)
     {

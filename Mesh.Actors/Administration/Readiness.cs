@@ -18,7 +18,7 @@ public sealed record Readiness(ImmutableArray<ReadinessCheck> Checks)
 /// <param name="Reason">Why the check fails, as a sentence: what was found, and what is expected. Null when it passes.</param>
 public sealed record ReadinessCheck(string Name, string? Reason)
 {
-    /// <summary>What is wrong although the check passes, as a sentence: no other node does better. Null if all is well, or if the check fails.</summary>
+    /// <summary>A problem that does not make the node unready, as a sentence. Null if all is well, or if the check fails.</summary>
     public string? Warning { get; init; }
 
     /// <summary>Whether the check passes.</summary>

@@ -9,10 +9,15 @@ namespace Mesh.Administration;
 internal static class ReadinessPolicy
 {
     /// <summary>
-    /// How long a new peer without a connection can keep a node from being ready. After that, requests are routed around it: one
-    /// unreachable peer must not take every other node out of its load balancer.
+    /// How long a starting node waits for its first connection to a peer. After that, it routes requests around the peer.
     /// </summary>
     internal static readonly TimeSpan FirstContact = TimeSpan.FromSeconds(10);
+
+    private const string LinksCheck = "links";
+
+    /// <summary>Whether the node is ready, and also has its first connection to every new peer.</summary>
+    public static bool IsReadyAndLinked(this Readiness readiness) =>
+        readiness.IsReady && !readiness.Checks.Any(check => check is { Name: LinksCheck, Warning: not null });
 
     public static Readiness Judge(
         MeshView view,
@@ -20,7 +25,8 @@ internal static class ReadinessPolicy
         LeaseState lease,
         bool isDraining = false,
         bool hasRoutes = true,
-        string silentVoters = "") => new(
+        string silentVoters = "",
+        bool hasBeenReady = false) => new(
     [
         new("drain", isDraining ? "this node is draining: it takes no new work." : null),
         new("member", view.Self is { Status: MemberStatus.Up }
@@ -28,8 +34,24 @@ internal static class ReadinessPolicy
             : $"this node is {view.Self?.Status.ToString() ?? "in no cluster"}; Up is wanted."),
         new("lease", lease.Holds ? null : $"no lease: {lease.Answering} of {lease.Voters} voters answer; a majority is wanted."
             + (silentVoters.Length == 0 ? string.Empty : $" Start these at their addresses, or repair the network to them: {silentVoters}.")),
-        new("links", Missing(view, peers) is { Length: > 0 } missing ? $"there is no link to {string.Join(", ", missing)} yet." : null),
+        CheckLinks(view, peers, hasBeenReady),
     ]);
+
+    /// <summary>
+    /// Only a node that has never been ready waits for links. Otherwise one slow joining node would take all other nodes out of their load
+    /// balancer at the same time.
+    /// </summary>
+    private static ReadinessCheck CheckLinks(MeshView view, ImmutableArray<PeerState> peers, bool hasBeenReady)
+    {
+        var missing = Missing(view, peers);
+        if (missing.Length == 0)
+        {
+            return new(LinksCheck, null);
+        }
+
+        var text = $"there is no link to {string.Join(", ", missing)} yet.";
+        return hasBeenReady ? new(LinksCheck, null) { Warning = text } : new(LinksCheck, text);
+    }
 
     private static string[] Missing(MeshView view, ImmutableArray<PeerState> peers) =>
     [

@@ -7,14 +7,19 @@ namespace Mesh.Hosting;
 /// Gives the process the exit code of a node that has ended itself, so that a supervisor knows whether to restart it. A program
 /// that sets its own, or returns one from its <c>Main</c>, keeps that.
 /// </summary>
+/// <remarks>A program may never stop its host, or not even dispose of it, so the code is set at each of these points.</remarks>
 /// <param name="runtime">The node.</param>
-internal sealed class ExitCodeOnStop(MeshRuntime runtime) : IHostedLifecycleService
+/// <param name="process">Holds the exit code; null for that of this process.</param>
+internal sealed class ExitCodeOnStop(MeshRuntime runtime, ProcessExitCode? process = null) : IHostedLifecycleService, IDisposable
 {
     /// <summary>What Akka.Hosting sets when a node leaves or is removed: it is not the program's own.</summary>
     private const int OfAkka = -1;
 
+    private readonly ProcessExitCode _process = process ?? new();
+
     public Task StartingAsync(CancellationToken cancellationToken)
     {
+        runtime.Lifecycle.Exited += _ => SetExitCode();
         ExitCodeOnFault.Watch(runtime.Lifecycle);
         return Task.CompletedTask;
     }
@@ -29,9 +34,11 @@ internal sealed class ExitCodeOnStop(MeshRuntime runtime) : IHostedLifecycleServ
 
     public Task StoppedAsync(CancellationToken cancellationToken)
     {
-        Environment.ExitCode = Choose(Environment.ExitCode, runtime.Lifecycle.ShutdownReason);
+        SetExitCode();
         return Task.CompletedTask;
     }
+
+    public void Dispose() => SetExitCode();
 
     /// <summary>Returns the exit code that the process gets.</summary>
     /// <param name="current">The one that it has.</param>
@@ -42,4 +49,16 @@ internal sealed class ExitCodeOnStop(MeshRuntime runtime) : IHostedLifecycleServ
         CoordinatedShutdown.ClusterLeavingReason or CoordinatedShutdown.ClusterDowningReason when current == OfAkka => ExitCode.Of(reason),
         _ => current == ExitCode.Stopped ? ExitCode.Of(reason) : current,
     };
+
+    private void SetExitCode() => _process.Value = Choose(_process.Value, runtime.Lifecycle.ShutdownReason);
+}
+
+/// <summary>The exit code of this process. Tests replace it, because they share one process.</summary>
+internal class ProcessExitCode
+{
+    public virtual int Value
+    {
+        get => Environment.ExitCode;
+        set => Environment.ExitCode = value;
+    }
 }

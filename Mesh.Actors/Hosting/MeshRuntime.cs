@@ -75,6 +75,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Loads = new LoadTable(options.Ejection, Node.Seed);
         Routes = new RouteTableBuilder(Node, options.DefinitionOf, options.Ejection, Loads, Self);
         Lifecycle = new NodeLifecycle(Node.Log);
+        Lifecycle.Exited += Router.Start.MarkExited;
         State = new MeshState(Node, options.DefinitionOf, Plane, Links, Services, Router, Loads);
         ManagedNode = new ManagedNode
         {

@@ -1,5 +1,7 @@
+using Akka;
 using Akka.Actor;
 using Akka.Cluster;
+using Mesh.Services;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
@@ -10,6 +12,12 @@ namespace Mesh.Hosting;
 internal sealed class NodeLifecycle(ILogger log)
 {
     private ActorSystem? _system;
+
+    /// <summary>
+    /// Raised when the node can no longer serve or send requests, with a description for callers. A node that leaves gracefully raises it
+    /// only after it has left. May be raised more than once.
+    /// </summary>
+    public event Action<string>? Exited;
 
     /// <summary>Why this node ended itself; null if it has not.</summary>
     public MeshEnd? Ending { get; private set; }
@@ -23,7 +31,13 @@ internal sealed class NodeLifecycle(ILogger log)
     private ActorSystem System => _system ?? throw new InvalidOperationException("this node has not started yet");
 
     /// <summary>Called when the node's actor system runs; the node can end from then on.</summary>
-    public void Start(ActorSystem system) => _system = system;
+    public void Start(ActorSystem system)
+    {
+        _system = system;
+        var shutdown = CoordinatedShutdown.Get(system);
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "mesh-report-down", () => ReportExit(DrainPlan.IsDown(ShutdownReason)));
+        shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "mesh-report-exit", () => ReportExit(hasExited: true));
+    }
 
     /// <summary>Ends this node for good; does not wait until it has ended.</summary>
     /// <param name="exitCode">One of <see cref="ExitCode"/>. With any but <see cref="ExitCode.Stopped"/> the node downs itself
@@ -47,6 +61,31 @@ internal sealed class NodeLifecycle(ILogger log)
 
     /// <summary>Drains, leaves the cluster and ends this node; does not wait until it has ended.</summary>
     public void Leave() => _ = CoordinatedShutdown.Get(System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+
+    private static string DescribeExit(CoordinatedShutdown.Reason? reason)
+    {
+        var cause = reason switch
+        {
+            MeshEnd end => end.Why.TrimEnd('.'),
+            CoordinatedShutdown.ClusterDowningReason => "the cluster removed it",
+            CoordinatedShutdown.ClusterLeavingReason => "it was asked to leave the cluster",
+            CoordinatedShutdown.ClrExitReason or CoordinatedShutdown.ActorSystemTerminateReason => "its host was stopped",
+            _ => $"its actor system shut down ({reason?.GetType().Name})",
+        };
+        var code = reason is CoordinatedShutdown.ActorSystemTerminateReason ? ExitCode.Stopped : ExitCode.Of(reason);
+        var remedy = code == ExitCode.BadConfiguration ? "Correct the configuration, and restart the application." : "Restart the application.";
+        return $"this node has exited with code {code}: {cause}. {remedy}";
+    }
+
+    private Task<Done> ReportExit(bool hasExited)
+    {
+        if (hasExited)
+        {
+            Exited?.Invoke(DescribeExit(ShutdownReason));
+        }
+
+        return Task.FromResult(Done.Instance);
+    }
 
     private bool TryBegin(MeshEnd end)
     {

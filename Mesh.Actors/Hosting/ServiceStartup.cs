@@ -28,6 +28,10 @@ internal sealed class ServiceStartup(
     private readonly TaskCompletionSource<IActorRef> _mesh = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _abandoned = new();
     private Task _rest = Task.CompletedTask; // of a start that waits for the store
+    private volatile ServiceFactory? _factory;
+
+    /// <summary>The name of the service that is being created; null or empty before the first one.</summary>
+    public string? ServiceBeingCreated => _factory?.Current;
 
     /// <summary>Called when the node's actors run, and its routing actor can be resolved.</summary>
     /// <param name="mesh">The supervisor of the node's actors.</param>
@@ -129,7 +133,7 @@ internal sealed class ServiceStartup(
     private async Task CreateServicesAsync(CancellationToken cancellation)
     {
         var log = logs.CreateLogger("Mesh");
-        var factory = new ServiceFactory(runtime, provider, log);
+        var factory = _factory = new ServiceFactory(runtime, provider, log);
         var creation = Task.Factory.StartNew(
             () => factory.CreateAsync(cancellation), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default).Unwrap();
         while (await Task.WhenAny(creation, Task.Delay(LogInterval, clock, cancellation)).ConfigureAwait(false) != creation)

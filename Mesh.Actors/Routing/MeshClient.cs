@@ -17,7 +17,8 @@ public sealed class MeshClient
     /// Await the result exactly once: the object behind it is reused afterwards, and held until then. A request that is answered
     /// on this node starts on the calling thread, so this method returns when the handler has returned its task. If a handler may
     /// block, call this from a thread-pool thread, or ask the routing actor, which no handler delays.
-    /// <para>While the node starts, requests wait for it until their deadline.</para>
+    /// <para>While the node starts, requests wait for it until their deadline. After the node has exited, they fail at once with the
+    /// reason for the exit.</para>
     /// </remarks>
     /// <param name="service">The service's name.</param>
     /// <param name="key">1 to 1,024 bytes of UTF-8; null lets the service's keyless policy choose the node.</param>
@@ -33,6 +34,11 @@ public sealed class MeshClient
         CancellationToken cancellation = default)
     {
         ArgumentNullException.ThrowIfNull(service);
+        if (_router.Start.ExitDescription is { } exit)
+        {
+            return _router.RefuseAfterExit(service, options, exit);
+        }
+
         return _router.Start.IsOpen
             ? SendAtOnceAsync(service, key, payload, options, cancellation)
             : new(SendWhenStartedAsync(service, key, payload, options, cancellation));
@@ -47,6 +53,11 @@ public sealed class MeshClient
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
     {
         (var end, options) = await _router.Start.WaitAsync(options, cancellation).ConfigureAwait(false);
+        if (_router.Start.ExitDescription is { } exit)
+        {
+            return await _router.RefuseAfterExit(service, options, exit).ConfigureAwait(false);
+        }
+
         return end ?? await SendAtOnceAsync(service, key, payload, options, cancellation).ConfigureAwait(false);
     }
 }

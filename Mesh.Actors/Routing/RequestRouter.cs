@@ -162,6 +162,10 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
 
+    /// <summary>Fails a request because this node has exited.</summary>
+    public ValueTask<RequestResult> RefuseAfterExit(string service, in RequestOptions options, string description) => Refused(
+        Routes.Services.GetValueOrDefault(service), NotSent(RequestResults.NotInCluster with { Detail = description }, MayRepeat(options)));
+
     /// <summary>Explains where a request would be sent now.</summary>
     public RouteExplanation? Explain(string service, string? key) =>
         Routes.Services.TryGetValue(service, out var routes) && routes.Peers.Length > 0

@@ -9,11 +9,22 @@ internal sealed class StartGate(RequestLimits limits, TimeProvider clock)
 {
     private readonly TaskCompletionSource _opened = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private int _waiting;
+    private string? _exitDescription;
 
     /// <summary>Whether the node has been in a cluster, or has stopped. It never closes again.</summary>
     public bool IsOpen => _opened.Task.IsCompleted;
 
+    /// <summary>Why the node has exited, for the requests that follow; null while it starts, runs or drains.</summary>
+    public string? ExitDescription => Volatile.Read(ref _exitDescription);
+
     public void Open() => _opened.TrySetResult();
+
+    /// <summary>Records that the node has exited, and releases the requests that wait for its start.</summary>
+    public void MarkExited(string description)
+    {
+        Volatile.Write(ref _exitDescription, description);
+        Open();
+    }
 
     /// <summary>
     /// Waits until the gate is open. Returns the request's result if it stays closed until the deadline; null if the request can be sent.

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net.Sockets;
+using Mesh.Administration;
 
 namespace Mesh.Node.Startup;
 
@@ -148,7 +149,7 @@ internal sealed class NodeGroup : IAsyncDisposable
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(100));
         try
         {
-            while (!_hosts.All(host => host.State.Readiness.IsReady))
+            while (!_hosts.All(host => host.State.Readiness.IsReadyAndLinked()))
             {
                 await timer.WaitForNextTickAsync(cancellation).ConfigureAwait(false);
             }

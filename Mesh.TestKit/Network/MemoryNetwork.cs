@@ -17,6 +17,9 @@ internal sealed class MemoryNetwork(PendingWork work)
     // Associations are equal if their addresses are.
     private readonly HashSet<IBreakable> _connections = new(ReferenceEqualityComparer.Instance);
 
+    /// <summary>Decides, by the name of the target node, whether a connection to its data plane is refused.</summary>
+    public Func<string, bool> RefusesDataConnection { get; set; } = static _ => false;
+
     /// <summary>A data plane has the port behind that of its control plane.</summary>
     public static int DataPortOf(int port) => port + 1;
 
@@ -64,7 +67,7 @@ internal sealed class MemoryNetwork(PendingWork work)
     public ConnectionContext Connect(int from, MeshMember member)
     {
         var to = member.Address.Port!.Value;
-        if (IsCut(from, to) || _dataPlanes.GetValueOrDefault(to) is not { } serve)
+        if (IsCut(from, to) || RefusesDataConnection(member.Name) || _dataPlanes.GetValueOrDefault(to) is not { } serve)
         {
             throw new IOException($"{member.Name} can't be reached");
         }

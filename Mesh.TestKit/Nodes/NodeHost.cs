@@ -17,9 +17,10 @@ internal static class NodeHost
     /// <param name="log">Where it logs.</param>
     /// <param name="services">Adds what its services need.</param>
     /// <param name="mesh">Its services.</param>
+    /// <param name="progress">Tracks the start of the host.</param>
     /// <exception cref="MeshConfigurationException">The configuration can't be used.</exception>
     public static IHost Build(
-        NodeParts parts, Config config, ILoggerProvider log, Action<IServiceCollection>? services, MeshBuilder mesh)
+        NodeParts parts, Config config, ILoggerProvider log, Action<IServiceCollection>? services, MeshBuilder mesh, StartProgress progress)
     {
         var builder = Host.CreateEmptyApplicationBuilder(new());
         builder.Logging.AddProvider(log);
@@ -34,6 +35,7 @@ internal static class NodeHost
             parts.Run));
         builder.Services.AddMesh(new Deployment(config), mesh, Safeguards.All);
         ReplaceServer(builder.Services, parts);
+        progress.Track(builder.Services);
         return builder.Build();
     }
 

@@ -43,6 +43,9 @@ internal sealed class ClusterTime(DateTimeOffset start) : TimeProvider
         Volatile.Write(ref _now, end.Ticks);
     }
 
+    /// <summary>Lets time pass without running timers, as if all nodes were paused. The next <see cref="Advance"/> runs them late.</summary>
+    public void Skip(TimeSpan time) => Interlocked.Add(ref _now, time.Ticks);
+
     private (Timer Timer, int Setting)? TakeDue(TimeSpan end)
     {
         lock (_gate)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
+using Mesh.Administration;
 using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Tests.Support;
@@ -75,7 +76,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Waits until every node is ready and sees all others on each ring.</summary>
     public Task AgreedAsync() => Eventually.Async(
-        () => _nodes.All(node => node.State.Readiness.IsReady
+        () => _nodes.All(node => node.State.Readiness.IsReadyAndLinked()
             && node.State.View.Members.Count(member => member.Status == MemberStatus.Up) == _nodes.Count
             && node.State.Peers.Length == _nodes.Count - 1)
             && _nodes.Select(node => node.Digests).Distinct().Count() == 1,

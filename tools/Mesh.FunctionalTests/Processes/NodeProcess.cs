@@ -157,7 +157,14 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         try
         {
             using var answer = await http.GetAsync(new Uri(Gateway, "/health/ready"));
-            return answer.StatusCode == HttpStatusCode.OK;
+            if (answer.StatusCode != HttpStatusCode.OK)
+            {
+                return false;
+            }
+
+            // A node stays ready while it connects to a new peer, but tests expect the connection.
+            var checks = (await answer.Content.ReadFromJsonAsync<JsonElement>()).GetProperty("checks").EnumerateArray();
+            return checks.Any(check => check.GetProperty("name").ValueEquals("links") && check.GetProperty("status").ValueEquals("pass"));
         }
         catch (Exception fault) when (fault is HttpRequestException or SocketException)
         {

@@ -1,4 +1,5 @@
 using System.Diagnostics.Metrics;
+using Mesh.Administration;
 using Mesh.Faults.Services;
 using Mesh.Node.Startup;
 using Mesh.Tests.Support;
@@ -37,7 +38,7 @@ internal sealed class NodePair : IAsyncDisposable
 
     /// <summary>Waits until the running nodes see this number of members.</summary>
     public Task SeenAsync(int members) => Eventually.Async(
-        () => _hosts.All(host => host.State.Readiness.IsReady
+        () => _hosts.All(host => host.State.Readiness.IsReadyAndLinked()
             && host.State.View.Services["echo"].Members.Length == members
             && host.State.View.Members.Length == members
             && host.State.Peers.Length == members - 1),

@@ -29,4 +29,7 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
 
     /// <summary>Whether what it changes is stored together with its reply. Then it may run again, on any node.</summary>
     internal bool IsStored { get; init; }
+
+    /// <summary>Whether it is a message, reminder or event: no caller waits for it, and an earlier version may have written it.</summary>
+    internal bool IsDeferred { get; init; }
 }

@@ -82,6 +82,7 @@ internal sealed class ServiceStartup(
                     await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
+                    provider.GetRequiredService<VersionWatch>().Start();
                     runtime.HasServices = true;
                     mesh.Tell(MeshActor.FindCluster.Instance, ActorRefs.NoSender);
                 }

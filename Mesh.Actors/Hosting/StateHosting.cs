@@ -61,6 +61,8 @@ internal static class StateHosting
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
+                Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),
+                EventTypes = provider.GetRequiredService<EventTypeCheck>(),
             };
         });
         services.AddSingleton(provider =>

@@ -26,6 +26,18 @@ internal static class TypedServiceHosting
             new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>()),
             limits.MaxPayloadBytes,
             provider.GetRequiredService<TimeProvider>(),
-            options.Node.Name)), json));
+            options.Node.Name)
+        {
+            Warnings = provider.GetRequiredService<CallWarnings>(),
+        }), json));
+        services.AddSingleton(provider => new CallWarnings(provider.GetRequiredService<MeshRuntime>().Node));
+        services.AddSingleton(provider => new EventTypeCheck(
+            classes.Select(service => service.Contract), json, provider.GetRequiredService<MeshRuntime>().Node.Log));
+        services.AddSingleton(provider =>
+        {
+            var runtime = provider.GetRequiredService<MeshRuntime>();
+            return new VersionWatch(
+                provider.GetRequiredService<NodeStore>(), runtime.Node, provider.GetRequiredService<CallWarnings>(), () => runtime.State.View);
+        });
     }
 }

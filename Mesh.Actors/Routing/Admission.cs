@@ -24,7 +24,7 @@ internal static class Admission
         if (payloadBytes > limits.MaxPayloadBytes)
         {
             return Rejected(
-                Reason.TooLarge, $"the payload has {payloadBytes} bytes; the limit is {limits.MaxPayloadBytes}.");
+                Reason.TooLarge, $"the payload has {payloadBytes} bytes; the limit is {limits.MaxPayloadBytes} (mesh.requests.max-payload).");
         }
 
         if (requestId is not null && !RequestOptions.IsRequestId(requestId))

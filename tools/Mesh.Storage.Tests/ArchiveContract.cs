@@ -225,6 +225,19 @@ public abstract class ArchiveContract : StoreTest
     }
 
     [StoreFact]
+    public async Task ListKeysAsync_FromAKey_ReturnsTheNextKeysThatHoldSomething()
+    {
+        await ClaimAsync("ben");
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), State = Json("1") }, default);
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("carl"), State = Json("2") }, default);
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("dora"), Reminders = Json("{}"), Wake = Noon }, default);
+
+        Assert.Equal(["1", "2"], (await Archive.ListKeysAsync(new("", ""), 2)).Select(item => Text(item.Stored.State)));
+        Assert.Equal([Key("carl"), Key("dora")], (await Archive.ListKeysAsync(Key("ben"), 10)).Select(item => item.Key));
+        Assert.Empty(await Archive.ListKeysAsync(new("account!", ""), 10));
+    }
+
+    [StoreFact]
     public async Task ABacklogHidesThatOfNoOtherService()
     {
         var messages = Enumerable.Repeat(To("ben", 1), 10_001).Append(new OutgoingMessage(new DurableKey("cart", "ben"), "add", Json("1")));

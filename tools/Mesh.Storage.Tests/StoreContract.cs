@@ -137,7 +137,8 @@ public abstract class StoreContract : StoreTest
 
         var result = await Store.CommitAsync(new KeyCommit { Before = anna, State = Json(new string('1', 101)) }, default);
 
-        Assert.Equal(new CommitResult(CommitOutcome.Refused, "State and reminders of account/anna have 101 bytes; 100 is the most."), result);
+        Assert.Equal(CommitOutcome.Refused, result.Outcome);
+        Assert.StartsWith("State and reminders of account/anna have 101 bytes; the maximum is 100,", result.Detail, StringComparison.Ordinal);
         Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, new string('1', 100)));
     }
 

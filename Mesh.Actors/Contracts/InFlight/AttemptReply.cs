@@ -48,6 +48,8 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
 
         return reply.Payload.Length <= maxPayloadBytes
             ? Replied(reply.Payload)
-            : Failed(Reason.ReplyTooLarge, $"the reply has {reply.Payload.Length} bytes; the limit is {maxPayloadBytes}.");
+            : Failed(
+                Reason.ReplyTooLarge,
+                $"the reply has {reply.Payload.Length} bytes; the limit is {maxPayloadBytes} (mesh.requests.max-payload).");
     }
 }

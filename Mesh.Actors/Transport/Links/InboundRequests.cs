@@ -37,7 +37,7 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
         if (payload.Bytes > limit)
         {
             request.Answer(AttemptReply.Rejected(
-                Reason.TooLarge, $"the payload has {payload.Bytes} bytes; the limit here is {limit}."));
+                Reason.TooLarge, $"the payload has {payload.Bytes} bytes; the limit here is {limit} (mesh.requests.max-payload)."));
         }
 
         if (payload.InParts)

@@ -278,7 +278,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
                 head.Id,
                 tooLarge
                     ? AttemptReply.Failed(
-                        Reason.ReplyTooLarge, $"the reply has {head.PayloadBytes} bytes; the limit is {limit}.")
+                        Reason.ReplyTooLarge, $"the reply has {head.PayloadBytes} bytes; the limit is {limit} (mesh.requests.max-payload).")
                     : head.Answer,
                 head.PayloadBytes,
                 keep: !tooLarge);

@@ -69,7 +69,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         }
         else if (TryDescribe(type, out var json) is { } unreadable)
         {
-            faults.Add($"{what} is a {name}, which can't be read from JSON: {unreadable}");
+            faults.Add($"{what} is a {name}, which can't be read from JSON: {unreadable}{SuggestRemedy(type, json)}");
         }
         else
         {
@@ -86,6 +86,30 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
 
             _checked.Remove((type, isDerived)); // another method that has it is at fault, too
         }
+    }
+
+    /// <summary>Returns a sentence to append to the serializer's message, which names no remedy.</summary>
+    private static string SuggestRemedy(Type type, JsonTypeInfo? json)
+    {
+        var name = TypeNames.Of(type);
+        if (json?.Kind == JsonTypeInfoKind.Dictionary)
+        {
+            return " Use a Dictionary whose keys are strings, numbers or enums, or register a converter with mesh.ConfigureJson.";
+        }
+
+        if (json?.Kind == JsonTypeInfoKind.Enumerable)
+        {
+            return " Use an array, a List or an ImmutableList, or register a converter with mesh.ConfigureJson.";
+        }
+
+        if (json?.Kind != JsonTypeInfoKind.Object || JsonMembers.IsOfFramework(type))
+        {
+            return " Correct or replace the type, or register a converter with mesh.ConfigureJson.";
+        }
+
+        return type.IsAbstract
+            ? $" Add [JsonDerivedType(typeof(Derived), \"name\")] to {name} for each derived type, or use the concrete type."
+            : $" Give {name} one public constructor whose parameters match its properties, or mark one with [JsonConstructor].";
     }
 
     /// <summary>Tries the type with the serializer; returns why it is unsupported, or null.</summary>

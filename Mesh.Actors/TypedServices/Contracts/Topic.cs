@@ -48,7 +48,8 @@ internal abstract class Topic(string name, Type type)
         var given = type.GetCustomAttribute<MeshTopicAttribute>(inherit: false);
         if (given is null && (type.IsGenericType || type.IsArray || type.Assembly == typeof(object).Assembly))
         {
-            return (null, $"{TypeNames.Of(type)} names no topic; a record of your own is wanted for events.");
+            return (null, $"{TypeNames.Of(type)} names no topic; a record of your own is wanted for events. "
+                + "Pass the event as its own type, and give a generic type a topic with [MeshTopic(\"name\")].");
         }
 
         var name = given is null ? JsonNamingPolicy.KebabCaseLower.ConvertName(type.DeclaringType?.Name + type.Name) : given.Name;

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.TypedServices;
@@ -22,6 +23,11 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
 
     private async ValueTask<Reply> RunAsync(Request request, KeyState state, CancellationToken cancellation)
     {
+        if (HotReloadGuard.Shared.ChangedType is { } changedType)
+        {
+            return Reply.Unprocessable(ErrorText.Join("restart-required", HotReloadGuard.DescribeRefusal(changedType)));
+        }
+
         var changes = state.Begin(isReadOnly: false);
         try
         {

@@ -46,10 +46,11 @@ internal sealed class MailRun(
         try
         {
             var request = turn with { Payload = payload, TimeLeft = timeout, AttemptsId = id, MayHaveRun = true, IsStored = true };
-            var reply = await service.HandleAsync(request, changes, either.Token).ConfigureAwait(false);
+            var reply = await service.HandleAsync(request with { IsDeferred = true }, changes, either.Token).ConfigureAwait(false);
             return reply.Reason != Reason.None
                 ? new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable)
-                : reply.Payload.Length > maxReplyBytes ? new($"its result has {reply.Payload.Length} bytes; {maxReplyBytes} is the most.")
+                : reply.Payload.Length > maxReplyBytes ? new($"its result has {reply.Payload.Length} bytes; "
+                    + $"the maximum is {maxReplyBytes} (mesh.requests.max-payload).")
                 : null;
         }
         catch (Exception fault) when (limit.IsCancellationRequested)

@@ -32,7 +32,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
             var isCounted = IsCounted(Interlocked.Increment(ref _sent));
             if ((isCounted || _crowds.ContainsKey(message.To)) && await CountAsync(store, message.To, giveUp).ConfigureAwait(false) >= most)
             {
-                return $"{most} messages wait for {message.To} already, which is the most.";
+                return $"{most} messages wait for {message.To} already, which is the maximum. Retry later, or spread the "
+                    + "messages over more keys. Parked messages count too: see \"pbm state parked\".";
             }
         }
 

@@ -13,6 +13,12 @@ internal sealed partial class NodeStore
     // By service, when a node with a newer version was last there.
     private readonly ConcurrentDictionary<string, TimeSpan> _newerSeen = new();
 
+    /// <summary>Reports state that has unknown members or is large; null only in tests.</summary>
+    public StateWarnings? Warnings { get; init; }
+
+    /// <summary>Checks published events against the types that this node's subscribers take; null only in tests.</summary>
+    public EventTypeCheck? EventTypes { get; init; }
+
     /// <summary>Records whether other nodes have a newer version; called periodically.</summary>
     public void NoticeVersions(string service, MeshView members)
     {

@@ -19,7 +19,7 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
     /// <inheritdoc/>
     public override object Of(Type parameter) =>
         parameter == typeof(IMessages) ? Messages
-        : parameter == typeof(IEvents) ? new RequestEvents(Messages, contract, key, store.MaxPayloadBytes)
+        : parameter == typeof(IEvents) ? new RequestEvents(Messages, contract, key, store.MaxPayloadBytes) { Types = store.EventTypes }
         : state;
 
     /// <inheritdoc/>

@@ -159,6 +159,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             var result = await store.Store.CommitAsync(commit, giveUp, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
             store.OnCommitted(key.Service, result, store.Clock.Monotonic() - began, commit.Bytes);
+            store.Warnings?.OnCommitted(commit, result);
             return result;
         }
         finally
@@ -279,6 +280,11 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         if (read.State.Misfit is { } why)
         {
             store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, why);
+        }
+
+        if (read.State.JsonWithUnknownMembers is { } json)
+        {
+            store.Warnings?.OnUnknownMembers(key, json, store.Json.TypeOf<T>());
         }
 
         return read;

@@ -21,7 +21,11 @@ internal static partial class TopicLog
     [LoggerMessage(2333, LogLevel.Warning, "A listener of '{Topic}' is cut off: it reads more slowly than events come")]
     public static partial void ListenerCutOff(this ILogger log, string topic);
 
-    [LoggerMessage(2334, LogLevel.Information, "'{Service}' has no method for the events of '{Topic}' on any node: they are dropped")]
+    [LoggerMessage(
+        2334,
+        LogLevel.Warning,
+        "Events are dropped: '{Service}' has no method for the events of '{Topic}' on any node. If the event type was renamed, restore "
+        + "the topic's name with [MeshTopic]")]
     public static partial void EventsNotTaken(this ILogger log, string service, string topic);
 
     [LoggerMessage(

@@ -69,7 +69,8 @@ internal static class ContractJson
         options.TypeInfoResolver = JsonTypeInfoResolver.Combine(options.TypeInfoResolver, known)
             .WithAddedModifier(ReadOnlyFields.Restore)
             .WithAddedModifier(InitialValues.Keep)
-            .WithAddedModifier(DerivedTypes.Guard);
+            .WithAddedModifier(DerivedTypes.Guard)
+            .WithAddedModifier(HotReloadGuard.TrackIfReloadable);
         options.MakeReadOnly();
         return options;
     }

@@ -38,7 +38,9 @@ internal static class UnwritableValue
             $"{what} has more than the {DepthOf(type.Options)} levels of objects within objects that JSON may have; raise MaxDepth with "
             + "mesh.ConfigureJson, or keep them in a list, each with the id of the one that it belongs to.";
 
-        string Unknown() => $"{what} can't be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]}";
+        string Unknown() =>
+            $"{what} can't be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]} "
+            + "Exclude the member with [JsonIgnore], or register a converter for its type with mesh.ConfigureJson.";
     }
 
     /// <summary>

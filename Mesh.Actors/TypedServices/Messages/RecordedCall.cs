@@ -31,7 +31,8 @@ internal sealed record RecordedCall(string Method, byte[] Arguments)
         return recorded.Arguments.Length <= maxBytes
             ? recorded
             : throw new ArgumentException(
-                $"The arguments of {recorded.Method} have {recorded.Arguments.Length} bytes as JSON; {maxBytes} is the most.",
+                $"The arguments of {recorded.Method} have {recorded.Arguments.Length} bytes as JSON; the maximum is {maxBytes}. "
+                + "Raise mesh.requests.max-payload, or store the data elsewhere and pass its id.",
                 nameof(call));
     }
 

@@ -13,6 +13,9 @@ internal sealed class RequestEvents(RequestMessages messages, ServiceContract co
     /// <summary>A topic's key copies an event for each subscriber of a page, in one commit.</summary>
     public const int MaxEventBytes = 64 * 1024;
 
+    /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
+    public EventTypeCheck? Types { get; init; }
+
     /// <inheritdoc/>
     public void Publish<T>(T value)
         where T : notnull => Publish(key, value);
@@ -22,6 +25,7 @@ internal sealed class RequestEvents(RequestMessages messages, ServiceContract co
         where T : notnull
     {
         var (to, json) = Check(key, value, contract.Json, maxPayloadBytes);
+        Types?.Validate(Topic.Of<T>(contract.Json), json);
         Send(to, TopicMessage.Publish, new() { Value = json });
     }
 
@@ -56,7 +60,8 @@ internal sealed class RequestEvents(RequestMessages messages, ServiceContract co
         return written.Length <= most
             ? (to, written)
             : throw new ArgumentException(
-                $"An event of '{topic.Name}' has {written.Length} bytes as JSON; {most} is the most. Publish where the rest can be found.",
+                $"An event of '{topic.Name}' has {written.Length} bytes as JSON; the maximum is {most} "
+                + $"(half of mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
                 nameof(value));
     }
 

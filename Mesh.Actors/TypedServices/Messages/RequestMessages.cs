@@ -56,7 +56,8 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
             {
                 throw new InvalidOperationException(
                     $"This request sends {_sent.Count + 1} messages with {_bytes} bytes; "
-                    + $"{MaxMessages} with {MaxTotalBytes} bytes is the most. Let a message to the key itself send the others.");
+                    + $"the maximum is {MaxMessages} messages and events with {MaxTotalBytes} bytes, which is not configurable. "
+                    + "Send one batch, and a message to the key itself that sends the next batch.");
             }
 
             _sent.Add(message);

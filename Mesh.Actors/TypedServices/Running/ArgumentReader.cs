@@ -12,10 +12,19 @@ internal static class ArgumentReader
     /// <param name="method">The method.</param>
     /// <param name="json">A JSON object, or nothing.</param>
     /// <param name="fault">The sentence.</param>
-    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault)
+    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault) =>
+        Read(method, json, out fault, out _);
+
+    /// <inheritdoc cref="Read(ContractMethod, ReadOnlySpan{byte}, out string?)"/>
+    /// <param name="method">The method.</param>
+    /// <param name="json">A JSON object, or nothing.</param>
+    /// <param name="fault">The sentence.</param>
+    /// <param name="isExactMatch">Whether the JSON is known to have exactly the members that this build writes.</param>
+    public static object?[]? Read(ContractMethod method, ReadOnlySpan<byte> json, out string? fault, out bool isExactMatch)
     {
         var arguments = RoomFor(method);
-        if (method.Arguments.TryRead(json, arguments))
+        isExactMatch = method.Arguments.TryRead(json, arguments);
+        if (isExactMatch)
         {
             fault = null;
             return arguments;
@@ -26,7 +35,7 @@ internal static class ArgumentReader
         return fault is null ? Complete(method, arguments, out fault) : null;
     }
 
-    /// <inheritdoc cref="Read"/>
+    /// <inheritdoc cref="Read(ContractMethod, ReadOnlySpan{byte}, out string?)"/>
     /// <param name="method">The method.</param>
     /// <param name="parts">Names and values in the format of the contract, as <see cref="ByteParts"/>.</param>
     /// <param name="fault">The sentence.</param>

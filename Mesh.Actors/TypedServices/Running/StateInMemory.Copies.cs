@@ -11,6 +11,9 @@ internal sealed partial class StateInMemory<T>
     /// <summary>Says what does not fit if this version can't read the state, which stays as it is; null if it can.</summary>
     public string? Misfit => (_kept as UnreadableState)?.ToException().Message;
 
+    /// <summary>The stored JSON if it has members that <typeparamref name="T"/> does not have; otherwise null.</summary>
+    public byte[]? JsonWithUnknownMembers => _whole;
+
     /// <summary>Reads state that <see cref="ToJson"/> has written, also in another version of its type.</summary>
     /// <param name="key">The key.</param>
     /// <param name="json">Null for no state.</param>

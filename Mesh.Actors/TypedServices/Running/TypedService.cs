@@ -21,6 +21,11 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
     public ServiceContract Contract => service.Contract;
 
+    /// <summary>Reports calls that do not fit this version; null only in tests.</summary>
+    public CallWarnings? Warnings { get; init; }
+
+    public HotReloadGuard HotReload { get; init; } = HotReloadGuard.Shared;
+
     ServiceClass? IKeyRequests.Class => service;
 
     /// <inheritdoc/>
@@ -43,12 +48,11 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             if (EventMethod.TopicOf(name) is { } topic && Contract.FindOn(topic) is { } taker)
             {
                 return taker.On!.ArgumentsOf(taker.Parameters[0], request.Payload[^sent.Length..]) is { } taken
-                    ? HandleAsync(request with { Payload = TypedCall.ToPayload(taker.Name, taken) }, state, cancellation)
+                    ? HandleAsync(request with { Payload = TypedCall.ToPayload(taker.Name, taken), IsDeferred = true }, state, cancellation)
                     : new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key and value.")));
             }
 
-            return new(Unknown(
-                $"there is no method '{Encoding.UTF8.GetString(name)}' here. Another node may have a newer version of the service."));
+            return new(RejectUnknownMethod(request, Encoding.UTF8.GetString(name)));
         }
 
         if (!method.Takes(formatName))
@@ -64,15 +68,31 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             return new(Reply.Rejected(Reason.KeyRequired, $"'{Contract.Name}' works for a key; a key is wanted."));
         }
 
+        if (HotReload.ChangedType is { } changedType)
+        {
+            Warnings?.OnRestartRequired(changedType);
+            if (!method.IsReadOnly)
+            {
+                var why = HotReloadGuard.DescribeRefusal(changedType);
+                return new(request.IsDeferred ? Postpone(why) : Reply.Unprocessable(ErrorText.Join("restart-required", why)));
+            }
+        }
+
         var format = formatName.IsEmpty ? null : method.Format;
         if (method.IsStream && format is null && StreamRequest.Of(sent) is { } next)
         {
             return _open.ContinueAsync(next, MaxWaitOf(request), cancellation);
         }
 
+        var isExactMatch = true;
         var arguments = format is null
-            ? ArgumentReader.Read(method, sent, out var fault)
+            ? ArgumentReader.Read(method, sent, out var fault, out isExactMatch)
             : ArgumentReader.ReadFormatted(method, request.Payload[^sent.Length..], out fault);
+        if (request.IsDeferred && !isExactMatch && FindRenamedMembers(method, request, request.Payload[^sent.Length..]) is { } renamed)
+        {
+            return new(Postpone(renamed));
+        }
+
         if (arguments is null)
         {
             return new(Reply.Malformed(ErrorText.Join("bad-arguments", fault!)));
@@ -208,6 +228,47 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         MeshException { IsRefusal: true } refusal => refusal.ToReply(),
         _ => null,
     };
+
+    /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>
+    private string? FindRenamedMembers(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments)
+    {
+        var comparison = MemberComparison.CompareArguments(method, arguments);
+        if (!comparison.HasRenamedMembers)
+        {
+            if (comparison.HasReplacedMembers)
+            {
+                Warnings?.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
+            }
+
+            return null;
+        }
+
+        return $"the arguments do not match this version of {method.Name}, so the call waits. {comparison} "
+            + "Restore a renamed parameter's name, or a renamed member's JSON name with [JsonPropertyName]. "
+            + "If the missing values are new, give them default values."
+            + (method.On is null ? "" : " If two event types share the topic by accident, separate them with [MeshTopic].");
+    }
+
+    private Reply RejectUnknownMethod(in Request request, string name)
+    {
+        var why = $"there is no method '{name}' here. Another node may have a newer version of the service.";
+        if (!request.IsDeferred)
+        {
+            return Unknown(why);
+        }
+
+        var remedy = EventMethod.TopicOf(name) is { } topic
+            ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]."
+            : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
+        return Postpone(Unknown($"{why} {remedy}").Detail!);
+    }
+
+    /// <summary>Makes a deferred call wait for another version of the service. The attempt does not count toward parking it.</summary>
+    private Reply Postpone(string why)
+    {
+        Warnings?.OnCallWaits(Contract.Name, why);
+        return Reply.Rejected(Reason.UnknownMethod, why);
+    }
 
     private Reply Unknown(string what) => Reply.Rejected(
         Reason.UnknownMethod,

@@ -21,6 +21,30 @@ internal static class UnknownMembers
         return AreIn(document.RootElement, type);
     }
 
+    /// <summary>Returns their distinct names. A member of a nested object is prefixed with the name of that object's type.</summary>
+    /// <param name="json">The stored state.</param>
+    /// <param name="type">Its type in this build.</param>
+    public static HashSet<string> FindNames(ReadOnlyMemory<byte> json, JsonTypeInfo type)
+    {
+        using var document = JsonDocument.Parse(json, type.Options.Reading());
+        var names = new HashSet<string>();
+        if (StatePart.Of(document.RootElement, type, isStored: true) is { } root)
+        {
+            AddNames(root, prefix: "");
+        }
+
+        return names;
+
+        void AddNames(StatePart part, string prefix)
+        {
+            names.UnionWith(part.Unknown.Select(member => prefix + member.Name));
+            foreach (var inner in part.Parts.Where(inner => inner.HasUnknown))
+            {
+                AddNames(inner, $"{TypeNames.Of(inner.Type.Type)}.");
+            }
+        }
+    }
+
     /// <summary>Merges the unknown members of the stored state into the state that this build has written.</summary>
     /// <param name="stored">The state before the change, with all its members.</param>
     /// <param name="written">The state after it, as this build writes it.</param>

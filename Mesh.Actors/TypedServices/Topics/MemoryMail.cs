@@ -65,7 +65,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         {
             var (waiting, most) =
                 stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
-            return waiting < most ? null : $"events with {waiting} bytes wait in the memory of {node.Name} already; {most} is the most.";
+            return waiting < most
+                ? null
+                : $"events with {waiting} bytes wait in the memory of {node.Name} already; the maximum is {most}. "
+                    + "Retry later, or configure a store with mesh.state.postgres.";
         }
     }
 

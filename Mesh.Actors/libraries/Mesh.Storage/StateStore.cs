@@ -54,6 +54,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.Older"/>
     public OlderNodes Older => _database.Older;
 
+    /// <summary>Whether <see cref="Archive"/> is available.</summary>
+    public bool HasArchive => _database.Archive is not null;
+
     /// <summary>The store's operator functions. They neither wait nor retry.</summary>
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException("This store has nothing for operators.");
 

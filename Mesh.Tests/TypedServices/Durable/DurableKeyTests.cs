@@ -249,7 +249,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
 
         var answer = await _owner.Ask("fill", """{"bytes":20000}""");
 
-        Assert.Matches(@"^Refused Unprocessable state-refused: .* 200\d\d bytes; 10000 is the most", answer);
+        Assert.Matches(@"^Refused Unprocessable state-refused: .* 200\d\d bytes; the maximum is 10000", answer);
         Assert.Equal("2", await _owner.Ask("add"));
     }
 

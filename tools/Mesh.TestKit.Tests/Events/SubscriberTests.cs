@@ -191,7 +191,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await using var cluster = await StartAsync(isStored: true, nodes: 1);
         var paper = cluster.Get<IPaper>("times");
 
-        await FailsAsync(() => paper.Print(new string('x', 70_000)), "has 70012 bytes as JSON; 65536 is the most");
+        await FailsAsync(() => paper.Print(new string('x', 70_000)), "has 70012 bytes as JSON; the maximum is 65536");
         await FailsAsync(() => paper.PrintFor(new string('k', 901), "one"), "has 901 bytes; 1 to 900 bytes");
         await FailsAsync(() => paper.PrintFor("", "one"), "has 0 bytes");
         await FailsAsync(paper.PrintWhileReading, "[ReadOnly]");

@@ -23,7 +23,9 @@ internal readonly record struct DurableKey(string Service, string Key) : ICompar
         try
         {
             var bytes = Strict.GetByteCount(Service) + Strict.GetByteCount(Key);
-            return bytes <= MaxBytes ? null : $"A key of {Service} has {bytes} bytes, the service's name included; {MaxBytes} is the most.";
+            return bytes <= MaxBytes
+                ? null
+                : $"A key of {Service} has {bytes} bytes, the service's name included; the maximum is {MaxBytes}. Use a shorter key.";
         }
         catch (EncoderFallbackException fault)
         {

@@ -41,6 +41,11 @@ internal interface IStateArchive
     /// </summary>
     Task<bool> ClearAsync(DurableKey key);
 
+    /// <summary>Returns keys that have state or reminders, ordered by service and key, without the replies to their calls.</summary>
+    /// <param name="from">The lowest key to return.</param>
+    /// <param name="count">The maximum number of keys.</param>
+    Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count);
+
     /// <summary>Counts the work that waits, for each service that has any. Counts no further than to 10,000.</summary>
     Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now);
 

@@ -49,13 +49,17 @@ internal sealed record KeyCommit
     /// <summary>The size of all that is stored.</summary>
     public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length);
 
+    /// <summary>The size of state and reminders that counts toward the limit of a key.</summary>
+    public int CountedBytes => StateBytes - UncountedBytes;
+
     private int StateBytes => (State?.Length ?? 0) + (Reminders?.Length ?? 0);
 
     /// <summary>Says what keeps it from being stored, or returns null.</summary>
     /// <param name="maxStateBytes">The most that state and reminders may have together.</param>
     public string? Fault(int maxStateBytes) =>
-        StateBytes - UncountedBytes is var bytes && bytes > maxStateBytes
-            ? $"State and reminders of {Before.Key} have {bytes} bytes; {maxStateBytes} is the most."
+        CountedBytes > maxStateBytes
+            ? $"State and reminders of {Before.Key} have {CountedBytes} bytes; the maximum is {maxStateBytes}, which is not configurable. "
+                + "Remove old data, or split the data over several keys."
             : Sent.Select(message => message.To.Fault()).FirstOrDefault(fault => fault is not null);
 }
 

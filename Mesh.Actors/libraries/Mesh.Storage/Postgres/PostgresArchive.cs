@@ -121,6 +121,29 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         CountAsync).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count) => connections.RunAsync<IReadOnlyList<KeyItem>>(
+        """
+        select service, key, version, shape, state, reminders, wake, null::text from mesh_state
+         where (service, key) >= ($1, $2) and (state is not null or reminders is not null) order by service, key limit $3
+        """,
+        parameters =>
+        {
+            parameters.Add(new NpgsqlParameter<string> { TypedValue = from.Service });
+            parameters.Add(new NpgsqlParameter<string> { TypedValue = from.Key });
+            parameters.Add(new NpgsqlParameter<int> { TypedValue = count });
+        },
+        async rows =>
+        {
+            var keys = new List<KeyItem>();
+            while (await rows.ReadAsync().ConfigureAwait(false))
+            {
+                keys.Add(ReadKey(rows));
+            }
+
+            return keys;
+        });
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => connections.RunAsync<IReadOnlyList<Backlog>>(
         Backlog.Count("$1"),
         parameters => parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz)),

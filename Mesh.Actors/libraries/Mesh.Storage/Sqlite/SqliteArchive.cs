@@ -135,6 +135,16 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))))).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count) => reader.RunAsync<IReadOnlyList<KeyItem>>(
+        session => session.All(
+            """
+            select service, key, version, shape, state, reminders, wake, null from mesh_state
+             where (service, key) >= ($0, $1) and (state is not null or reminders is not null) order by service, key limit $2
+            """,
+            ReadKey,
+            from.Service, from.Key, count));
+
+    /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => reader.RunAsync<IReadOnlyList<Backlog>>(session => session.All(
         Backlog.Count("$0"),
         row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3)),

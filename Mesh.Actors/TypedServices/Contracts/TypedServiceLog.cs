@@ -1,0 +1,58 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Log events about the code of services and their stored data: 2360 to 2379 of <c>docs/logs.md</c>.</summary>
+internal static partial class TypedServiceLog
+{
+    [LoggerMessage(
+        2360,
+        LogLevel.Warning,
+        "Arguments of another version were ignored: {Method} of '{Service}' runs for key '{Key}' with default values. {Differences} "
+        + "If a member was renamed, restore its JSON name with [JsonPropertyName]")]
+    public static partial void ArgumentsReplaced(this ILogger log, string method, string service, string key, string differences);
+
+    [LoggerMessage(2361, LogLevel.Warning, "Stored state has unknown members: {Details}")]
+    public static partial void StateMembersUnknown(this ILogger log, string details);
+
+    [LoggerMessage(
+        2362,
+        LogLevel.Warning,
+        "State is approaching its size limit: key '{Key}' of '{Service}' has {Bytes} bytes of state and reminders, and changes beyond "
+        + "{MaxBytes} bytes are refused. Remove old data, or split the data over several keys")]
+    public static partial void StateLarge(this ILogger log, string key, string service, int bytes, int maxBytes);
+
+    [LoggerMessage(2363, LogLevel.Error, "The store refused a change to key '{Key}' of '{Service}': {Why}")]
+    public static partial void StateRefused(this ILogger log, string key, string service, string why);
+
+    [LoggerMessage(
+        2364,
+        LogLevel.Warning,
+        "Stored data belongs to a service that no node offers: '{Service}'. If the service was renamed, restore its name in "
+        + "[MeshService], or move the data with \"pbm state export\" and \"pbm state import\"")]
+    public static partial void ServiceNotOffered(this ILogger log, string service);
+
+    [LoggerMessage(
+        2365,
+        LogLevel.Warning,
+        "Stored subscriptions receive no events: keys of '{Service}' subscribed to '{Topic}', but no node has a method of that service "
+        + "for that topic. If the event type was renamed, restore the topic's name with [MeshTopic]")]
+    public static partial void SubscriptionsUnused(this ILogger log, string service, string topic);
+
+    [LoggerMessage(
+        2366,
+        LogLevel.Warning,
+        "Two event types share a topic by name: {Published} is published to '{Topic}', and subscribers read it as {Subscribed}. Add "
+        + "[MeshTopic] to the types, with the same name if this is intended, and with different names otherwise")]
+    public static partial void TopicSharedByName(this ILogger log, string published, string topic, string subscribed);
+
+    [LoggerMessage(
+        2367,
+        LogLevel.Warning,
+        "Restart required: hot reload changed the members of {Type}. Until the application restarts, services refuse calls that may "
+        + "change something, and results omit the new members")]
+    public static partial void RestartRequired(this ILogger log, string type);
+
+    [LoggerMessage(2368, LogLevel.Warning, "Failed to check the store for data of services that no node offers: {Why}")]
+    public static partial void StoreCheckFailed(this ILogger log, string why);
+}

@@ -1,0 +1,67 @@
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Runs the periodic checks for stored data that does not fit the running code.</summary>
+/// <param name="store">The node's store.</param>
+/// <param name="node">The node's log, alarms and clock.</param>
+/// <param name="calls">The warnings about calls.</param>
+/// <param name="view">Returns the members of the cluster.</param>
+internal sealed class VersionWatch(NodeStore store, NodeContext node, CallWarnings calls, Func<MeshView> view) : IDisposable
+{
+    private static readonly TimeSpan ReviewInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromMinutes(10);
+
+    private readonly CancellationTokenSource _stop = new();
+    private readonly AbandonedData _abandonedData = new(store, node, view);
+
+    /// <summary>Starts the checks. The store must be open, if the node has one.</summary>
+    public void Start()
+    {
+        if (store.IsOpen)
+        {
+            WorkPool.Queue(static start => _ = start.Watch.RunAsync(start.HasArchive), (Watch: this, store.Store.HasArchive), preferLocal: false);
+        }
+    }
+
+    public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
+
+    private async Task RunAsync(bool hasArchive)
+    {
+        var nextStoreCheck = node.RequestClock.Monotonic();
+        while (true)
+        {
+            await Task.Delay(ReviewInterval, node.RequestClock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (_stop.IsCancellationRequested)
+            {
+                return;
+            }
+
+            calls.Review();
+            store.Warnings?.Review();
+            if (hasArchive && view().Self is not null && node.RequestClock.Monotonic() >= nextStoreCheck)
+            {
+                nextStoreCheck = node.RequestClock.Monotonic() + StoreCheckInterval;
+                await CheckStoreAsync().ConfigureAwait(false);
+            }
+        }
+    }
+
+    private async Task CheckStoreAsync()
+    {
+        try
+        {
+            await _abandonedData.CheckAsync().ConfigureAwait(false);
+        }
+        catch (Exception exception) when (!_stop.IsCancellationRequested)
+        {
+            node.Log.StoreCheckFailed(exception.Message);
+        }
+        catch (Exception)
+        {
+            // The node is stopping, and has closed its store.
+        }
+    }
+}

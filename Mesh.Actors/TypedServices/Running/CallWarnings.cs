@@ -1,0 +1,55 @@
+using Mesh.Primitives;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Reports calls that do not fit the code of this node. Thread-safe.</summary>
+/// <param name="node">The node's log, alarms and clock.</param>
+internal sealed class CallWarnings(NodeContext node)
+{
+    private const string AlarmKind = "calls-incompatible";
+
+    /// <summary>Calls wait briefly during every rolling upgrade that adds a method. That needs no alarm.</summary>
+    private static readonly TimeSpan AlarmDelay = TimeSpan.FromMinutes(5);
+
+    /// <summary>Longer than the longest pause between two attempts of a reminder.</summary>
+    private static readonly TimeSpan AlarmLifetime = TimeSpan.FromHours(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, (TimeSpan First, TimeSpan Last)> _waitsByService = [];
+
+    /// <summary>Records that a message, reminder or event waits for another version. The code that retries the call logs it.</summary>
+    public void OnCallWaits(string service, string why)
+    {
+        lock (_lock)
+        {
+            var now = node.RequestClock.Monotonic();
+            var first = _waitsByService.TryGetValue(service, out var waits) ? waits.First : now;
+            _waitsByService[service] = (first, now);
+            if (now - first >= AlarmDelay)
+            {
+                node.Alarms.Raise(AlarmKind, service, $"Messages, reminders or events of {service} wait for another version: {why}");
+            }
+        }
+    }
+
+    /// <summary>Logs that a call runs, although it has both missing and unknown members.</summary>
+    public void OnArgumentsReplaced(string service, string? key, ContractMethod method, MemberComparison comparison) =>
+        node.ThrottledLog.Of($"{service} {method.Name}").ArgumentsReplaced(method.Name, service, key ?? "", comparison.ToString());
+
+    public void OnRestartRequired(Type changedType) => node.ThrottledLog.Of("hot reload").RestartRequired(TypeNames.Of(changedType));
+
+    /// <summary>Ends the alarms of services whose calls have stopped waiting. Called periodically.</summary>
+    public void Review()
+    {
+        lock (_lock)
+        {
+            var now = node.RequestClock.Monotonic();
+            foreach (var (service, _) in _waitsByService.Where(waits => now - waits.Value.Last >= AlarmLifetime).ToArray())
+            {
+                _waitsByService.Remove(service);
+                node.Alarms.Clear(AlarmKind, service);
+            }
+        }
+    }
+}

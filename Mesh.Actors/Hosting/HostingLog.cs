@@ -26,4 +26,7 @@ internal static partial class HostingLog
 
     [LoggerMessage(1006, LogLevel.Warning, "The node waits for a port: {Port}")]
     public static partial void PortAwaited(this ILogger log, string port);
+
+    [LoggerMessage(1009, LogLevel.Warning, "Setting has no effect: {Setting} is ignored, because {Why}")]
+    public static partial void SettingHasNoEffect(this ILogger log, string setting, string why);
 }

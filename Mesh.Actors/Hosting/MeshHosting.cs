@@ -258,7 +258,7 @@ public static class MeshHosting
     {
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
-        LogUnread(provider.GetRequiredService<Deployment>(), provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
+        LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
         if (runtime.Plane.Identity is not null)
         {
             TlsPlatform.Current.Report(runtime.Node);
@@ -287,12 +287,17 @@ public static class MeshHosting
         services.OnActorsStarted(mesh);
     }
 
-    private static void LogUnread(Deployment deployment, ILogger log)
+    private static void LogUnread(Deployment deployment, MeshOptions options, ILogger log)
     {
         var settings = new SettingsReader(deployment.Hocon, MeshConfig.Reference(static _ => null));
         foreach (var section in UnreadSections.Find(settings).Where(section => section.Meant is not null))
         {
             log.SectionUnread(section.ToString());
+        }
+
+        foreach (var (setting, why) in IneffectiveSettings.Find(options.Services, settings))
+        {
+            log.SettingHasNoEffect(setting, why);
         }
 
         foreach (var variable in deployment.Unread)

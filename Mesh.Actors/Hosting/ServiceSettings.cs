@@ -49,6 +49,9 @@ public sealed class ServiceSettings
     /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
     public TimeSpan? ForgetAfter { get; set; }
 
+    /// <summary>How long after its last change a stored key is deleted; zero means never. A key with a reminder does not expire.</summary>
+    public TimeSpan? ExpireAfter { get; set; }
+
     /// <summary>How long the method of a message, an event or a reminder may run.</summary>
     public TimeSpan? BackgroundTimeout { get; set; }
 
@@ -80,6 +83,7 @@ public sealed class ServiceSettings
         ("key-limit", KeyLimit?.ToString(CultureInfo.InvariantCulture)),
         ("passivate-after", Text(PassivateAfter)),
         ("forget-after", Text(ForgetAfter)),
+        ("expire-after", Text(ExpireAfter)),
         ("background-timeout", Text(BackgroundTimeout)),
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
         ("message-order", MessageOrder?.ToString()),

@@ -64,6 +64,9 @@ public sealed record MeshMember(
     /// <summary>Whether it has voters confirm its claims and its reads from memory. Releases before 1.2.0 don't say so.</summary>
     internal bool ConfirmsReads => Roles.Contains(NodeRoles.ConfirmsReads);
 
+    /// <summary>Whether it records the subscriptions and the expiry of stored keys. Releases before 1.3.0 don't.</summary>
+    internal bool KnowsKeyMetadata => Roles.Contains(NodeRoles.KeyMetadata);
+
     /// <summary>Differs for each start of the node.</summary>
     public int Incarnation => Node.Uid;
 

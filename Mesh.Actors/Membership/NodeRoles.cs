@@ -60,6 +60,9 @@ public static class NodeRoles
     /// <summary>The role of a node with durable services and <c>mesh.lease.confirm-reads</c>.</summary>
     internal const string ConfirmsReads = "confirm-reads:on";
 
+    /// <summary>The role of a node with durable services: see <see cref="MeshMember.KnowsKeyMetadata"/>.</summary>
+    internal const string KeyMetadata = "mesh-key-metadata:1";
+
     /// <summary>The prefix of the role with a durable service's name, a colon, and the version of its state's type.</summary>
     internal const string StatePrefix = "state-version:";
 
@@ -75,7 +78,7 @@ public static class NodeRoles
 
     /// <summary>Whether only Mesh may set a role.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
+        role is Voter or ConfirmsReads or KeyMetadata || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>Whether the node is one of its seeds, or has none.</summary>
     public static bool IsVoter(NodeOptions node) =>

@@ -74,6 +74,9 @@ public sealed record ServiceDefinition
     /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
     public TimeSpan ForgetAfter { get; init; }
 
+    /// <summary>How long after its last change a stored key is deleted; zero means never.</summary>
+    public TimeSpan ExpireAfter { get; init; }
+
     /// <summary>How long the method of a message, an event or a reminder may run.</summary>
     public TimeSpan BackgroundTimeout { get; init; } = DefaultBackgroundTimeout;
 

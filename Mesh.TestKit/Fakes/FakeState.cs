@@ -60,6 +60,12 @@ public sealed class FakeState<T> : IState<T>
         }
     }
 
+    /// <summary>Whether the service has called <see cref="DeleteKey"/>.</summary>
+    public bool IsKeyDeleted { get; private set; }
+
     /// <inheritdoc/>
     public void Clear() => _value = null;
+
+    /// <summary>Removes the state, and sets <see cref="IsKeyDeleted"/>. Fake reminders and events are separate objects, and do not change.</summary>
+    public void DeleteKey() => (_value, IsKeyDeleted) = (null, true);
 }

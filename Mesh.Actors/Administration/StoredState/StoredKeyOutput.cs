@@ -16,7 +16,8 @@ internal static class StoredKeyOutput
     /// <summary>Creates the output of <c>state show</c>.</summary>
     public static Output Of(DurableKey key, StoredState stored, ImmutableArray<MessageItem> messages, bool hasMore)
     {
-        var reminders = RemindersOf(stored);
+        var set = TryParseReminders(stored);
+        var (reminders, metadata) = (set?.All, set?.Metadata ?? KeyMetadata.None);
         return new(
             new JsonObject
             {
@@ -25,6 +26,8 @@ internal static class StoredKeyOutput
                 ["version"] = stored.Version,
                 ["state"] = NodeOf(stored.State),
                 ["reminders"] = reminders is null ? NodeOf(stored.Reminders) : new JsonArray([.. reminders.Select(one => DocumentOf(one.Key, one.Value))]),
+                ["subscriptions"] = new JsonArray([.. metadata.Subscriptions.Names.Select(name => (JsonNode)name)]),
+                ["changedAt"] = metadata.Expiry?.ChangedAt,
                 ["messages"] = new JsonArray([.. messages.Select(MessageOutput.DocumentOf)]),
                 ["hasMore"] = hasMore,
             },
@@ -32,6 +35,7 @@ internal static class StoredKeyOutput
                 Output.LineOf(new OutputSpan(key.ToString(), Tone.Strong), $", version {stored.Version}"),
                 .. stored.State is { } state ? StoredJson.Lines(state).Select(line => Output.LineOf(line)) : [Output.LineOf("No state.")],
                 .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders),
+                .. Describe(metadata),
                 .. messages.IsEmpty ? [] : MessageOutput.Table(messages, hasKey: false).Prepend(Output.LineOf("")),
                 .. hasMore ? [Output.LineOf("There are more messages: -n shows them.")] : Enumerable.Empty<OutputPart>(),
             ]);
@@ -61,15 +65,28 @@ internal static class StoredKeyOutput
     }
 
     /// <summary>Returns null if they are of a later version.</summary>
-    private static IReadOnlyDictionary<string, StoredReminder>? RemindersOf(StoredState stored)
+    private static ReminderSet? TryParseReminders(StoredState stored)
     {
         try
         {
-            return ReminderSet.Parse(stored.Reminders).All;
+            return ReminderSet.Parse(stored.Reminders);
         }
         catch (JsonException)
         {
             return null;
+        }
+    }
+
+    private static IEnumerable<OutputPart> Describe(KeyMetadata metadata)
+    {
+        if (!metadata.Subscriptions.IsEmpty)
+        {
+            yield return Output.LineOf($"Subscriptions: {string.Join(", ", metadata.Subscriptions.Names)}");
+        }
+
+        if (metadata.Expiry is { } expiry)
+        {
+            yield return Output.LineOf($"The service's expire-after counts from the last change, at {TimeOf(expiry.ChangedAt)} UTC.");
         }
     }
 

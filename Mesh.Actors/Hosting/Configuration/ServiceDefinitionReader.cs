@@ -105,6 +105,7 @@ internal static class ServiceDefinitionReader
         KeepsStateInMemory = settings.Choice($"{section}.state", ["auto", "memory"], $"{Defaults}.state") == "memory",
         ForgetAfter = settings.Duration(
             $"{section}.forget-after", TimeSpan.Zero, TimeSpan.FromDays(365), $"{Defaults}.forget-after"),
+        ExpireAfter = settings.Duration($"{section}.expire-after", TimeSpan.Zero, TimeSpan.FromDays(3_650), $"{Defaults}.expire-after"),
         BackgroundTimeout = settings.DurationOr(
             "auto", $"{section}.background-timeout", TimeSpan.FromSeconds(1), TimeSpan.FromDays(1), $"{Defaults}.background-timeout")
             ?? GetAutomaticBackgroundTimeout(requests),

@@ -57,7 +57,7 @@ internal sealed partial class DurableKeyHandler<TState>
                 }
 
                 var result = isReminder
-                    ? await RunReminderAsync(loaded, run).ConfigureAwait(false)
+                    ? await RunReminderAsync(loaded, run).ConfigureAwait(false) ?? await ExpireAsync(loaded, deadline).ConfigureAwait(false)
                     : await RunMessagesAsync(loaded, run, deadline).ConfigureAwait(false);
                 idle = result is null ? idle + 1 : 0;
                 isEmpty &= result is null;
@@ -85,6 +85,18 @@ internal sealed partial class DurableKeyHandler<TState>
         }
     }
 
+    /// <summary>Deletes the key if it has expired; returns null if there is nothing to do.</summary>
+    private async Task<CommitResult?> ExpireAsync(LoadedState<TState> loaded, StoreDeadline deadline)
+    {
+        if (await Expirer.CheckAsync(loaded, deadline).ConfigureAwait(false) is not { } changes)
+        {
+            return null;
+        }
+
+        var result = await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Unavailable).ConfigureAwait(false);
+        return result.Outcome == CommitOutcome.Refused ? null : result; // this turn would try again without a pause
+    }
+
     /// <summary>Stores what mail has changed.</summary>
     /// <param name="before">What it began with.</param>
     /// <param name="changes">What it has changed.</param>
@@ -94,6 +106,7 @@ internal sealed partial class DurableKeyHandler<TState>
     private async Task<CommitResult> CommitMailAsync(LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome ifFull)
     {
         KeyCommit commit;
+        Expirer.Renew(before, changes);
         try
         {
             commit = before.Commit(changes, reply: null);

@@ -131,6 +131,7 @@ internal sealed partial class DurableKeyHandler<TState>
     {
         var changes = loaded.Begin(service.Class, store);
         changes.Reminders = changes.Reminders.Set(name, reminder);
-        return (loaded.After(changes), await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Refused).ConfigureAwait(false));
+        var result = await CommitMailAsync(loaded, changes, ifFull: CommitOutcome.Refused).ConfigureAwait(false);
+        return (loaded.After(changes), result);
     }
 }

@@ -26,6 +26,8 @@ internal sealed partial class DurableKeyHandler<TState>(
     /// <inheritdoc/>
     public bool AwaitsStore => !_runsMethod;
 
+    private KeyExpirer Expirer => new(service, store, served.Definition.ExpireAfter);
+
     /// <inheritdoc/>
     public bool IsReadOnly(ReadOnlySpan<byte> payload) =>
         !MailboxTurns.IsTurn(payload) && (service.IsReadOnly(payload) || KeyCalls.IsMail(payload) || KeyCalls.IsRefresh(payload));
@@ -98,6 +100,7 @@ internal sealed partial class DurableKeyHandler<TState>(
             return await AnswerUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
         }
 
+        Expirer.Renew(loaded, changes);
         var result = await CommitAsync(loaded, changes, loaded.Commit(changes, answer), deadline.Token, isBrief: true).ConfigureAwait(false);
         if (changes.Reminders != loaded.Reminders && changes.Reminders.Wake <= store.Clock.GetUtcNow())
         {

@@ -35,7 +35,28 @@ internal sealed class KeyChanges<T>(
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
-    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0;
+    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty;
+
+    /// <inheritdoc/>
+    public KeySubscriptions Subscriptions
+    {
+        get => Reminders.Metadata.Subscriptions;
+        set
+        {
+            // A node of release 1.2 would show the metadata to the service as a reminder, so a key gets none while such a node may load it.
+            if (value != Subscriptions && (!Reminders.Metadata.IsEmpty || store.AllNodesKnowKeyMetadata(version.Key.Service)))
+            {
+                Reminders = Reminders.With(Reminders.Metadata with { Subscriptions = value });
+            }
+        }
+    }
+
+    /// <summary>When the key expires; null if it does not.</summary>
+    public KeyExpiry? Expiry
+    {
+        get => Reminders.Metadata.Expiry;
+        set => Reminders = Reminders.With(Reminders.Metadata with { Expiry = value });
+    }
 
     /// <summary>Whether there is anything to commit.</summary>
     /// <param name="before">What was committed last.</param>
@@ -63,26 +84,47 @@ internal sealed class KeyChanges<T>(
     /// <summary>Called when the changes are stored.</summary>
     public void OnCommitted() => _afterCommit?.Invoke();
 
+    /// <summary>Does what <see cref="IState{T}.DeleteKey"/> does, outside of a request.</summary>
+    public void DeleteKey()
+    {
+        var access = state.Begin(isReadOnly: false);
+        ((IState<T>)access).Clear();
+        access.Commit();
+        Send(Subscriptions.GetTopicKeys().Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
+        Reminders = ReminderSet.Empty;
+    }
+
     /// <inheritdoc/>
     public override RequestState Begin(bool isReadOnly) =>
-        service is { Sends: true } ? new RemindingRequest(this, isReadOnly) : state.Begin(isReadOnly);
+        service is not null && (service.Sends || HasRemindersOrSubscriptions) ? new RemindingRequest(this, isReadOnly) : state.Begin(isReadOnly);
 
     private sealed class RemindingRequest(KeyChanges<T> key, bool isReadOnly)
         : SendingRequest(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
     {
+        private ReminderSet _before = key.Reminders;
         private RequestReminders? _reminders;
 
         public override object Of(Type parameter) => ServiceClass.IsReminders(parameter)
             ? _reminders ??= key.Service.Reminders!.Begin(
-                Access, key.Reminders, key.Version.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId)
+                Access, _before, key.Version.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId)
             : base.Of(parameter);
+
+        public override void OnKeyDeleted()
+        {
+            base.OnKeyDeleted();
+            _before = _before.RemoveAll();
+            _reminders?.CancelAll();
+        }
 
         public override void Commit()
         {
             base.Commit();
-            key.Reminders = _reminders?.Current ?? key.Reminders;
+            key.Reminders = (_reminders?.Current ?? _before).With(key.Reminders.Metadata);
         }
     }
+
+    /// <summary>Also true for a service that sends nothing, if an earlier version of it has set them.</summary>
+    private bool HasRemindersOrSubscriptions => Reminders.All.Count > 0 || !Subscriptions.IsEmpty;
 
     private ServiceClass Service => service!;
 

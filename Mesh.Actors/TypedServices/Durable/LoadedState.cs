@@ -34,7 +34,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     }
 
     /// <summary>Whether nothing is stored.</summary>
-    public bool IsEmpty => State.IsEmpty && Reminders.All.Count == 0;
+    public bool IsEmpty => State.IsEmpty && Reminders.IsEmpty;
 
     /// <summary>Returns an object that takes the changes of requests.</summary>
     public KeyChanges<T> Begin(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
@@ -46,7 +46,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         Shape = Shape,
         State = changes.State.ToJson(),
         Reminders = changes.Reminders.ToJson(),
-        UncountedBytes = changes.Reminders.BytesOfTries,
+        UncountedBytes = changes.Reminders.OverheadBytes,
         Wake = changes.Reminders.Wake,
         Consumed = changes.Consumed,
         Sent = changes.Sent,

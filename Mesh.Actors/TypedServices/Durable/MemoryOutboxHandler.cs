@@ -19,6 +19,9 @@ internal sealed class MemoryOutboxHandler<TState>(IKeyRequests service, NodeStor
     /// <inheritdoc cref="IKeyHandler.IsEmpty"/>
     public override bool IsEmpty => _state.IsEmpty || service.MayForget;
 
+    /// <inheritdoc/>
+    public KeySubscriptions Subscriptions { get; set; } = KeySubscriptions.None;
+
     private MemoryMail Mail => store.Topics.Mail!;
 
     /// <inheritdoc/>

@@ -32,6 +32,10 @@ internal sealed partial class NodeStore
         }
     }
 
+    /// <summary>Whether every node that offers a service knows <see cref="KeyMetadata"/>.</summary>
+    public bool AllNodesKnowKeyMetadata(string service) =>
+        !view().Services.TryGetValue(service, out var known) || known.Members.All(member => member.KnowsKeyMetadata);
+
     /// <summary>Whether a node with a newer version of a service is in the cluster, or was there a moment ago.</summary>
     public bool HasNewerVersionOf(string service)
     {

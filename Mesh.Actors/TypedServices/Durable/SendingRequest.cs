@@ -11,16 +11,23 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
     : RequestState
 {
     private RequestMessages? _messages;
+    private RequestSubscriptions? _subscriptions;
 
     protected RequestAccess Access { get; } = new(isReadOnly);
 
     private RequestMessages Messages => _messages ??= new(Access, store.MaxPayloadBytes, store.MailboxFault, store.Json);
 
+    private RequestSubscriptions Subscriptions => _subscriptions ??= new(Messages, new(contract.Name, key), outbox.Subscriptions);
+
     /// <inheritdoc/>
     public override object Of(Type parameter) =>
         parameter == typeof(IMessages) ? Messages
-        : parameter == typeof(IEvents) ? new RequestEvents(Messages, contract, key, store.MaxPayloadBytes) { Types = store.EventTypes }
-        : state;
+        : parameter == typeof(IEvents)
+            ? new RequestEvents(Messages, Subscriptions, contract, key, store.MaxPayloadBytes) { Types = store.EventTypes }
+        : Wrap(state);
+
+    /// <inheritdoc/>
+    public override void OnKeyDeleted() => Subscriptions.UnsubscribeAll();
 
     /// <inheritdoc/>
     public override void Commit()
@@ -31,6 +38,15 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
         {
             outbox.Send(MessageTrace.AddCurrent(sent));
         }
+
+        if (_subscriptions?.Result is var (recorded, exceedsLimit))
+        {
+            outbox.Subscriptions = recorded;
+            if (exceedsLimit)
+            {
+                store.Log.Of(contract.Name).SubscriptionNotRecorded(contract.Name, key, KeySubscriptions.MaxCount, KeySubscriptions.MaxBytes);
+            }
+        }
     }
 
     /// <inheritdoc/>
@@ -38,5 +54,11 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
     {
         Access.End();
         state.End();
+    }
+
+    private RequestState Wrap(RequestState inner)
+    {
+        inner.Wrapper = this;
+        return inner;
     }
 }

@@ -25,4 +25,14 @@ internal static partial class BackgroundLog
         "Mailbox blocked: messages to key '{Key}' of '{Service}' wait behind failed message {Number}, because message-order is strict. "
         + "Fix the cause of the failure. If the message is parked, use \"pbm state retry\" or \"pbm state drop\"")]
     public static partial void MailboxBlocked(this ILogger log, string service, string key, long number);
+
+    [LoggerMessage(
+        2383,
+        LogLevel.Warning,
+        "Subscription not recorded: key '{Key}' of '{Service}' has more than {MaxCount} subscriptions, or their names exceed {MaxBytes} "
+        + "bytes. The subscription works, but DeleteKey and expiry will not end it. Call Unsubscribe before the key is deleted")]
+    public static partial void SubscriptionNotRecorded(this ILogger log, string service, string key, int maxCount, int maxBytes);
+
+    [LoggerMessage(2384, LogLevel.Debug, "Key expired: '{Key}' of '{Service}' is deleted, because it has not changed for {ExpireAfter}")]
+    public static partial void KeyExpired(this ILogger log, string service, string key, TimeSpan expireAfter);
 }

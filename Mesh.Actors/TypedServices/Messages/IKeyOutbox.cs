@@ -5,6 +5,9 @@ namespace Mesh.TypedServices;
 /// <summary>Takes what leaves with the changes of a key, once a request has succeeded.</summary>
 internal interface IKeyOutbox
 {
+    /// <summary>The key's recorded subscriptions.</summary>
+    KeySubscriptions Subscriptions { get; set; }
+
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
 

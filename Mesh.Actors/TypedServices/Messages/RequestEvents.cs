@@ -5,10 +5,12 @@ namespace Mesh.TypedServices;
 
 /// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
 /// <param name="messages">The request's messages, which these join in their order.</param>
+/// <param name="subscriptions">The subscriptions of its key.</param>
 /// <param name="contract">The contract of its service.</param>
 /// <param name="key">Its key.</param>
 /// <param name="maxPayloadBytes">The largest payload of a request.</param>
-internal sealed class RequestEvents(RequestMessages messages, ServiceContract contract, string key, int maxPayloadBytes) : IEvents
+internal sealed class RequestEvents(
+    RequestMessages messages, RequestSubscriptions subscriptions, ServiceContract contract, string key, int maxPayloadBytes) : IEvents
 {
     /// <summary>A topic's key copies an event for each subscriber of a page, in one commit.</summary>
     public const int MaxEventBytes = 64 * 1024;
@@ -36,7 +38,7 @@ internal sealed class RequestEvents(RequestMessages messages, ServiceContract co
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
         if (!IsByContract<T>(contract, to, Own))
         {
-            Send(to, TopicMessage.Subscribe, new() { Service = contract.Name, Key = Own });
+            subscriptions.Subscribe(to);
         }
     }
 
@@ -46,7 +48,7 @@ internal sealed class RequestEvents(RequestMessages messages, ServiceContract co
     {
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
         ThrowIfByContract<T>(contract, to, Own);
-        Send(to, TopicMessage.Unsubscribe, new() { Service = contract.Name, Key = Own });
+        subscriptions.Unsubscribe(to);
     }
 
     /// <summary>Returns where an event goes, and its JSON.</summary>

@@ -11,6 +11,9 @@ internal abstract class RequestReminders
     /// <summary>The reminders after the request's changes.</summary>
     public abstract ReminderSet Current { get; }
 
+    /// <summary>Cancels all reminders.</summary>
+    public abstract void CancelAll();
+
     /// <summary>Returns an object that <see cref="Begin"/> can be called on, for the reminders of a service.</summary>
     /// <param name="contract">The contract of the service.</param>
     public static RequestReminders Of(ServiceContract contract) =>
@@ -93,6 +96,8 @@ internal abstract class RequestReminders
             ArgumentNullException.ThrowIfNull(name);
             return Change(all => all.Remove(name));
         }
+
+        public override void CancelAll() => Change(all => all.RemoveAll());
 
         private bool Change(Func<ReminderSet, ReminderSet> change)
         {

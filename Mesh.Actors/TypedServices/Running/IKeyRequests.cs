@@ -14,6 +14,9 @@ internal interface IKeyRequests
     /// <summary>Whether state in memory may go when the key is idle.</summary>
     bool MayForget => false;
 
+    /// <summary>Whether <c>expire-after</c> applies to a stored key with this state.</summary>
+    bool MayExpire(KeyState state) => true;
+
     /// <summary>Whether a payload calls a method that changes nothing.</summary>
     bool IsReadOnly(ReadOnlySpan<byte> payload);
 

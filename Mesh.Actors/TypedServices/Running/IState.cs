@@ -32,7 +32,15 @@ public interface IState<T>
     /// request has ended.</exception>
     T Value { get; set; }
 
-    /// <summary>Removes the state.</summary>
+    /// <summary>Removes the state. The key keeps its reminders and subscriptions; <see cref="DeleteKey"/> removes those as well.</summary>
     /// <exception cref="InvalidOperationException">See <see cref="Value"/>.</exception>
     void Clear();
+
+    /// <summary>Removes the state, cancels all reminders of the key, and ends its subscriptions, in the request's one commit.</summary>
+    /// <remarks>
+    /// State, reminders and subscriptions that the request adds afterwards are kept. Messages and events that are already on their way
+    /// to the key are still delivered, and find empty state.
+    /// </remarks>
+    /// <exception cref="InvalidOperationException">See <see cref="Value"/>.</exception>
+    void DeleteKey() => Clear();
 }

@@ -13,6 +13,14 @@ internal abstract class KeyState
 /// <summary>The state as one request sees and changes it; also the <see cref="IState{T}"/> of its service.</summary>
 internal abstract class RequestState
 {
+    /// <summary>The request state that adds messages, reminders and subscriptions to this one; null if there is none.</summary>
+    public RequestState? Wrapper { get; set; }
+
+    /// <summary>Called on the <see cref="Wrapper"/> by <see cref="IState{T}.DeleteKey"/>.</summary>
+    public virtual void OnKeyDeleted()
+    {
+    }
+
     /// <summary>
     /// Returns the value for a parameter of the service's constructor: <see cref="IState{T}"/>, or the key's messages or reminders.
     /// </summary>

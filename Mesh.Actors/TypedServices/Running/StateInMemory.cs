@@ -87,6 +87,12 @@ internal sealed partial class StateInMemory<T> : KeyState
             (_value, _given, _change, _isCleared) = (null, null, Change.Cleared, true);
         }
 
+        public void DeleteKey()
+        {
+            Clear();
+            Wrapper?.OnKeyDeleted();
+        }
+
         public override void Commit()
         {
             if (isReadOnly)

@@ -30,6 +30,24 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     /// <inheritdoc/>
     public bool MayForget => !_hasSubscribers;
 
+    /// <summary>A topic key must not expire while keys subscribe to it.</summary>
+    public bool MayExpire(KeyState state)
+    {
+        var access = state.Begin(isReadOnly: true);
+        try
+        {
+            return !((IState<TopicState>)access).Value.HasSubscribers();
+        }
+        catch (IncompatibleStateException)
+        {
+            return false;
+        }
+        finally
+        {
+            access.End();
+        }
+    }
+
     /// <inheritdoc/>
     public bool IsReadOnly(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
 
@@ -75,7 +93,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
                 kept.Value = after;
             }
 
-            Interlocked.CompareExchange(ref _announced, before.Number, long.MaxValue);
+            Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
             access.Commit();
             _hasSubscribers = after.HasSubscribers();
             outbox.Send(MessageTrace.AddCurrent([.. sent]));

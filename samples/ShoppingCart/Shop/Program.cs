@@ -3,7 +3,7 @@ using Shop;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddMesh(mesh => mesh
-    .AddService<ICart, CartService>(cart => cart.ForgetAfter = TimeSpan.FromDays(1))
+    .AddService<ICart, CartService>(cart => cart.ExpireAfter = cart.ForgetAfter = TimeSpan.FromDays(1)) // with or without a store
     .AddService<IRateLimiter, RateLimiterService>(limiter => (limiter.State, limiter.ForgetAfter) = ("memory", TimeSpan.FromMinutes(2)))
     .AddService<ISales, SalesService>()
     .AddService<IPrices, PriceService>());

@@ -10,6 +10,8 @@ public interface IJobs
 
     ValueTask Cancel(string job);
 
+    ValueTask Delete(string thenSchedule);
+
     ValueTask Send(string key, string[] jobs);
 
     ValueTask Run(string job, CancellationToken cancellationToken = default);
@@ -43,6 +45,12 @@ public sealed class JobsService(IState<FinishedJobs> state, IReminders<IJobs> re
     {
         reminders.Cancel(job);
         return default;
+    }
+
+    public ValueTask Delete(string thenSchedule)
+    {
+        state.DeleteKey();
+        return Schedule(thenSchedule, TimeSpan.FromDays(2));
     }
 
     public ValueTask Send(string key, string[] jobs)

@@ -1,0 +1,71 @@
+using Mesh.Configuration;
+using Mesh.Primitives;
+using Mesh.TypedServices;
+
+namespace Mesh.Hosting;
+
+/// <summary>Finds settings of services that are accepted, but have no effect on the kind of service for which they are given.</summary>
+internal static class IneffectiveSettings
+{
+    private const string Defaults = "mesh.service-defaults";
+    private const string OnlyKeyed = "it applies only to services that have state or an actor for each key. Remove it.";
+    private const string OnlyStored = "it applies only to services whose state is in a store. Configure a store (mesh.state), or remove it.";
+
+    private static readonly Rule[] Rules =
+    [
+        // A program that runs with and without a store gives both forget-after and expire-after.
+        new("forget-after",
+            (service, isGiven) => service.ForgetAfter > TimeSpan.Zero && (service.IsDurable ? !isGiven("expire-after") : !HasState(service)),
+            "it applies only to an IState<T> that is kept in memory. To delete stored keys that have not changed for some time, "
+            + "set expire-after. To keep them, set expire-after = 0s."),
+        new("expire-after", (service, isGiven) => service.ExpireAfter > TimeSpan.Zero && !service.IsDurable && !isGiven("forget-after"),
+            "it applies only to stored state, and this node stores none for the service. For state in memory, set forget-after."),
+        new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.IsDurable, OnlyStored),
+        new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.IsDurable, OnlyStored),
+        new("background-timeout", (service, _) => !HasState(service),
+            "it applies only to services that receive messages, events or reminders. For calls, set a deadline."),
+        new("mailbox-limit", (service, _) => !service.IsKeyed, OnlyKeyed),
+        new("key-limit", (service, _) => service.KeyLimit is not null && !service.IsKeyed, OnlyKeyed),
+        new("passivate-after", (service, _) => !service.IsKeyed, OnlyKeyed),
+        new("deactivate-timeout", (service, _) => !service.IsKeyed, OnlyKeyed),
+        new("concurrency", (service, _) => service.IsKeyed,
+            "this service runs one request at a time for each key. To limit the requests over all keys, set queue-limit."),
+        new("hedge", (service, _) => service.Hedge && service.IsKeyed, "requests to a service with state or actors are never hedged. Remove it."),
+    ];
+
+    /// <summary>Returns each such setting, with the reason and the remedy.</summary>
+    /// <param name="services">The services of a node. Those that it only routes to are ignored.</param>
+    /// <param name="settings">The configuration, including the settings from code.</param>
+    public static IEnumerable<(string Setting, string Why)> Find(IEnumerable<ServiceDefinition> services, SettingsReader settings)
+    {
+        ServiceDefinition[] offered = [.. services.Where(service => service.Type is not null)];
+        foreach (var rule in Rules)
+        {
+            foreach (var service in offered.Where(service => IsGiven(GetPath(service, rule.Key)) && HasNoEffect(rule, service)))
+            {
+                yield return (GetPath(service, rule.Key), rule.Why);
+            }
+
+            // A default is usually meant for some of the services only.
+            if (IsGiven($"{Defaults}.{rule.Key}") && offered.Length > 0 && offered.All(service => HasNoEffect(rule, service)))
+            {
+                yield return ($"{Defaults}.{rule.Key}", rule.Why);
+            }
+        }
+
+        // The configuration includes reference.conf. A setting differs from its default at least by its origin.
+        bool IsGiven(string path) => settings.Given.TryGetValue(path, out var setting) && setting != settings.Defaults.GetValueOrDefault(path);
+
+        bool HasNoEffect(Rule rule, ServiceDefinition service) =>
+            rule.HasNoEffect(service, key => IsGiven(GetPath(service, key)) || IsGiven($"{Defaults}.{key}"));
+    }
+
+    private static string GetPath(ServiceDefinition service, string key) => $"mesh.services.{service.Name}.{key}";
+
+    private static bool HasState(ServiceDefinition service) => DurableServices.StateOf(service) is not null;
+
+    /// <param name="Key">The last part of the setting's path.</param>
+    /// <param name="HasNoEffect">Takes a service, and a function that says whether another setting is given for it.</param>
+    /// <param name="Why">The reason and the remedy.</param>
+    private sealed record Rule(string Key, Func<ServiceDefinition, Func<string, bool>, bool> HasNoEffect, string Why);
+}

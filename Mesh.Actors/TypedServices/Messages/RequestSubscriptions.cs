@@ -1,0 +1,60 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The subscriptions of a key as one request changes them: messages to topic keys, and the key's own record. Thread-safe.</summary>
+/// <param name="messages">The request's messages.</param>
+/// <param name="subscriber">The key of the request.</param>
+/// <param name="before">The key's recorded subscriptions before the request.</param>
+internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey subscriber, KeySubscriptions before)
+{
+    private const string Operation = "Events can't be published or subscribed to";
+
+    private readonly Lock _lock = new();
+    private KeySubscriptions _current = before;
+    private bool _exceedsLimit;
+
+    /// <summary>The recorded subscriptions after the request, and whether one of its subscriptions did not fit into the record.</summary>
+    public (KeySubscriptions Recorded, bool ExceedsLimit) Result
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return (_current, _exceedsLimit);
+            }
+        }
+    }
+
+    /// <summary>Creates the message that subscribes a key to a topic key, or unsubscribes it.</summary>
+    public static OutgoingMessage CreateMessage(in TopicKey topicKey, string method, in DurableKey subscriber) =>
+        new(topicKey.ToDurable(), method, new TopicMessage { Service = subscriber.Service, Key = subscriber.Key }.ToJson());
+
+    public void Subscribe(in TopicKey topicKey)
+    {
+        lock (_lock)
+        {
+            messages.Add(CreateMessage(topicKey, TopicMessage.Subscribe, subscriber), Operation);
+            var added = _current.TryAdd(topicKey);
+            _exceedsLimit |= added is null;
+            _current = added ?? _current;
+        }
+    }
+
+    public void Unsubscribe(in TopicKey topicKey)
+    {
+        lock (_lock)
+        {
+            messages.Add(CreateMessage(topicKey, TopicMessage.Unsubscribe, subscriber), Operation);
+            _current = _current.Remove(topicKey);
+        }
+    }
+
+    public void UnsubscribeAll()
+    {
+        foreach (var topicKey in Result.Recorded.GetTopicKeys())
+        {
+            Unsubscribe(topicKey);
+        }
+    }
+}

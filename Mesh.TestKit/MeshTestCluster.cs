@@ -140,7 +140,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     /// <summary>Returns the events of a topic's key, from its first one on, as far as the key's node has them in memory.</summary>
     /// <remarks>So a test can publish first, and read afterwards. The enumeration waits for further events until it is cancelled.</remarks>
-    /// <inheritdoc cref="IMesh.Listen{T}"/>
+    /// <inheritdoc cref="IMesh.Listen{T}(string, CancellationToken)"/>
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => ClientNode.Services.GetRequiredService<IMesh>().ListenAfter<T>(key, after: 0, cancellation);
 

@@ -69,9 +69,12 @@ public static class NodeRoles
     /// <summary>The prefix of the role with a topic's name, a colon, and the name of a service that takes its events.</summary>
     internal const string EventsPrefix = "mesh-events:";
 
+    /// <summary>The same, followed by a colon and the key that gets the events of all keys of the topic.</summary>
+    internal const string AllEventsPrefix = "mesh-all-events:";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
-        StatePrefix, EventsPrefix,
+        StatePrefix, EventsPrefix, AllEventsPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
         WeightPrefix, DataPortPrefix,
     ];

@@ -70,7 +70,8 @@ internal static class ApiRoutes
         [
             new(200, new(
                 EventResponse.ContentType,
-                "The stream. It begins with an event of the type listening; each later one has its number as id, and its JSON as data.")),
+                "The stream. It begins with an event of the type listening; each later one has its number as id, and its JSON as data. "
+                + "An event of the type missed says that events cannot be delivered.")),
         ],
         Problems =
         [

@@ -38,19 +38,23 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, T
         _body.Write("}\n\n"u8);
         while (await FlushAsync(end))
         {
-            var events = await ReadAsync(end);
+            var run = await ReadAsync(end);
             if (!_permit.Holds)
             {
                 return;
             }
 
-            if (events.Length == 0)
+            if (run.Missed is { } missed)
+            {
+                Write(missed);
+            }
+            else if (run.IsEmpty)
             {
                 _body.Write(EventResponse.NothingNew.Span);
             }
 
             var unflushed = 0;
-            foreach (var live in events)
+            foreach (var live in run.Events)
             {
                 if (unflushed >= PieceBytes)
                 {
@@ -68,7 +72,7 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, T
     }
 
     /// <summary>Returns the next events; none when it is time for a heartbeat.</summary>
-    private async ValueTask<LiveEvent[]> ReadAsync(CancellationToken end)
+    private async ValueTask<EventRun> ReadAsync(CancellationToken end)
     {
         using var quiet = new CancellationTokenSource(EventResponse.Heartbeat, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(end, quiet.Token);
@@ -78,12 +82,23 @@ internal sealed class TopicStream(HttpContext context, TopicListener listener, T
         }
         catch (OperationCanceledException) when (!end.IsCancellationRequested)
         {
-            return [];
+            return EventRun.None;
         }
     }
 
     /// <summary>Sends what is written; false if the client has disconnected.</summary>
     private async ValueTask<bool> FlushAsync(CancellationToken end) => !(await _body.FlushAsync(end)).IsCompleted;
+
+    private void Write(MissedEvents missed)
+    {
+        _body.Write("event: missed\nid: "u8);
+        Write(missed.After);
+        _body.Write("\ndata: {\"last\":"u8);
+        Write(missed.Last);
+        _body.Write(",\"after\":"u8);
+        Write(missed.After);
+        _body.Write("}\n\n"u8);
+    }
 
     private void Write(LiveEvent live)
     {

@@ -44,7 +44,13 @@ internal static class ListenCommand
         using var listener = await Explained(() => ValueTask.FromResult(context.Services.GetRequiredService<Listeners>().Add(key, number)));
         while (true)
         {
-            foreach (var live in await Explained(() => listener.ReadAsync(cancellation)))
+            var run = await Explained(() => listener.ReadAsync(cancellation));
+            if (run.Missed is { } missed)
+            {
+                yield return new(null, [Output.LineOf($"Missed events: the last was {missed.Last}, and the next comes after {missed.After}.")]);
+            }
+
+            foreach (var live in run.Events)
             {
                 yield return new(
                     new JsonObject { ["number"] = live.Number, ["value"] = JsonNode.Parse(live.Value.Span, null, StoredJson.Deep) },

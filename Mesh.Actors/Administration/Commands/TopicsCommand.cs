@@ -40,12 +40,13 @@ internal static class TopicsCommand
         ["events"] = topic.Here.Events,
         ["listeners"] = topic.Here.Listeners,
         ["cutOff"] = topic.Here.CutOff,
+        ["allKeysTo"] = new JsonArray([.. topic.AllKeysTo.Select(name => (JsonNode)name)]),
     };
 
     private static ImmutableArray<OutputSpan> RowOf(TopicSnapshot topic) =>
     [
         new(topic.Name, Tone.Strong),
-        Names(topic.ByContract),
+        Names(topic.ContractReceivers),
         Names(topic.ByRequest),
         $"{topic.Here.Events}",
         $"{topic.Here.Listeners}",

@@ -10,6 +10,12 @@ namespace Mesh.Administration;
 /// <param name="Here">What has happened to it on this node.</param>
 internal sealed record TopicSnapshot(string Name, ImmutableArray<string> ByContract, ImmutableArray<string> ByRequest, TopicCount Here)
 {
+    /// <summary>The keys that get the events of all keys of the topic, each as <c>SERVICE/KEY</c>, sorted.</summary>
+    public ImmutableArray<string> AllKeysTo { get; init; } = [];
+
+    /// <summary>For tables: everything that gets the topic's events without subscribing.</summary>
+    public ImmutableArray<string> ContractReceivers => [.. ByContract, .. AllKeysTo.Select(key => $"{key} (all keys)")];
+
     /// <summary>The topics that some service takes, and those that had events or have listeners here; sorted.</summary>
     public static ImmutableArray<TopicSnapshot> Of(NodeTopics topics)
     {
@@ -17,10 +23,15 @@ internal sealed record TopicSnapshot(string Name, ImmutableArray<string> ByContr
         return
         [
             .. subscriptions.Select(topic => topic.Key).Union(counts.Keys).Order(StringComparer.Ordinal)
-                .Select(name => new TopicSnapshot(name, Services(name, false), Services(name, true), counts.GetValueOrDefault(name))),
+                .Select(name => new TopicSnapshot(name, Services(name, false), Services(name, true), counts.GetValueOrDefault(name))
+                {
+                    AllKeysTo = Sort(subscriptions[name].Where(one => one.AllKeysTo is not null).Select(one => $"{one.Service}/{one.AllKeysTo}")),
+                }),
         ];
 
         ImmutableArray<string> Services(string topic, bool byRequest) =>
-            [.. subscriptions[topic].Where(one => one.ByRequest == byRequest).Select(one => one.Service).Order(StringComparer.Ordinal)];
+            Sort(subscriptions[topic].Where(one => one.ByRequest == byRequest && one.AllKeysTo is null).Select(one => one.Service));
+
+        static ImmutableArray<string> Sort(IEnumerable<string> names) => [.. names.Order(StringComparer.Ordinal)];
     }
 }

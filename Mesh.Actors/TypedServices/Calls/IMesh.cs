@@ -39,6 +39,7 @@ public interface IMesh
     /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="cancellation">Ends the enumeration.</param>
     /// <exception cref="ArgumentException">The type can't be that of events, or the key is invalid.</exception>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released before the overload with options.")]
     IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
 
@@ -50,5 +51,13 @@ public interface IMesh
     /// <param name="after">The number of the last event that the listener has; 0 for none.</param>
     /// <param name="cancellation">Ends the enumeration.</param>
     IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
+
+    /// <summary>Returns the events of a topic's key, and reports those that the listener has missed.</summary>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)"/>
+    /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="options">Where to begin, and the callback for missed events.</param>
+    /// <param name="cancellation">Ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
         where T : notnull => throw new NotSupportedException($"{GetType()} has no events.");
 }

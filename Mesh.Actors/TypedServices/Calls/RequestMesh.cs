@@ -23,6 +23,9 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan until, CallingReq
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => client.Listen<T>(key, cancellation);
 
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
+        where T : notnull => client.Listen<T>(key, options, cancellation);
+
     public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
         where T : notnull => client.ListenAfter<T>(key, after, cancellation);
 }

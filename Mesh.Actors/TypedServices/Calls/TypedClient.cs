@@ -34,13 +34,23 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     }
 
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
-        where T : notnull => Listen<T>(key, after: null, cancellation);
+        where T : notnull => Listen<T>(key, new TopicListenOptions(), cancellation);
 
     public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
         where T : notnull
     {
         ArgumentOutOfRangeException.ThrowIfNegative(after);
-        return Listen<T>(key, after, cancellation);
+        return Listen<T>(key, new() { After = after }, cancellation);
+    }
+
+    /// <summary>Checks its arguments at once, and not when the enumeration begins.</summary>
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.After ?? 0, nameof(options));
+        var topic = Topic.Taken<T>(_json);
+        return ReadAsync(topic, TopicKey.Checked(topic.Name, key), options, cancellation);
     }
 
     /// <summary>Sends a call, which ends by the deadline of the request that it is made for.</summary>
@@ -65,20 +75,18 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         return client.SendAsync(service, key, payload, options, cancellation);
     }
 
-    /// <summary>Checks its arguments at once, and not when the enumeration begins.</summary>
-    private IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, long? after, CancellationToken cancellation)
-    {
-        var topic = Topic.Taken<T>(_json);
-        return ReadAsync(topic, TopicKey.Checked(topic.Name, key), after, cancellation);
-    }
-
     private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(
-        Topic<T> topic, TopicKey key, long? after, [EnumeratorCancellation] CancellationToken cancellation)
+        Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var listener = Listeners!.Add(key, after);
-        while (await NextAsync(listener, cancellation).ConfigureAwait(false) is { } events)
+        using var listener = Listeners!.Add(key, options.After);
+        while (await NextAsync(listener, cancellation).ConfigureAwait(false) is { } run)
         {
-            foreach (var live in events)
+            if (run.Missed is { } missed && options.OnMissed is { } onMissed)
+            {
+                await onMissed(missed).ConfigureAwait(false);
+            }
+
+            foreach (var live in run.Events)
             {
                 yield return topic.Read(key.Key, live);
             }
@@ -86,7 +94,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     }
 
     /// <summary>Returns null when the program stops: that is no error, and its requests and hosted services must end.</summary>
-    private static async ValueTask<LiveEvent[]?> NextAsync(TopicListener listener, CancellationToken cancellation)
+    private static async ValueTask<EventRun?> NextAsync(TopicListener listener, CancellationToken cancellation)
     {
         try
         {

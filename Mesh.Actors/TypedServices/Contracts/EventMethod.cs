@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using System.Text.Json;
+using Mesh.Identity;
 
 namespace Mesh.TypedServices;
 
@@ -12,6 +13,12 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
 {
     /// <summary>A delivery names the topic and not the method, so that stored events outlive the method's name.</summary>
     private const string Prefix = "on:";
+
+    /// <summary>See <see cref="OnAttribute{T}.AllKeysTo"/>. If it is set, <see cref="ByRequest"/> holds for all other keys.</summary>
+    public string? AllKeysTo { get; init; }
+
+    /// <summary>Whether a key of the service gets the events of a topic's key without subscribing.</summary>
+    public bool DeliversByContract(string topicKey, string subscriber) => subscriber == AllKeysTo || (!ByRequest && subscriber == topicKey);
 
     /// <summary>Returns the name by which the events of a topic call their method. No method of a contract can have it.</summary>
     public static string NameOf(string topic) => Prefix + topic;
@@ -44,13 +51,18 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
                 ? $"has [On<{name}>], and takes ({string.Join(", ", taken.Select(TypeNames.Of))}); "
                     + $"one {name} or one MeshEvent<{name}> is wanted."
             : why ?? topic!.FaultOfTaking(on.EventType);
+        if (on.AllKeysTo is { } key && !NameRules.IsService(key))
+        {
+            why ??= $"has AllKeysTo = \"{key}\"; the key must be 1 to 63 lower-case letters, digits and hyphens, starting with a letter.";
+        }
+
         if (why is not null)
         {
             fault(why);
             return null;
         }
 
-        return new(topic!, on.ByRequest, taken[0] == envelope);
+        return new(topic!, on.ByRequest || on.AllKeysTo is not null, taken[0] == envelope) { AllKeysTo = on.AllKeysTo };
     }
 
     /// <summary>Returns the arguments of a method for an event; null if the bytes are no event.</summary>

@@ -25,7 +25,8 @@ internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> value)
 /// JSON; all little-endian.
 /// </summary>
 /// <param name="Since">See <see cref="TopicState.Since"/>.</param>
-/// <param name="From">The number that the events come after: the one that was asked for, unless numbers have begun again.</param>
+/// <param name="From">The number that the events come after: the one that was asked for, unless numbers have begun again, or the
+/// key's node does not have the events after that one.</param>
 /// <param name="Events">By number; maybe none, and maybe with gaps.</param>
 internal sealed record EventPage(long Since, long From, LiveEvent[] Events)
 {

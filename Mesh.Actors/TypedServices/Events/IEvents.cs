@@ -28,7 +28,9 @@ public interface IEvents
     /// gets all that are published after this request has ended. To subscribe twice is the same as once.
     /// </summary>
     /// <typeparam name="T">The events' type.</typeparam>
-    /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="key">
+    /// The topic's key: 1 to 900 bytes of UTF-8. There are no wildcards; for all keys, use <see cref="OnAttribute{T}.AllKeysTo"/>.
+    /// </param>
     /// <exception cref="ArgumentException">The key is invalid, or the service has no method for such events.</exception>
     /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
     void Subscribe<T>(string key)

@@ -6,4 +6,6 @@ internal interface IOnAttribute
     Type EventType { get; }
 
     bool ByRequest { get; }
+
+    string? AllKeysTo { get; }
 }

@@ -18,5 +18,11 @@ public sealed class OnAttribute<T> : Attribute, IOnAttribute
     /// <summary>Whether only keys that have subscribed get events, and not the key of the same name.</summary>
     public bool ByRequest { get; set; }
 
+    /// <summary>
+    /// The one key of the service that gets the events of all keys of the topic, instead of the key of the same name: 1 to 63 lower-case
+    /// letters, digits and hyphens, starting with a letter. Other keys can still subscribe to single keys of the topic.
+    /// </summary>
+    public string? AllKeysTo { get; set; }
+
     Type IOnAttribute.EventType => typeof(T);
 }

@@ -31,4 +31,11 @@ internal static partial class TopicLog
     [LoggerMessage(
         2335, LogLevel.Warning, "An event for {Method} of '{Service}' failed for key '{Key}', and is tried again in {Pause}: {Why}")]
     public static partial void EventFailed(this ILogger log, string service, string method, string key, TimeSpan pause, string why);
+
+    [LoggerMessage(
+        2336,
+        LogLevel.Warning,
+        "Subscription to \"*\" is not a wildcard: '{Service}' gets only those events of '{Topic}' that are published under the key \"*\". "
+        + "To get the events of all keys, set AllKeysTo in the method's [On] attribute")]
+    public static partial void WildcardSubscribed(this ILogger log, string topic, string service);
 }

@@ -176,10 +176,11 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
 
     private void Pass(Followed followed, EventPage page)
     {
-        var batch = _unread.Add(page.Events);
+        var batch = _unread.Add(page);
         lock (_gate)
         {
             List<TopicListener>? slow = null;
+            var hasNews = page.Events.Length > 0 || (followed.Position is { } position && position != page.From); // or a gap
             foreach (var listener in followed.Listeners)
             {
                 if (followed.Position is null)
@@ -187,7 +188,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
                     listener.Begin(page.From);
                 }
 
-                if (batch.Bytes > 0 && !listener.TryAdd(batch))
+                if (hasNews && !listener.TryAdd(batch))
                 {
                     (slow ??= []).Add(listener);
                 }

@@ -18,6 +18,8 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
     private long? _replayed = after; // null once it has caught up with the node
     private long _skipThrough = after ?? 0; // a listener that resumes may have events that this node has yet to get
     private long _bytes;
+    private long? _last = after; // the number after which the reader expects the next event; null before the listener has begun
+    private LiveEvent[] _afterGap = []; // fetched, but not read yet
 
     public TopicKey Key => key;
 
@@ -35,18 +37,20 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         return _why is { } why ? throw why : position;
     }
 
-    /// <summary>Returns the next events, at least one. It waits as long as it takes, also for an unreachable topic.</summary>
+    /// <summary>Returns the next events, or a gap. It waits as long as it takes, also for an unreachable topic.</summary>
     /// <exception cref="MeshException">It has ended.</exception>
-    public async ValueTask<LiveEvent[]> ReadAsync(CancellationToken cancellation)
+    public async ValueTask<EventRun> ReadAsync(CancellationToken cancellation)
     {
+        var last = _last ??= await BeganAsync(cancellation).ConfigureAwait(false);
         while (true)
         {
-            var events = _replayed is { } replayed
-                ? await ReplayAsync(replayed, cancellation).ConfigureAwait(false)
-                : await TakeAsync(cancellation).ConfigureAwait(false);
-            if (events.Length > 0)
+            var (from, events) = await FetchAsync(last, cancellation).ConfigureAwait(false);
+            var run = EventRun.TakeFirst(last, from, events);
+            if (!run.IsEmpty)
             {
-                return events;
+                _afterGap = events[run.Events.Length..];
+                _last = (run.Missed?.After ?? last) + run.Events.Length;
+                return run;
             }
         }
     }
@@ -99,23 +103,34 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         batch.Release();
     }
 
+    /// <summary>Returns events; if there are none, <c>From</c> is the number after which the next event will come.</summary>
+    private ValueTask<(long From, LiveEvent[] Events)> FetchAsync(long last, CancellationToken cancellation)
+    {
+        if (_afterGap.Length > 0)
+        {
+            return new((last, _afterGap));
+        }
+
+        return _replayed is { } replayed ? ReplayAsync(replayed, cancellation) : TakeAsync(last, cancellation);
+    }
+
     /// <summary>Fetches events from before the listener began, as far as their key still has them.</summary>
-    private async ValueTask<LiveEvent[]> ReplayAsync(long replayed, CancellationToken cancellation)
+    private async ValueTask<(long From, LiveEvent[] Events)> ReplayAsync(long replayed, CancellationToken cancellation)
     {
         var position = await BeganAsync(cancellation).ConfigureAwait(false);
         if (replayed == position)
         {
             _replayed = null;
-            return [];
+            return (replayed, []);
         }
 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Ended);
         try
         {
             var page = await listeners.AskAsync(key, TopicMessage.Replay, new() { Number = replayed }, either.Token).ConfigureAwait(false);
-            _skipThrough = page.From; // lower than requested if the topic's numbering has restarted
+            _skipThrough = Math.Min(page.From, replayed); // lower than requested if the topic's numbering has restarted
             _replayed = page.Events.Length > 0 && page.Last < position ? page.Last : null;
-            return Array.FindAll(page.Events, live => live.Number <= position);
+            return (Math.Max(position, _skipThrough), Array.FindAll(page.Events, live => live.Number <= position));
         }
         catch (OperationCanceledException) when (_why is { } why)
         {
@@ -123,7 +138,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         }
     }
 
-    private async ValueTask<LiveEvent[]> TakeAsync(CancellationToken cancellation)
+    private async ValueTask<(long From, LiveEvent[] Events)> TakeAsync(long last, CancellationToken cancellation)
     {
         if (!await _batches.Reader.WaitToReadAsync(cancellation).ConfigureAwait(false) || !_batches.Reader.TryRead(out var batch))
         {
@@ -139,12 +154,17 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         var (skipThrough, position) = (_skipThrough, await _began.Task.ConfigureAwait(false));
         if (skipThrough <= position)
         {
-            return batch.Events;
+            return (batch.From, batch.Events);
         }
 
         // Skips what the listener has. A number at or below the start means that numbering has restarted, so that event is new.
         var events = Array.FindAll(batch.Events, live => live.Number > skipThrough || live.Number <= position);
-        _skipThrough = events.Length > 0 ? 0 : skipThrough;
-        return events;
+        if (events.Length == 0 && batch.From <= skipThrough && batch.From >= position)
+        {
+            return (last, []);
+        }
+
+        _skipThrough = 0;
+        return (batch.From, events);
     }
 }

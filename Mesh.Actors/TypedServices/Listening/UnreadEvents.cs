@@ -14,9 +14,9 @@ internal sealed class UnreadEvents
     private long _bytes;
 
     /// <summary>Counts events until their caller, and each listener that it gives them to, has released them.</summary>
-    public Batch Add(LiveEvent[] events)
+    public Batch Add(EventPage page)
     {
-        var batch = new Batch(this, events);
+        var batch = new Batch(this, page);
         Interlocked.Add(ref _bytes, batch.Bytes);
         return batch;
     }
@@ -25,13 +25,16 @@ internal sealed class UnreadEvents
     public bool HasRoom(long behind) => behind < (Volatile.Read(ref _bytes) < MaxTotalBytes ? MaxBytes : MinBytes);
 
     /// <summary>Events that the listeners of a key share.</summary>
-    internal sealed class Batch(UnreadEvents all, LiveEvent[] events)
+    internal sealed class Batch(UnreadEvents all, EventPage page)
     {
         private int _holders = 1;
 
-        public LiveEvent[] Events => events;
+        /// <inheritdoc cref="EventPage.From"/>
+        public long From => page.From;
 
-        public int Bytes { get; } = events.Sum(live => live.Bytes);
+        public LiveEvent[] Events => page.Events;
+
+        public int Bytes { get; } = page.Events.Sum(live => live.Bytes);
 
         public void Hold() => Interlocked.Increment(ref _holders);
 

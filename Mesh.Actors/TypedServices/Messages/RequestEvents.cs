@@ -71,7 +71,7 @@ internal sealed class RequestEvents(
     /// <exception cref="ArgumentException">The service has no method for them.</exception>
     public static bool IsByContract<T>(ServiceContract contract, in TopicKey to, string subscriber) =>
         contract.FindOn(to.Topic)?.On is { } on
-            ? !on.ByRequest && to.Key == subscriber
+            ? on.DeliversByContract(to.Key, subscriber)
             : throw new ArgumentException(
                 $"{TypeNames.Of(contract.Type)} has no method for the events of '{to.Topic}'; "
                 + $"one with [On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] is wanted.",

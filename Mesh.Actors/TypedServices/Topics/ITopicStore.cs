@@ -1,4 +1,5 @@
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -13,6 +14,9 @@ internal interface ITopicStore
 
     /// <summary>The clock of requests.</summary>
     TimeProvider Clock { get; }
+
+    /// <summary>The node's log.</summary>
+    ThrottledLog Log { get; }
 
     /// <summary>The largest payload of a request and of a reply.</summary>
     int MaxPayloadBytes { get; }

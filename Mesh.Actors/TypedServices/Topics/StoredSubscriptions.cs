@@ -8,7 +8,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>Which services take events, as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
-/// <param name="ByContract">Those whose keys get the events of the same key.</param>
+/// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>, which release 1.2 ignores.</remarks>
+/// <param name="ByContract">Those whose keys get events without subscribing: of the same key, or of all keys.</param>
 /// <param name="Retired">Those that an operator has unsubscribed: their keys get nothing, whatever they have asked for.</param>
 internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByContract, ImmutableHashSet<Subscription> Retired)
 {
@@ -47,21 +48,37 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
     public StoredSubscriptions With(ImmutableArray<Subscription> own) => new(
         ByContract.Union(own.Where(one => !one.ByRequest)), Retired.Except(own.Select(one => one with { ByRequest = false })));
 
-    private static StoredSubscriptions Read(byte[]? json) =>
-        json is not null && JsonNode.Parse(json) is JsonObject stored ? new(SetOf(stored["byContract"]), SetOf(stored["retired"])) : None;
+    /// <summary>Ends all subscriptions of a service to a topic.</summary>
+    public StoredSubscriptions Retire(Subscription gone) =>
+        new(ByContract.Except(ByContract.Where(one => one with { AllKeysTo = null } == gone)), Retired.Add(gone));
+
+    private static StoredSubscriptions Read(byte[]? json) => json is not null && JsonNode.Parse(json) is JsonObject stored
+        ? new(SetOf(stored["byContract"], length: 2).Union(SetOf(stored["allKeys"], length: 3)), SetOf(stored["retired"], length: 2))
+        : None;
 
     /// <summary>What is no subscription is left out: people can edit stored state, and nodes store their own again.</summary>
-    private static ImmutableHashSet<Subscription> SetOf(JsonNode? entries) =>
+    private static ImmutableHashSet<Subscription> SetOf(JsonNode? entries, int length) =>
     [
         .. (entries as JsonArray ?? []).Where(entry => entry?.GetValueKind() == JsonValueKind.String)
             .Select(entry => entry!.GetValue<string>().Split('/'))
-            .Where(parts => parts.Length == 2 && parts.All(NameRules.IsService))
-            .Select(parts => new Subscription(parts[0], parts[1])),
+            .Where(parts => parts.Length == length && parts.All(NameRules.IsService))
+            .Select(parts => new Subscription(parts[0], parts[1], AllKeysTo: parts.ElementAtOrDefault(2))),
     ];
 
-    private static JsonArray ArrayOf(ImmutableHashSet<Subscription> all) =>
-        new([.. all.Select(one => $"{one.Topic}/{one.Service}").Order(StringComparer.Ordinal).Select(one => (JsonNode)one)]);
+    private static JsonArray ArrayOf(IEnumerable<Subscription> all) => new(
+    [
+        .. all.Select(one => $"{one.Topic}/{one.Service}{(one.AllKeysTo is null ? "" : $"/{one.AllKeysTo}")}")
+            .Order(StringComparer.Ordinal).Select(one => (JsonNode)one),
+    ]);
 
-    private byte[] ToJson() =>
-        Encoding.UTF8.GetBytes(new JsonObject { ["byContract"] = ArrayOf(ByContract), ["retired"] = ArrayOf(Retired) }.ToJsonString());
+    private byte[] ToJson()
+    {
+        var json = new JsonObject { ["byContract"] = ArrayOf(ByContract.Where(one => one.AllKeysTo is null)), ["retired"] = ArrayOf(Retired) };
+        if (ArrayOf(ByContract.Where(one => one.AllKeysTo is not null)) is { Count: > 0 } allKeys)
+        {
+            json["allKeys"] = allKeys;
+        }
+
+        return Encoding.UTF8.GetBytes(json.ToJsonString());
+    }
 }

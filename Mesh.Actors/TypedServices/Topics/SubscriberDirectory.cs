@@ -40,8 +40,9 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
         }
     }
 
-    /// <summary>Returns the services whose key of the same name gets the events of a topic's key.</summary>
-    public ImmutableArray<string> ServicesOf(string topic) => Current.ByContract.GetValueOrDefault(topic, []);
+    /// <summary>Returns the keys that get the events of a topic's key without subscribing, each once.</summary>
+    public DurableKey[] GetReceivers(string topic, string key) =>
+        [.. Current.ByContract.GetValueOrDefault(topic, []).Select(one => new DurableKey(one.Service, one.AllKeysTo ?? key)).Distinct()];
 
     /// <summary>
     /// Whether some node of a service may have a method for a topic's events: false once this node has missed it for <see cref="Lasts"/>.
@@ -49,7 +50,9 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
     public bool IsTaken(string topic, string service)
     {
         Subscription[] both = [new(topic, service), new(topic, service, ByRequest: true)];
-        return both.Any(All.Contains) || both.Count(HasEnded) < both.Length; // asks of both, so that both begin their time
+        return both.Any(All.Contains)
+            || Current.ByContract.GetValueOrDefault(topic, []).Any(one => one.Service == service)
+            || both.Count(HasEnded) < both.Length; // asks of both, so that both begin their time
     }
 
     /// <summary>Stores this node's subscriptions and reads those of others, now and from now on.</summary>
@@ -71,7 +74,7 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
     /// <summary>Unsubscribes a service that is gone.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task RetireAsync(Subscription gone, CancellationToken giveUp) => _stored = await StoredSubscriptions.ChangeAsync(
-        store.Store, stored => new(stored.ByContract.Remove(gone), stored.Retired.Add(gone)), giveUp).ConfigureAwait(false);
+        store.Store, stored => stored.Retire(gone), giveUp).ConfigureAwait(false);
 
     private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stop)
     {
@@ -119,13 +122,13 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
         }
 
         var all = present.Union(stored.ByContract);
-        return new(members, stored, all, all.Where(one => !one.ByRequest).GroupBy(one => one.Topic, one => one.Service)
-            .ToImmutableDictionary(topic => topic.Key, topic => topic.Order(StringComparer.Ordinal).ToImmutableArray()));
+        return new(members, stored, all, all.Where(one => !one.ByRequest).GroupBy(one => one.Topic)
+            .ToImmutableDictionary(topic => topic.Key, topic => topic.OrderBy(one => one.ToRole(), StringComparer.Ordinal).ToImmutableArray()));
     }
 
     private sealed record Known(
         MeshView View,
         StoredSubscriptions Stored,
         ImmutableHashSet<Subscription> All,
-        ImmutableDictionary<string, ImmutableArray<string>> ByContract);
+        ImmutableDictionary<string, ImmutableArray<Subscription>> ByContract);
 }

@@ -8,22 +8,52 @@ namespace Mesh.TypedServices;
 /// <param name="Topic">The topic's name.</param>
 /// <param name="Service">The service's name.</param>
 /// <param name="ByRequest">See <see cref="OnAttribute{T}.ByRequest"/>.</param>
-internal readonly record struct Subscription(string Topic, string Service, bool ByRequest = false)
+/// <param name="AllKeysTo">See <see cref="OnAttribute{T}.AllKeysTo"/>.</param>
+/// <remarks>
+/// A method with <paramref name="AllKeysTo"/> is two subscriptions: that one, whose role release 1.2 ignores, and one by request for the
+/// service's other keys.
+/// </remarks>
+internal readonly record struct Subscription(string Topic, string Service, bool ByRequest = false, string? AllKeysTo = null)
 {
     private const string ByRequestMark = "by-request";
 
     /// <summary>Returns those of a contract.</summary>
-    public static IEnumerable<Subscription> Of(ServiceContract contract) =>
-        contract.Methods.Select(method => method.On).OfType<EventMethod>()
-            .Select(on => new Subscription(on.Topic.Name, contract.Name, on.ByRequest));
+    public static IEnumerable<Subscription> Of(ServiceContract contract)
+    {
+        foreach (var on in contract.Methods.Select(method => method.On).OfType<EventMethod>())
+        {
+            yield return new(on.Topic.Name, contract.Name, on.ByRequest);
+            if (on.AllKeysTo is not null)
+            {
+                yield return new(on.Topic.Name, contract.Name, AllKeysTo: on.AllKeysTo);
+            }
+        }
+    }
 
     /// <summary>Returns those of all members, each once.</summary>
-    public static IEnumerable<Subscription> Of(MeshView view) => view.Members.SelectMany(member => member.Roles)
-        .Where(role => role.StartsWith(NodeRoles.EventsPrefix, StringComparison.Ordinal))
-        .Distinct()
-        .Select(role => role.Split(':'))
-        .Where(parts => parts.Length >= 3 && NameRules.IsService(parts[1]) && NameRules.IsService(parts[2]))
-        .Select(parts => new Subscription(parts[1], parts[2], parts is [_, _, _, ByRequestMark]));
+    public static IEnumerable<Subscription> Of(MeshView view) =>
+        view.Members.SelectMany(member => member.Roles).Distinct().Select(ParseRole).OfType<Subscription>();
 
-    public string ToRole() => $"{NodeRoles.EventsPrefix}{Topic}:{Service}{(ByRequest ? $":{ByRequestMark}" : "")}";
+    public string ToRole() => AllKeysTo is null
+        ? $"{NodeRoles.EventsPrefix}{Topic}:{Service}{(ByRequest ? $":{ByRequestMark}" : "")}"
+        : $"{NodeRoles.AllEventsPrefix}{Topic}:{Service}:{AllKeysTo}";
+
+    private static Subscription? ParseRole(string role)
+    {
+        var isForAllKeys = role.StartsWith(NodeRoles.AllEventsPrefix, StringComparison.Ordinal);
+        if (!(isForAllKeys || role.StartsWith(NodeRoles.EventsPrefix, StringComparison.Ordinal))
+            || role.Split(':') is not [_, var topic, var service, .. var rest]
+            || !NameRules.IsService(topic)
+            || !NameRules.IsService(service))
+        {
+            return null;
+        }
+
+        if (!isForAllKeys)
+        {
+            return new(topic, service, rest is [ByRequestMark]);
+        }
+
+        return rest is [var key] && NameRules.IsService(key) ? new(topic, service, AllKeysTo: key) : null;
+    }
 }

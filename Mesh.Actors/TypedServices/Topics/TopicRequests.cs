@@ -145,6 +145,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
                 when NameRules.IsService(service)
                     && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
+                if (method == TopicMessage.Subscribe && key is { Key: "*", Page: "" } && state is { Number: 0, Subscribers.IsEmpty: true })
+                {
+                    store.Log.Of(key.Topic).WildcardSubscribed(key.Topic, service);
+                }
+
                 (state, var digit) = method == TopicMessage.Subscribe
                     ? state.Subscribe($"{service}/{subscriber}", key.Page.Length)
                     : state.Unsubscribe($"{service}/{subscriber}", key.Page.Length);
@@ -161,12 +166,12 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
 
     private void FanOut(TopicKey key, TopicState state, in TopicMessage message, List<OutgoingMessage> sent)
     {
-        var byContract = store.Topics.Subscribers.ServicesOf(key.Topic);
+        var byContract = store.Topics.Subscribers.GetReceivers(key.Topic, key.Key);
         var byRequest = state.Subscribers
             .Select(subscriber => subscriber.Split('/', 2))
             .Select(parts => new DurableKey(parts[0], parts[^1]))
-            .Where(subscriber => subscriber.Key != key.Key || !byContract.Contains(subscriber.Service));
-        var receivers = (key.Page.Length == 0 ? byContract : []).Select(service => new DurableKey(service, key.Key)).Concat(byRequest)
+            .Where(subscriber => !byContract.Contains(subscriber));
+        var receivers = (key.Page.Length == 0 ? byContract : []).Concat(byRequest)
             .GroupBy(subscriber => subscriber.Service)
             .Where(service => Takes(key.Topic, service.Key))
             .SelectMany(service => service);
@@ -199,10 +204,15 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         }
 
         // One that begins does so before events that are committed and not in the feed yet: it could not fetch them afterwards.
-        var from =
-            asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? Volatile.Read(ref _announced), state.Number);
-        var page = await _feed.ReadAsync(state.Since, from, from == asked.Number ? maxWait : TimeSpan.Zero, cancellation)
-            .ConfigureAwait(false);
+        var announced = Math.Min(Volatile.Read(ref _announced), state.Number);
+        var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? announced, state.Number);
+        var wait = from == asked.Number && from >= announced ? maxWait : TimeSpan.Zero;
+        var page = await _feed.ReadAsync(state.Since, from, wait, cancellation).ConfigureAwait(false);
+        if (page is { Events: [] } && page.Since == state.Since && page.From < announced)
+        {
+            page = page with { From = announced }; // these events were lost with an earlier owner, or have made room for others
+        }
+
         return page is null
             ? Reply.Rejected(Reason.Overloaded, $"{RecentEvents.MaxWaiting} keys of topics are listened to here, which is the most.")
             : Reply.With(page.ToBytes(store.MaxPayloadBytes));

@@ -16,8 +16,8 @@ public sealed record TopicRow(string Name, string ByContract, string ByRequest, 
 
     internal static ImmutableArray<TopicRow> Of(ClusterSnapshot snapshot) =>
     [
-        .. snapshot.Topics.OrderBy(topic => topic is { ByContract: [], ByRequest: [], Here.Events: 0 }).Take(MaxRows).Select(topic =>
-            new TopicRow(topic.Name, Names(topic.ByContract), Names(topic.ByRequest), topic.Here.Events, topic.Here.Listeners)),
+        .. snapshot.Topics.OrderBy(topic => topic is { ContractReceivers: [], ByRequest: [], Here.Events: 0 }).Take(MaxRows).Select(topic =>
+            new TopicRow(topic.Name, Names(topic.ContractReceivers), Names(topic.ByRequest), topic.Here.Events, topic.Here.Listeners)),
     ];
 
     private static string Names(ImmutableArray<string> services) => services.IsEmpty ? "-" : string.Join(", ", services);

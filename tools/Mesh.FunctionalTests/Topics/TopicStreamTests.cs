@@ -59,6 +59,17 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
         }
     }
 
+    [Fact]
+    public async Task Stream_ClientIsAheadOfTheKey_SendsMissedAndContinues()
+    {
+        using var events = await cluster.Router.ListenAsync($"headline/{_key}", lastEventId: "7");
+
+        Assert.Equal(Listening(7), await events.NextAsync());
+        Assert.Equal("""event: missed|id: 0|data: {"last":7,"after":0}""", await events.NextAsync());
+        await cluster.News(_key).Print("one");
+        Assert.Equal(Headline(1, "one"), await events.NextAsync());
+    }
+
     [Theory]
     [InlineData("a%2Fb", "a/b")]
     [InlineData("a%252Fb", "a%2Fb")]

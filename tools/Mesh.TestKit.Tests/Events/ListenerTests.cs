@@ -1,3 +1,4 @@
+using System.Threading.Channels;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
@@ -78,6 +79,26 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
 
         await using var events = cluster.Listen<ArticlePrinted>("times", _patience.Token).GetAsyncEnumerator();
         Assert.Equal(["times 3 three"], await NextAsync(events, 1));
+    }
+
+    [Fact]
+    public async Task OnMissed_EventsWereLostWithANode_IsCalledBeforeAnyFurtherEvent()
+    {
+        await using var cluster = await StartAsync(isStored: true);
+        await cluster.Get<IPaper>("times").Print("one", "two", "three");
+        await ExpectAsync(cluster.Get<IArchive>("times").Show, "one", "two", "three");
+        await cluster.KillOwnerOf(Topics, Times);
+        var gaps = Channel.CreateUnbounded<MissedEvents>();
+        var options = new TopicListenOptions { After = 1, OnMissed = missed => gaps.Writer.WriteAsync(missed) };
+
+        var mesh = cluster.OwnerOf(Topics, Times).Services.GetRequiredService<IMesh>();
+        await using var events = mesh.Listen<ArticlePrinted>("times", options, _patience.Token).GetAsyncEnumerator();
+        var next = NextAsync(events, 1);
+
+        Assert.Equal(new MissedEvents { Last = 1, After = 3 }, await gaps.Reader.ReadAsync(_patience.Token));
+        await cluster.Get<IPaper>("times").Print("four");
+        Assert.Equal(["times 4 four"], await next);
+        Assert.Equal(0, gaps.Reader.Count);
     }
 
     [Fact]

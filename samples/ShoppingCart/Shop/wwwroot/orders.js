@@ -12,12 +12,16 @@ function listen(turn) {
     last = Number(event.lastEventId);
     status.textContent = `Live through ${gateway}`;
   });
-  events.onmessage = event => {
-    const number = Number(event.lastEventId);
-    if (number > last + 1) {
-      show(`Orders that were missed: ${number - last - 1}`);
+  events.addEventListener("missed", event => {
+    const { after } = JSON.parse(event.data);
+    if (after > last) {
+      show(`Orders that were missed: ${after - last}`);
     }
 
+    last = after;
+  });
+  events.onmessage = event => {
+    const number = Number(event.lastEventId);
     last = number;
     const { customer, cart } = JSON.parse(event.data);
     const articles = Object.entries(cart.lines).map(([sku, line]) => `${line.count} ${sku}`).join(", ");

@@ -50,7 +50,7 @@ public sealed class AuditTests : IDisposable
         Assert.Equal("two", Assert.Single(Entries()).GetProperty("command").GetString());
     }
 
-    [Theory]
+    [LinuxTheory(Requires.Paths)]
     [InlineData("/dev/full")]
     [InlineData("/proc/none/audit")]
     [InlineData("/")]

@@ -82,7 +82,7 @@ public sealed class JwtTests : IAsyncLifetime
         using var file = new TemporaryFile(_provider.Keys);
         var own = AccessToken.New();
         await using var host = await StartAsync(
-            $"keys = \"{file.Path}\", issuer = here, audience = mesh, scope-claim = scp",
+            $"keys = \"{file.Path.EscapeForHocon()}\", issuer = here, audience = mesh, scope-claim = scp",
             $"mesh.access.tokens.ci {{ hashes = [\"{AccessToken.HashOf(own)}\"], scopes = [mesh.read] }}");
 
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", _provider.Sign(MayRead, claim: "scp", issuer: "here"), null, host);

@@ -39,7 +39,7 @@ public sealed class ServiceFolderTests : IDisposable
         Mentions.All(Assert.Single(fault.Faults), file, "can't add", "ArgumentException", "'added'", "added before");
     }
 
-    [Fact]
+    [LinuxFact(Requires.SymbolicLinks)]
     public void WithoutAStartupADllNeedNotLoad()
     {
         var platform = ((string)AppContext.GetData("TRUSTED_PLATFORM_ASSEMBLIES")!).Split(Path.PathSeparator);

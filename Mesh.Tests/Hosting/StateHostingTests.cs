@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Mesh.Tests.Support;
 using Mesh.Tests.TypedServices.Durable;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -16,7 +17,7 @@ public sealed class StateHostingTests : IDisposable
     [InlineData("mesh.services.counter.state = memory", false)]
     public async Task OnlyANodeWithServicesThatAreStoredOpensTheStore(string hocon, bool opens)
     {
-        var config = ConfigurationFactory.ParseString($"mesh.node.name = mine\nmesh.state.directory = \"{_directory.FullName}\"\n{hocon}");
+        var config = ConfigurationFactory.ParseString($"mesh.node.name = mine\nmesh.state.directory = \"{_directory.FullName.EscapeForHocon()}\"\n{hocon}");
         await using var provider = new ServiceCollection()
             .AddLogging()
             .AddMesh(config, mesh => mesh.AddService<ICounter, Counter<Total>>())

@@ -108,7 +108,7 @@ public sealed class PeerCheckTests : IDisposable
         Assert.NotNull(FaultOf(before));
     }
 
-    [Fact]
+    [LinuxFact(Requires.FileModes)]
     [UnsupportedOSPlatform("windows")]
     public void OnlyTheOwnerReadsKeys() => Assert.All(
         Directory.GetFiles(_ours.Directory, "*.key"),

@@ -16,7 +16,7 @@ public sealed class TlsIdentityTests : IDisposable
     public void Dispose() => _certificates.Dispose();
 
     /// <summary>On macOS and Windows 10, pbm has no TLS 1.3.</summary>
-    [Theory]
+    [LinuxTheory(Requires.Tls13)]
     [InlineData(TlsIdentity.UserProtocols, SslProtocols.Tls12, SslProtocols.Tls12)]
     [InlineData(TlsIdentity.UserProtocols, TlsIdentity.UserProtocols, SslProtocols.Tls13)]
     [InlineData(SslProtocols.Tls13, TlsIdentity.UserProtocols, SslProtocols.Tls13)]

@@ -34,7 +34,7 @@ public sealed class StoreFolderTests : IDisposable
         Assert.All(faults, Assert.Null);
     }
 
-    [Fact]
+    [LinuxFact(Requires.Paths)]
     public void AFolderThatCannotBeMadeIsAFaultWithItsName()
     {
         using var file = new TemporaryFile("");
@@ -44,7 +44,7 @@ public sealed class StoreFolderTests : IDisposable
         }
     }
 
-    [Fact]
+    [LinuxFact(Requires.SymbolicLinks)]
     public void ABucketThatCannotBeReadIsAFault()
     {
         File.CreateSymbolicLink(Path.Combine(_root, "x.bucket"), Path.Combine(_root, "gone"));

@@ -53,7 +53,7 @@ public sealed class StoredStateTests(ITestOutputHelper output) : IDisposable
     [Fact]
     public async Task TheStoreMayBeARealOne()
     {
-        await using var cluster = await StartAsync($"mesh.state.directory = \"{_directory}\"");
+        await using var cluster = await StartAsync($"mesh.state.directory = \"{_directory.Replace('\\', '/')}\"");
         await cluster.Get<IBasket>("anna").Add("tea", 2);
 
         await cluster.KillOwnerOf<IBasket>("anna");

@@ -34,7 +34,7 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
                 service, key, 0, 0, 1, "consistent-hash", "preferred", "node1", "node1", "the owner is healthy", null, []),
         };
         _node = await InspectionNode.StartAsync(services => services
-            .Replace(ServiceDescriptor.Singleton(TestOptions.Of($"mesh.audit.file = \"{_audit.Path}\"")))
+            .Replace(ServiceDescriptor.Singleton(TestOptions.Of($"mesh.audit.file = \"{_audit.Path.EscapeForHocon()}\"")))
             .AddSingleton<IMeshState>(state)
             .AddSingleton<INodeQueryClient>(_nodes)
             .AddSingleton(new MeshClient(_rig.Router)));

@@ -20,7 +20,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
     private int _done;
 
     public async Task InitializeAsync() => _node = await InspectionNode.StartAsync(services => services
-        .Replace(ServiceDescriptor.Singleton(TestOptions.Of($"mesh.audit.file = \"{_audit.Path}\"\n{_tokens.Hocon}")))
+        .Replace(ServiceDescriptor.Singleton(TestOptions.Of($"mesh.audit.file = \"{_audit.Path.EscapeForHocon()}\"\n{_tokens.Hocon}")))
         .AddSingleton(new Palette("test", "What only this test needs.",
         [
             new("look", "Looks.", [], _ => Output.Lines(["seen"])) { Role = PbmRole.Viewer },

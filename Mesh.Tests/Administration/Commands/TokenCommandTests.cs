@@ -109,7 +109,7 @@ public sealed class TokenCommandTests : IDisposable
         Assert.Equal(read?.Replace(" ", "", StringComparison.Ordinal), source.Read());
     }
 
-    [Theory]
+    [LinuxTheory(Requires.FileModes)]
     [InlineData(UnixFileMode.OtherRead, true)]
     [InlineData(UnixFileMode.OtherWrite, true)]
     [InlineData(UnixFileMode.GroupWrite, true)]

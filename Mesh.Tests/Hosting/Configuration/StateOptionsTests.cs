@@ -85,7 +85,7 @@ public sealed class StateOptionsTests
     public void NodesOfOneClusterShareADirectory(string node, string name) =>
         Assert.Equal($"/home/anna/.local/state/mesh/Shop/{name}", StateOf($"mesh.node {{ {node} }}", Machine).Location);
 
-    [Theory]
+    [LinuxTheory(Requires.Paths)]
     [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/one/Shop/obj", "Shop-[0-9a-f]{8}")]
     [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/two/Shop/obj", "Shop")]
     [InlineData("/opt/shop/2026-12-21/", "/src/one/Shop/obj", "Shop")]
@@ -104,7 +104,7 @@ public sealed class StateOptionsTests
         Assert.NotEqual(names[0], names[2]);
     }
 
-    [Fact]
+    [LinuxFact(Requires.Paths)]
     public void WhatANodeOfFormerVersionsHasStoredIsFound()
     {
         const string Former = "/home/anna/.local/state/mesh/box";

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace Mesh.Faults.Records;
@@ -13,6 +14,11 @@ internal static partial class Monotonic
     {
         get
         {
+            if (!OperatingSystem.IsLinux())
+            {
+                return Nanoseconds(Stopwatch.GetElapsedTime(0)); // tests run these services there, but no fault moves a clock
+            }
+
             _ = GetTime(Clock, out var now);
             return (now.Seconds * NanosecondsPerSecond) + now.Nanoseconds;
         }

@@ -15,7 +15,7 @@ public sealed class CanaryTests
 {
     private const string AllScopes = "\"mesh.invoke:*\", \"mesh.forward:*\", mesh.admin, mesh.read, mesh.operator";
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task NoSecretIsInALineOfTheLogAnErrorAMetricOrAnythingThatPbmSays()
     {
         var known = AccessToken.New();

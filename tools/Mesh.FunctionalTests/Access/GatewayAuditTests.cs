@@ -37,7 +37,7 @@ public sealed class GatewayAuditTests
         Assert.Equal(wanted, (await File.ReadAllLinesAsync(file.Path)).Select(Read));
     }
 
-    [Fact]
+    [LinuxFact(Requires.Paths)]
     public async Task AChangeThatCantBeAuditedIsNotMade()
     {
         await using var node = await GatewayNode.StartAsync(Settings("/proc/none/audit"));
@@ -75,7 +75,7 @@ public sealed class GatewayAuditTests
     }
 
     private string Settings(string file) => $$"""
-        mesh.audit.file = "{{file}}"
+        mesh.audit.file = "{{file.EscapeForHocon()}}"
         mesh.access.tokens.admin { hashes = ["{{AccessToken.HashOf(_tokens.Admin)}}"], scopes = [mesh.admin] }
         mesh.access.tokens.reader { hashes = ["{{AccessToken.HashOf(_tokens.Reader)}}"], scopes = [mesh.read] }
         """;

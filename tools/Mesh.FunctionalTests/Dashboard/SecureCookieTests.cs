@@ -14,7 +14,7 @@ public sealed class SecureCookieTests
         using var key = new TemporaryFile("");
         var thumbprint = SelfSigned.Write(certificate.Path, key.Path);
         await using var node = await GatewayNode.StartAsync(
-            $"{DashboardGateway.Tokens}\nmesh.gateway.tls {{ certificate = \"{certificate.Path}\", key = \"{key.Path}\" }}");
+            $"{DashboardGateway.Tokens}\nmesh.gateway.tls {{ certificate = \"{certificate.Path.EscapeForHocon()}\", key = \"{key.Path.EscapeForHocon()}\" }}");
         using var handler = new SocketsHttpHandler { AllowAutoRedirect = false };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, its, _, _) => its?.GetCertHashString() == thumbprint;
         using var http = new HttpClient(handler) { BaseAddress = new Uri($"https://localhost:{node.Port}/") };

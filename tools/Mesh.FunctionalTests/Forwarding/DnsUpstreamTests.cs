@@ -19,7 +19,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
 
     private ForwardingCluster Cluster => _cluster!;
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task TheRecordsOfANameAreInstancesOnAllNodes()
     {
         await StartAsync(nodes: 2, records: 2);
@@ -38,7 +38,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.Equal(HttpStatusCode.Conflict, removal.StatusCode);
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task AnInstanceIsAskedForByTheName()
     {
         await StartAsync(nodes: 1, records: 1);
@@ -47,7 +47,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.Equal($"{Name}:{_port}", await Cluster.Gateway.GetStringAsync("/http/orders/"));
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task RecordsThatChangeMoveTheRequestsWhenTheirTimeIsOver()
     {
         await StartAsync(nodes: 2, records: 2);
@@ -66,7 +66,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.Empty(_servers[0].Got);
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task TheApiTakesNamesForOneNodeToAskForAndGivesThemUp()
     {
         await StartAsync(nodes: 3, records: 1, hocon: string.Empty);
@@ -83,7 +83,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         await InstancesAsync();
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task WithoutADnsServerRequestsGoOn()
     {
         await StartAsync(nodes: 2, records: 2);
@@ -102,7 +102,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         await FaultAsync(fault => fault is null);
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task ANameThatIsGoneKeepsItsInstances()
     {
         await StartAsync(nodes: 1, records: 2);
@@ -114,7 +114,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.Equal(["1", "2"], await AnsweredAsync(Cluster.Gateway, times: 40));
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task WhenTheNodeThatResolvesIsGoneAnotherDoes()
     {
         await StartAsync(nodes: 3, records: 2);
@@ -134,7 +134,7 @@ public sealed class DnsUpstreamTests : IAsyncDisposable
         Assert.NotEqual(resolver, await ResolverAsync(gateways[0]));
     }
 
-    [Fact]
+    [LinuxFact(Requires.LoopbackAddresses)]
     public async Task AServiceSaysItsPorts()
     {
         await AddServerAsync(1);

@@ -1,5 +1,6 @@
 using System.Net.Http.Json;
 using System.Text.Json;
+using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Forwarding;
 
@@ -10,7 +11,7 @@ public sealed class StoreTests : IDisposable
     [Fact]
     public async Task WhatWasRegisteredIsThereWhenAllNodesWereStopped()
     {
-        var hocon = $"mesh.http.store = \"{_directory.FullName}\"";
+        var hocon = $"mesh.http.store = \"{_directory.FullName.EscapeForHocon()}\"";
         await using (var cluster = await ForwardingCluster.StartAsync(servers: 2, hocon: hocon))
         {
             Assert.True((await cluster.PutAsync("/v1/upstreams/orders", """{ "key": "cookie sid" }""")).IsSuccessStatusCode);

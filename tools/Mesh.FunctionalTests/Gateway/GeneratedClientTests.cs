@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Mesh.Tests.Support;
 using Mesh.Tests.Support.People;
 using Mesh.TypedServices;
 
@@ -135,6 +136,7 @@ internal sealed class NeedsTypeScriptAttribute : FactAttribute
 {
     public NeedsTypeScriptAttribute()
     {
+        Skip = Requires.GetSkipReason(Requires.Programs);
         if (!Directory.Exists(Path.Combine(Folder, "node_modules")))
         {
             Skip = "TypeScript is not installed: .ci/tools does that.";

@@ -14,7 +14,7 @@ public sealed partial class MetricsTests
     public async Task TheEndOfEachCertificateIsMeasured()
     {
         using var certificates = new Certificates("lone");
-        await using var node = await GatewayNode.StartAsync($"mesh.tls.directory = \"{certificates.Directory}\"");
+        await using var node = await GatewayNode.StartAsync($"mesh.tls.directory = \"{certificates.Directory.EscapeForHocon()}\"");
 
         var text = await node.Http.GetStringAsync("metrics");
 

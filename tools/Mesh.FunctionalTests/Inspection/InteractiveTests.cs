@@ -33,7 +33,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         Directory.Delete(_state, recursive: true);
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task ASessionGreetsCompletesRunsCommandsAndRemembersThem()
     {
         await using (var pbm = PbmInTerminal.Start(_node.Address, _state))
@@ -71,7 +71,7 @@ public sealed class InteractiveTests : IAsyncLifetime
             await File.ReadAllLinesAsync(Path.Combine(_state, "pbm", "history")));
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task CtrlCEndsAStreamAndNotTheSession()
     {
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
@@ -86,7 +86,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         await pbm.ShowsAsync("\nakka://mesh\n");
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task AMistakeAndAFailureAreALineEachAndTheSessionGoesOn()
     {
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
@@ -103,7 +103,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         Assert.Equal(0, await pbm.EndedAsync());
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task ANodeThatEndsIsToldAndItsSuccessorIsConnectedTo()
     {
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
@@ -120,7 +120,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         await pbm.ShowsAsync("\nakka://mesh\n");
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task WithoutANodeThereIsNoSession()
     {
         using var taken = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
@@ -131,7 +131,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         Assert.Equal($"pbm: Cannot connect to {taken.LocalEndPoint}: Connection refused", pbm.Shown.Trim());
     }
 
-    [Theory]
+    [LinuxTheory(Requires.Programs)]
     [InlineData("test stream | head -1", 0, "first\n")]
     [InlineData("actor system >/dev/full", 1, "pbm: Cannot write the output: No space left on device")]
     public async Task ItEndsWhenItsOutputLeadsNowhere(string line, int exitCode, string said)

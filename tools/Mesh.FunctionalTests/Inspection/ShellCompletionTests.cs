@@ -6,7 +6,7 @@ namespace Mesh.FunctionalTests.Inspection;
 /// <summary>Runs the script that <c>pbm completion bash</c> prints in a real bash.</summary>
 public sealed class ShellCompletionTests
 {
-    [Theory]
+    [LinuxTheory(Requires.Programs)]
     [InlineData("pbm 127.0.0.1:9110 cluster le", "leader leave", "leader leave")]
     [InlineData("pbm 127.0.0.1:9110 cluster ", "show", "show")]
     [InlineData("pbm 127.0.0.1:91", "127.0.0.1:9110", "9110")] // bash ends its own words at colons

@@ -9,7 +9,7 @@ public sealed class StatePaletteTests : IAsyncLifetime
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
     private LedgerNodes _nodes = null!;
 
-    public async Task InitializeAsync() => _nodes = await LedgerNodes.StartAsync(2, $"mesh.state.directory = \"{_directory}\"");
+    public async Task InitializeAsync() => _nodes = await LedgerNodes.StartAsync(2, $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"");
 
     public async Task DisposeAsync()
     {

@@ -15,7 +15,7 @@ public sealed class TopicCommandTests : IAsyncLifetime
     private IMesh Mesh => _nodes.Services.GetRequiredService<IMesh>();
 
     public async Task InitializeAsync() => _nodes = await LedgerNodes.StartAsync(
-        1, $"mesh.state.directory = \"{_directory}\"", mesh => mesh.AddService<IBell, BellService>());
+        1, $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"", mesh => mesh.AddService<IBell, BellService>());
 
     public async Task DisposeAsync()
     {

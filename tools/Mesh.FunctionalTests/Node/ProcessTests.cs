@@ -30,7 +30,7 @@ public sealed class ProcessTests
         Assert.Equal(ExitCode.BadConfiguration, process.ExitCode);
     }
 
-    [Theory]
+    [LinuxTheory(Requires.Signals)]
     [InlineData("TERM")]
     [InlineData("INT")]
     public async Task ANodeAnswersUntilASignalMakesItLeaveInPeace(string signal)
@@ -62,7 +62,7 @@ public sealed class ProcessTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task AFullDiskForItsOutputEndsNoNode()
     {
         using var file = new TemporaryFile(Ports.Deployment(out var gatewayPort));

@@ -9,7 +9,7 @@ public sealed class DurableServiceTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
 
-    private string Hocon => $"mesh.state.directory = \"{_directory}\"\nmesh.services.notes.passivate-after = 50ms";
+    private string Hocon => $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"\nmesh.services.notes.passivate-after = 50ms";
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 

@@ -107,7 +107,7 @@ public sealed class MailClusterTests : IDisposable
     }
 
     private Task<TestCluster> StartAsync(int nodes) =>
-        TestCluster.StartAsync(nodes, mesh => mesh.AddService<IPurse, PurseService>(), $"mesh.state.directory = \"{_directory}\"");
+        TestCluster.StartAsync(nodes, mesh => mesh.AddService<IPurse, PurseService>(), $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"");
 
     private static IPurse PurseOf(TestNode node, int number) => node.Services.GetRequiredService<IMesh>().Get<IPurse>(Name(number));
 

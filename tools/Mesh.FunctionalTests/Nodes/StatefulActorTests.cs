@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Nodes;
 
@@ -8,7 +9,7 @@ public sealed class StatefulActorTests : IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
 
-    private string Stored => $"mesh.state.directory = \"{_directory}\"";
+    private string Stored => $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"";
 
     public void Dispose() => Directory.Delete(_directory, recursive: true);
 

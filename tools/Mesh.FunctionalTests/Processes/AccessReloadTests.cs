@@ -16,7 +16,7 @@ public sealed class AccessReloadTests
 {
     private const string Alone = "mesh.formation.alone = on\n";
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task ATokenIsReplacedWithoutARestartAndWithoutAMomentInWhichNoneIsGood()
     {
         var (old, young) = (AccessToken.New(), AccessToken.New());
@@ -53,14 +53,14 @@ public sealed class AccessReloadTests
         }
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task ACertificateIsReplacedWithoutARestart()
     {
         using var certificate = new TemporaryFile("");
         using var key = new TemporaryFile("");
         var first = SelfSigned.Write(certificate.Path, key.Path);
         using var file = new TemporaryFile(
-            $"{Alone}mesh.gateway.tls {{ certificate = \"{certificate.Path}\", key = \"{key.Path}\" }}");
+            $"{Alone}mesh.gateway.tls {{ certificate = \"{certificate.Path.EscapeForHocon()}\", key = \"{key.Path.EscapeForHocon()}\" }}");
         var ports = NodePorts.Free();
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
         await Eventually.Async(async () => await HealthAsync(file, ports) == 0, () => node.Output, Patience);
@@ -88,7 +88,7 @@ public sealed class AccessReloadTests
         using var key = new TemporaryFile("");
         var first = SelfSigned.Write(certificate.Path, key.Path);
         using var file = new TemporaryFile(
-            $"{Alone}mesh.tls.reload = 1s\nmesh.gateway.tls {{ certificate = \"{certificate.Path}\", key = \"{key.Path}\" }}");
+            $"{Alone}mesh.tls.reload = 1s\nmesh.gateway.tls {{ certificate = \"{certificate.Path.EscapeForHocon()}\", key = \"{key.Path.EscapeForHocon()}\" }}");
         var ports = NodePorts.Free();
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
         await Eventually.Async(async () => await HealthAsync(file, ports) == 0, () => node.Output, Patience);

@@ -18,7 +18,7 @@ public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<P
     public async Task ANodeThatIsKilledAndStartedAgainHasAllThatItAcknowledged()
     {
         var directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
-        using var settings = new TemporaryFile($"mesh.state.directory = \"{directory}\"\nmesh.formation.alone = on");
+        using var settings = new TemporaryFile($"mesh.state.directory = \"{directory.EscapeForHocon()}\"\nmesh.formation.alone = on");
         var ports = NodePorts.Free();
         await using var load = new VaultLoad(_http, new Uri($"http://127.0.0.1:{ports.Gateway}"), Keys);
         await using (var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path))

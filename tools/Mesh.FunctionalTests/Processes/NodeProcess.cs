@@ -10,10 +10,10 @@ using Mesh.Tests.Support;
 namespace Mesh.FunctionalTests.Processes;
 
 /// <summary>One real node in a process of its own, configured by its environment as a container would be.</summary>
+/// <remarks>Starting and killing work on every system. Tests that send other signals need <see cref="LinuxFactAttribute"/>.</remarks>
 internal sealed partial class NodeProcess : IAsyncDisposable
 {
     private const int Reread = 1;
-    private const int Kill = 9;
     private const int Terminate = 15;
     private const int Continue = 18;
     private const int Stop = 19;
@@ -69,20 +69,20 @@ internal sealed partial class NodeProcess : IAsyncDisposable
 
     /// <summary>Starts a node, with TLS if there is a directory with certificates.</summary>
     public static NodeProcess Start(string name, NodePorts ports, IEnumerable<NodePorts> seeds, string? certificates, string[] args) =>
-        Start("env", "Mesh.Node.dll", name, ports, seeds, certificates, args); // env replaces itself by the program that it starts, as nohup does
+        Start(["dotnet"], "Mesh.Node.dll", name, ports, seeds, certificates, args);
 
     /// <summary>Starts a node that outlives its terminal, and ignores SIGHUP until it handles the signal itself.</summary>
     public static NodeProcess StartByNohup(string name, NodePorts ports, IEnumerable<NodePorts> seeds, params string[] args) =>
-        Start("nohup", "Mesh.Node.dll", name, ports, seeds, certificates: null, args);
+        Start(["nohup", "dotnet"], "Mesh.Node.dll", name, ports, seeds, certificates: null, args);
 
     /// <summary>Starts a node with the services of the fault suite.</summary>
     public static NodeProcess StartWithServices(string name, NodePorts ports, IEnumerable<NodePorts> seeds, params string[] args) =>
-        Start("env", "Mesh.Faults.dll", name, ports, seeds, certificates: null, ["node", .. args]);
+        Start(["dotnet"], "Mesh.Faults.dll", name, ports, seeds, certificates: null, ["node", .. args]);
 
     private static NodeProcess Start(
-        string starter, string program, string name, NodePorts ports, IEnumerable<NodePorts> seeds, string? certificates, string[] args)
+        string[] command, string program, string name, NodePorts ports, IEnumerable<NodePorts> seeds, string? certificates, string[] args)
     {
-        var start = new ProcessStartInfo(starter, ["dotnet", Path.Combine(AppContext.BaseDirectory, program), .. args])
+        var start = new ProcessStartInfo(command[0], [.. command[1..], Path.Combine(AppContext.BaseDirectory, program), .. args])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
@@ -101,7 +101,7 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         node._process.Start();
         node._process.BeginOutputReadLine();
         node._process.BeginErrorReadLine();
-        node._guard = Guard(node._process);
+        node._guard = OperatingSystem.IsWindows() ? null : Guard(node._process);
         return node;
     }
 
@@ -109,10 +109,10 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     public Task SaysAsync(string text) => Eventually.Async(
         () => Output.Contains(text, StringComparison.Ordinal), () => $"no \"{text}\" in: {Output}", TimeSpan.FromMinutes(1));
 
-    /// <summary>Kills the process by SIGKILL.</summary>
+    /// <summary>Kills the process: by SIGKILL, or its equivalent on Windows.</summary>
     public async Task KillAsync()
     {
-        Signal(Kill);
+        _process.Kill();
         await _process.WaitForExitAsync();
     }
 
@@ -202,9 +202,12 @@ internal sealed partial class NodeProcess : IAsyncDisposable
         }
 
         _process.Dispose();
-        await _guard!.StandardInput.WriteLineAsync();
-        await _guard.WaitForExitAsync();
-        _guard.Dispose();
+        if (_guard is not null)
+        {
+            await _guard.StandardInput.WriteLineAsync();
+            await _guard.WaitForExitAsync();
+            _guard.Dispose();
+        }
     }
 
     private static string TemporaryStateHome()
@@ -218,7 +221,11 @@ internal sealed partial class NodeProcess : IAsyncDisposable
     private static Process Guard(Process node) => Process.Start(
         new ProcessStartInfo("sh", ["-c", "read _ || kill -9 $0", $"{node.Id}"]) { RedirectStandardInput = true })!;
 
-    private void Signal(int signal) => Assert.Equal(0, SendSignal(_process.Id, signal));
+    private void Signal(int signal)
+    {
+        Assert.True(OperatingSystem.IsLinux(), "These signal numbers are those of Linux. Mark the test with [LinuxFact(Requires.Signals)].");
+        Assert.Equal(0, SendSignal(_process.Id, signal));
+    }
 
     private void OnOutput(object sender, DataReceivedEventArgs line)
     {

@@ -80,7 +80,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         Assert.All(answers, status => Assert.Equal(System.Net.HttpStatusCode.OK, status));
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task AFrozenNodeIsDeclaredDeadAndEndsWithSeventyWhenItWakes()
     {
         var nodes = await three.WholeAsync();

@@ -10,7 +10,7 @@ namespace Mesh.FunctionalTests.Processes;
 [Collection(nameof(ThreeProcesses))]
 public sealed class PbmReplayTests(ThreeProcesses three)
 {
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task ANodesOwnDecisionsComeOutAlikeAtAnyNode()
     {
         var nodes = await three.WholeAsync();

@@ -22,7 +22,7 @@ public sealed class PbmStrangersTests : IDisposable
         _audit.Dispose();
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task OnlyWhoShowsBothCertificateAndTokenGetsInAndOnlyAnOperatorChangesAnything()
     {
         using var file = new TemporaryFile(Settings(_tokens.Hocon));
@@ -110,7 +110,7 @@ public sealed class PbmStrangersTests : IDisposable
         Assert.Equal(0, (await ClientRun.Of($"{asOperator} {node.Pbm} cluster leader")).ExitCode);
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task ACertificateForANodeWithoutTlsIsNamedAsTheCause()
     {
         using var file = new TemporaryFile("mesh.formation.alone = on");
@@ -131,7 +131,7 @@ public sealed class PbmStrangersTests : IDisposable
         return node;
     }
 
-    private string Audit => $"mesh.audit.file = \"{_audit.Path}\"\n";
+    private string Audit => $"mesh.audit.file = \"{_audit.Path.EscapeForHocon()}\"\n";
 
     private string Settings(string tokens) => $"mesh.formation.alone = on\npetabridge.cmd.host = \"0.0.0.0\"\n{Audit}{tokens}";
 

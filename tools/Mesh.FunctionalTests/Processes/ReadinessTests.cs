@@ -8,7 +8,7 @@ namespace Mesh.FunctionalTests.Processes;
 [Collection(nameof(ThreeProcesses))]
 public sealed class ReadinessTests(ThreeProcesses three)
 {
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task ANodeThatLosesItsMajorityIsNotReadyAndIsAgainWhenItIsBack()
     {
         var nodes = await three.WholeAsync();

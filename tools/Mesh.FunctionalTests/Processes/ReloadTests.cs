@@ -6,7 +6,7 @@ namespace Mesh.FunctionalTests.Processes;
 
 public sealed class ReloadTests
 {
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task SighupTakesTheUpstreamsOfTheFilesAsAWholeOrNotAtAll()
     {
         const string Alone = "mesh.formation.alone = on\n";
@@ -42,7 +42,7 @@ public sealed class ReloadTests
         Assert.Equal(0, await node.TerminateAsync());
     }
 
-    [Fact]
+    [LinuxFact(Requires.Signals)]
     public async Task SighupDuringTheStartIsCarriedOutAfterIt()
     {
         using var file = new TemporaryFile("mesh.formation.alone = on");

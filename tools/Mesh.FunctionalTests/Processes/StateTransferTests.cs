@@ -56,7 +56,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         Assert.Equal((1, ""), await RunAsync(InSqlite("none"), "--state-export", PathOf("none"), error => error.Contains("there is no state.db in", StringComparison.Ordinal)));
     }
 
-    [Fact]
+    [LinuxFact(Requires.Paths)]
     public async Task AFileMayBeAPipe()
     {
         using var pipe = new System.IO.Pipes.AnonymousPipeServerStream(System.IO.Pipes.PipeDirection.Out);
@@ -106,7 +106,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         return (exitCode, $"{output}".Split(':')[0]);
     }
 
-    private string InSqlite(string name) => $"mesh.state.directory = \"{PathOf(name)}\"";
+    private string InSqlite(string name) => $"mesh.state.directory = \"{PathOf(name).EscapeForHocon()}\"";
 
     private string PathOf(string name) => Path.Combine(_directory, name);
 }

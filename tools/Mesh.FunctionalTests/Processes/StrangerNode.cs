@@ -33,8 +33,8 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
             mesh.formation.alone = on
             {{TlsStranger.PatientNode}}
             petabridge.cmd.host = "0.0.0.0"
-            mesh.audit.file = "{{_audit.Path}}"
-            mesh.gateway { host = "0.0.0.0", tls { certificate = "{{own.Certificate}}", key = "{{own.Key}}" } }
+            mesh.audit.file = "{{_audit.Path.EscapeForHocon()}}"
+            mesh.gateway { host = "0.0.0.0", tls { certificate = "{{own.Certificate.EscapeForHocon()}}", key = "{{own.Key.EscapeForHocon()}}" } }
             mesh.access.tokens.{{Admin}} { hashes = ["{{AccessToken.HashOf(_admin)}}"], scopes = [mesh.admin, mesh.read] }
             {{_tokens.Hocon}}
             """);

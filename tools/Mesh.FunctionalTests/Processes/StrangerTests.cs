@@ -1,3 +1,5 @@
+using Mesh.Tests.Support;
+
 namespace Mesh.FunctionalTests.Processes;
 
 /// <summary>Every stranger at every port, as documented in <c>docs/security.md</c>.</summary>
@@ -5,7 +7,7 @@ public sealed class StrangerTests(StrangerNode node) : IClassFixture<StrangerNod
 {
     public static IEnumerable<object[]> Cells => StrangerTable.Cells.Select(cell => new object[] { cell.Stranger, cell.Port, cell.Said });
 
-    [Theory]
+    [LinuxTheory(Requires.Tls13)]
     [MemberData(nameof(Cells))]
     public async Task WhatTheTableSaysHappens(string stranger, string port, string said) =>
         Assert.Equal(said, await node.MeetAsync(stranger, port));

@@ -9,7 +9,7 @@ public sealed class TlsTests
 {
     private const byte TlsAlert = 0x15;
 
-    [Fact]
+    [LinuxFact(Requires.Tls13)]
     public async Task StrangersGetNoFurtherThanTheHandshakeAlsoWhenAnotherAuthorityTakesOver()
     {
         using var certificates = new Certificates("node1", "node2", "node3");
@@ -67,7 +67,7 @@ public sealed class TlsTests
     }
 
     /// <summary>With Akka's own transport, such a peer ends the node that dials it.</summary>
-    [Fact]
+    [LinuxFact(Requires.Tls13)]
     public async Task APeerWithABadCertificateDoesNotTakeDownWhoDialsIt()
     {
         using var certificates = new Certificates("node1", "node2");
@@ -89,7 +89,7 @@ public sealed class TlsTests
         Assert.Equal(["node1", "node2"], (await node1.MembersAsync(http)).Up.Order(StringComparer.Ordinal));
     }
 
-    [Fact]
+    [LinuxFact(Requires.Tls13)]
     public async Task ANodeDoesNotStartWithACertificateThatItsPeersWouldRefuse()
     {
         using var certificates = new Certificates("node1");

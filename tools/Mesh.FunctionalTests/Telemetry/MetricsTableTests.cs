@@ -11,7 +11,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
     private NodePair _nodes = null!;
 
     public async Task InitializeAsync() => _nodes = await NodePair.StartAsync($"""
-        mesh.state.directory = "{_directory}"
+        mesh.state.directory = "{_directory.EscapeForHocon()}"
         mesh.detection.max-doubt = 1 # a node that doubts itself learns no round-trip times, and a busy machine makes it doubt
         """);
 

@@ -72,7 +72,7 @@ internal sealed class NodePair : IAsyncDisposable
               node { name = {{name}}, port = {{port}}, data-port = {{Ports.Free()}}, seeds = ["127.0.0.1:{{seed}}"] }
               formation.alone = on
               drain.announce = 0ms
-              tls.directory = "{{_certificates.Directory}}"
+              tls.directory = "{{_certificates.Directory.EscapeForHocon()}}"
               gateway.port = {{gateway}}
               services {
                 echo { type = "Mesh.Node.Services.Echo, Mesh.Node" }

@@ -25,7 +25,7 @@ public sealed class TopicCluster : IAsyncLifetime
     public async Task InitializeAsync()
     {
         _cluster = await TestCluster.StartAsync(
-            2, mesh => mesh.AddService<INews, NewsService>(), $"mesh.state.directory = \"{_directory}\"\n{TopicClient.Settings}", Build);
+            2, mesh => mesh.AddService<INews, NewsService>(), $"mesh.state.directory = \"{_directory.EscapeForHocon()}\"\n{TopicClient.Settings}", Build);
         (Publisher, Router) = (new(_apps[0].Urls.Single()), new(_apps[1].Urls.Single()));
     }
 

@@ -42,7 +42,7 @@ public sealed class DirectoryLockTests : IDisposable
         Assert.NotEqual(one.Id, other.Id);
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task AProcessThatSharesItWithNobodyIsNamed()
     {
         await using (var former = await LockAsync("--exclusive")) // Mesh 0.6.0
@@ -55,7 +55,7 @@ public sealed class DirectoryLockTests : IDisposable
         DirectoryLock.Take(_directory).Dispose();
     }
 
-    [Fact]
+    [LinuxFact(Requires.Programs)]
     public async Task AnotherMachineThatSeesTheSameFilesIsRefused()
     {
         await System.IO.File.WriteAllTextAsync(File, "its-boot-id\nbox2\nsome-id");

@@ -30,7 +30,7 @@ public sealed class SqliteCheckTests : StoreTest
             """));
     }
 
-    [Fact]
+    [LinuxFact(Requires.OpenFileDeletion)]
     public async Task WhatADeletedFileWouldLoseIsNotAcknowledged()
     {
         var clock = new FakeTimeProvider(); // an answer is never late

@@ -15,7 +15,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
 
     Task IAsyncLifetime.DisposeAsync() => DisposeAsync().AsTask();
 
-    [Fact]
+    [LinuxFact(Requires.FileModes)]
     public async Task OnlyTheOwnerCanReadTheFiles()
     {
         var directory = Path.Combine(_database.Directory, "mesh", "node1");
@@ -81,7 +81,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
             _database.Directory, File, $"version {later}", $"{later} or later", "this build", $"version {SqliteSchema.Version}");
     }
 
-    [Theory]
+    [LinuxTheory(Requires.Paths)]
     [InlineData("/proc/mesh")]
     [InlineData("/dev/null/mesh")]
     public async Task ADirectoryThatCannotBeWrittenIsNamed(string directory) =>
@@ -102,7 +102,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
             writer.WriteAsync(isDurable, session => session.First($"pragma synchronous -- {Guid.NewGuid()}", row => row.GetInt64(0)));
     }
 
-    [Theory]
+    [LinuxTheory(Requires.Paths)]
     [InlineData("/var/state", "/home/anna", null, "/var/state/mesh")]
     [InlineData("state", "/home/anna", null, "/home/anna/.local/state/mesh")]
     [InlineData(null, "/home/anna", "/local", "/home/anna/.local/state/mesh")]

@@ -23,7 +23,8 @@ public sealed class PostgresServer : IAsyncLifetime
     internal PostgresServer(PostgresServer primary) => _primary = primary;
 
     /// <summary>Why the tests of PostgreSQL are skipped, or null.</summary>
-    public static string? Missing { get; } = Binaries is null ? "PostgreSQL is not installed: apt-get install postgresql" : null;
+    public static string? Missing { get; } =
+        Requires.GetSkipReason(Requires.Programs) ?? (Binaries is null ? "PostgreSQL is not installed: apt-get install postgresql" : null);
 
     /// <summary>The directory of its socket.</summary>
     public string SocketDirectory => _directory;

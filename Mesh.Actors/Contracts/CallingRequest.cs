@@ -18,9 +18,12 @@ internal sealed class CallingRequest(Request request, string id, long run)
     private const char StoredMark = '\n'; // between the name of a stored call and its origin; such a name never leaves its node
     private const int HashBytes = 16; // two calls with the same hash would be taken for one
 
-    private readonly byte[] _name = Encoding.UTF8.GetBytes($"{request.Service}\0{FixedPartOf(id)}\0{request.Key}");
-    private readonly string? _origin = OriginOf(id);
-    private readonly Dictionary<string, int> _calls = []; // count of calls for each hash
+    private readonly string _service = request.Service;
+    private readonly string? _key = request.Key;
+
+    // Most requests make no calls, so these are created by the first one.
+    private byte[]? _name;
+    private Dictionary<string, int>? _calls; // count of calls for each hash
 
     /// <summary>Whether it may have run before, and its calls with it.</summary>
     public bool MayHaveRun { get; } = request.MayHaveRun;
@@ -54,19 +57,21 @@ internal sealed class CallingRequest(Request request, string id, long run)
     public string NextId(string service, string? key, ReadOnlySpan<byte> payload)
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        hash.AppendData(_name);
+        hash.AppendData(_name ??= Encoding.UTF8.GetBytes($"{_service}\0{FixedPartOf(id)}\0{_key}"));
         hash.AppendData(Encoding.UTF8.GetBytes($"\0{service}\0{key?.Length}\0{key}"));
         hash.AppendData(payload);
         Span<byte> whole = stackalloc byte[SHA256.HashSizeInBytes];
         hash.GetHashAndReset(whole);
         var call = Convert.ToHexStringLower(whole[..HashBytes]);
         int before;
-        lock (_calls)
+        var calls = LazyInitializer.EnsureInitialized(ref _calls, static () => []);
+        lock (calls)
         {
-            _calls[call] = 1 + (before = _calls.GetValueOrDefault(call));
+            calls[call] = 1 + (before = calls.GetValueOrDefault(call));
         }
 
-        return string.Create(CultureInfo.InvariantCulture, $"{Mark}{call}-{before} {run:x}{(_origin is null ? "" : OriginMark)}{_origin}");
+        var origin = OriginOf(id);
+        return string.Create(CultureInfo.InvariantCulture, $"{Mark}{call}-{before} {run:x}{(origin is null ? "" : OriginMark)}{origin}");
     }
 
     /// <summary>

@@ -13,6 +13,7 @@ public sealed partial class MeshBuilder
     private readonly Dictionary<string, Type> _hosts = []; // of services without a contract
     private readonly List<Func<JsonSerializerOptions, (ServiceClass? Class, ImmutableArray<string> Faults)>> _typed = [];
     private TypedServicesRead? _read; // null until somebody asks, since code may add to the JSON until then
+    private ServiceRegistrations? _registrations;
 
     /// <summary>The services, with the classes that host them.</summary>
     internal IReadOnlyDictionary<string, Type> Services =>
@@ -37,7 +38,8 @@ public sealed partial class MeshBuilder
     /// Each request gets an object of its own, in a scope of its own. The constructor takes services of the host, the <see cref="MeshKey"/> and
     /// an <see cref="IMesh"/> for calls. If it takes an <see cref="IState{T}"/>, the service has one writer for each key, as a
     /// <see cref="KeyedActor"/> has; otherwise its requests run at the same time. Faults of the contract and the class end the start with
-    /// a <see cref="MeshConfigurationException"/> that lists them all.
+    /// a <see cref="MeshConfigurationException"/> that lists them all. If the container has a registration for the class, such as
+    /// <c>AddHttpClient&lt;TService&gt;</c>, the object is resolved from the request's scope.
     /// </remarks>
     /// <typeparam name="TContract">The contract.</typeparam>
     /// <typeparam name="TService">A class with one public constructor.</typeparam>
@@ -45,7 +47,7 @@ public sealed partial class MeshBuilder
     public MeshBuilder AddService<TContract, TService>()
         where TContract : class
         where TService : class, TContract =>
-        Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json));
+        Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations));
 
     /// <summary>
     /// Adds a service. Its settings are in <c>mesh.services.NAME</c>, with defaults from <c>mesh.service-defaults</c>.
@@ -62,6 +64,9 @@ public sealed partial class MeshBuilder
         _hosts.Add(name, typeof(TService));
         return this;
     }
+
+    /// <summary>Lets the analysis of service classes follow their dependencies through the container's registrations.</summary>
+    internal void UseRegistrations(ServiceRegistrations registrations) => (_registrations, _read) = (registrations, null);
 
     /// <summary>Adds a service that an object of a test implements.</summary>
     internal MeshBuilder AddFake(Type contract, object fake) => Add(contract, fake.GetType(), json => ServiceClass.OfFake(contract, fake, json));

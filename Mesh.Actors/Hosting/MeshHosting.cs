@@ -91,6 +91,7 @@ public static class MeshHosting
     internal static IServiceCollection AddMesh(
         this IServiceCollection services, Deployment deployment, MeshBuilder builder, Safeguards safeguards)
     {
+        builder.UseRegistrations(new ServiceRegistrations(services));
         var hocon = deployment.Hocon;
         var (read, faults) = MeshOptionsReader.Read(hocon);
         if (!faults.IsEmpty || builder.Faults.Count > 0)

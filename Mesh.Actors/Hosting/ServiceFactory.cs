@@ -14,6 +14,8 @@ namespace Mesh.Hosting;
 /// </summary>
 internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provider, ILogger log)
 {
+    private readonly StartupWarnings _warnings = new(runtime.Node);
+    private readonly ServiceRegistrations _registrations = provider.GetRequiredService<ServiceRegistrations>();
     private volatile string _current = string.Empty;
 
     /// <summary>The service that is being created.</summary>
@@ -33,6 +35,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             }
         }
 
+        _warnings.Check(runtime.Options, provider.GetRequiredService<TypedServiceSet>(), provider.GetRequiredService<Deployment>());
         return faults.ToImmutable();
     }
 
@@ -40,9 +43,10 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     {
         try
         {
-            if (provider.GetRequiredService<TypedServiceSet>().Find(host.Definition.Name) is { } typed)
+            if (provider.GetRequiredService<TypedServiceSet>().Find(host.Definition.Name) is { } typed
+                && await new DependencyCheck(typed.Class, provider, _warnings).RunAsync().ConfigureAwait(false) is { } registeredType)
             {
-                await typed.TryDependenciesAsync().ConfigureAwait(false);
+                typed.UseRegistration(registeredType);
             }
         }
         catch (Exception fault) // constructors may throw anything
@@ -52,10 +56,9 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
 
         if (host.Definition.Type!.IsAssignableTo(typeof(KeyedActor)))
         {
-            var ended = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
-            var props = runtime.PropsOf(host.Definition);
-            provider.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new KeyedActorCheck(props, ended)));
-            return await ended.Task.ConfigureAwait(false);
+            return await CanResolveActorAsync(host.Definition).ConfigureAwait(false)
+                ? null
+                : await TryActorAsync(host.Definition).ConfigureAwait(false);
         }
 
         if (host is not HandlerHost handlers)
@@ -65,7 +68,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
 
         try
         {
-            handlers.Handler = provider.GetRequiredKeyedService<IServiceHandler>(host.Definition.Name);
+            handlers.Handler = ResolveHandler(host.Definition) ?? provider.GetRequiredKeyedService<IServiceHandler>(host.Definition.Name);
             return null;
         }
         catch (Exception fault) // a constructor may throw anything
@@ -73,6 +76,73 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             return fault;
         }
     }
+
+    private Task<Exception?> TryActorAsync(ServiceDefinition service)
+    {
+        var ended = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var props = runtime.PropsOf(service);
+        provider.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new KeyedActorCheck(props, ended)));
+        return ended.Task;
+    }
+
+    /// <summary>Decides whether a service's actors come from the application's registration of their class.</summary>
+    private async Task<bool> CanResolveActorAsync(ServiceDefinition service)
+    {
+        var type = service.Type!;
+        if (_registrations.Find(type) is not { } registration)
+        {
+            return false;
+        }
+
+        if (registration.Lifetime == ServiceLifetime.Singleton)
+        {
+            _warnings.OnRegistrationIgnored(
+                service.Name, type, "it is a singleton, but each key needs its own actor. Register it as transient, or remove the registration.");
+            return false;
+        }
+
+        _registrations.SetResolvesActor(type, true);
+        if (await TryActorAsync(service).ConfigureAwait(false) is not { } exception)
+        {
+            return true;
+        }
+
+        _registrations.SetResolvesActor(type, false);
+        ReportFailedRegistration(service, exception);
+        return false;
+    }
+
+    /// <summary>Returns the handler that the application has registered; null if there is no registration that can be used.</summary>
+    private IServiceHandler? ResolveHandler(ServiceDefinition service)
+    {
+        var type = service.Type!;
+        if (_registrations.Find(type) is not { } registration)
+        {
+            return null;
+        }
+
+        if (registration.Lifetime == ServiceLifetime.Scoped)
+        {
+            _warnings.OnRegistrationIgnored(
+                service.Name, type, "it is scoped, but one handler serves all requests. Register it as a singleton, or remove the registration.");
+            return null;
+        }
+
+        try
+        {
+            return (IServiceHandler)provider.GetRequiredService(type);
+        }
+        catch (Exception exception) // constructors and factories may throw anything
+        {
+            ReportFailedRegistration(service, exception);
+            return null;
+        }
+    }
+
+    private void ReportFailedRegistration(ServiceDefinition service, Exception exception) => _warnings.OnRegistrationIgnored(
+        service.Name,
+        service.Type!,
+        $"resolving it at startup threw {exception.GetType().Name}: {exception.Message} Correct or remove the registration.");
 
     private string WhyNot(ServiceDefinition service, Exception fault)
     {

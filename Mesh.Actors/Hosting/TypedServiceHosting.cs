@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Mesh.Hosting;
 
@@ -18,9 +19,8 @@ internal static class TypedServiceHosting
         {
             Listeners = provider.GetRequiredService<Listeners>(),
         });
-        services.AddSingleton<IMesh>(provider => provider.GetRequiredService<TypedClient>());
-        services.AddScoped<RequestScope>();
-        services.AddScoped(provider => provider.GetRequiredService<RequestScope>().Key);
+        services.AddSingleton(new ServiceRegistrations(services));
+        services.AddRequestServices(classes, options);
         services.AddSingleton(provider => new TypedServiceSet(classes.Select(service => new TypedService(
             service,
             new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>()),
@@ -29,6 +29,7 @@ internal static class TypedServiceHosting
             options.Node.Name)
         {
             Warnings = provider.GetRequiredService<CallWarnings>(),
+            Log = provider.GetRequiredService<MeshRuntime>().Node.Log,
         }), json));
         services.AddSingleton(provider => new CallWarnings(provider.GetRequiredService<MeshRuntime>().Node));
         services.AddSingleton(provider => new EventTypeCheck(
@@ -39,5 +40,33 @@ internal static class TypedServiceHosting
             return new VersionWatch(
                 provider.GetRequiredService<NodeStore>(), runtime.Node, provider.GetRequiredService<CallWarnings>(), () => runtime.State.View);
         });
+    }
+
+    /// <summary>Lets the dependencies of a service resolve what belongs to its request.</summary>
+    private static void AddRequestServices(this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options)
+    {
+        services.AddScoped<RequestScope>();
+        services.AddScoped(provider => (MeshKey)provider.GetRequiredService<RequestScope>().Resolve(typeof(MeshKey)));
+
+        // Transient, because singletons take IMesh too, and scope validation forbids them a scoped service.
+        services.AddSingleton<MeshResolver>();
+        services.AddTransient(provider => provider.GetRequiredService<MeshResolver>().Resolve(provider));
+
+        var states = options.Services.Select(DurableServices.StateOf).OfType<Type>().Select(state => typeof(IState<>).MakeGenericType(state));
+        var reminders = classes.Select(service => typeof(IReminders<>).MakeGenericType(service.Contract.Type));
+        foreach (var type in states.Concat(reminders).Concat([typeof(IMessages), typeof(IEvents)]))
+        {
+            services.TryAddScoped(type, provider => provider.GetRequiredService<RequestScope>().Resolve(type));
+        }
+    }
+
+    /// <summary>Chooses the request's <see cref="IMesh"/> in the scope of a request, and the node's everywhere else.</summary>
+    /// <param name="root">The root provider, which is what the container gives to a singleton.</param>
+    /// <param name="client">The node's client.</param>
+    private sealed class MeshResolver(IServiceProvider root, TypedClient client)
+    {
+        public IMesh Resolve(IServiceProvider provider) => ReferenceEquals(provider, root)
+            ? client
+            : (IMesh?)provider.GetRequiredService<RequestScope>().Request?.Find(typeof(IMesh)) ?? client;
     }
 }

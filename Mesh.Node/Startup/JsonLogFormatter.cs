@@ -31,13 +31,15 @@ internal sealed class JsonLogFormatter(NodePlan plan, TimeProvider clock) : Cons
         using var bytes = new MemoryStream();
         using (var json = new Utf8JsonWriter(bytes, Options))
         {
-            Write(json, line, entry.EventId, entry.State as IEnumerable<KeyValuePair<string, object?>> ?? []);
+            var values = entry.State as IEnumerable<KeyValuePair<string, object?>> ?? [];
+            Write(json, line, entry.EventId, values, RequestLogScope.Find(scopeProvider));
         }
 
         textWriter.WriteLine(Encoding.UTF8.GetString(bytes.GetBuffer(), 0, (int)bytes.Length));
     }
 
-    private void Write(Utf8JsonWriter json, LogLine line, EventId id, IEnumerable<KeyValuePair<string, object?>> values)
+    private void Write(
+        Utf8JsonWriter json, LogLine line, EventId id, IEnumerable<KeyValuePair<string, object?>> values, RequestLogScope? scope)
     {
         json.WriteStartObject();
         json.WriteString("time", UtcText.Iso(line.Time));
@@ -55,6 +57,15 @@ internal sealed class JsonLogFormatter(NodePlan plan, TimeProvider clock) : Cons
         {
             // Akka's values have numbers for names, and are all in the message.
             WriteValues(json, values.Where(value => value.Key != Template));
+        }
+
+        if (scope is not null)
+        {
+            json.WriteStartObject("scope");
+            json.WriteString("service", scope.Service);
+            WriteText(json, "key", scope.Key is null ? null : Redaction.Of(scope.Key));
+            json.WriteString("method", scope.Method);
+            json.WriteEndObject();
         }
 
         WriteText(json, "exception", line.Exception);

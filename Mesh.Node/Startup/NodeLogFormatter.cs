@@ -15,7 +15,7 @@ internal sealed class NodeLogFormatter(NodePlan plan, TimeProvider clock) : Cons
 
     public override void Write<TState>(in LogEntry<TState> entry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
-        var message = entry.Formatter(entry.State, entry.Exception);
+        var message = RequestLogScope.AppendTo(entry.Formatter(entry.State, entry.Exception), scopeProvider);
         if (_lines.Of(entry.LogLevel, entry.Category, message, entry.Exception) is { } line)
         {
             textWriter.WriteLine(line.Of(plan.Name));

@@ -1,19 +1,24 @@
 using System.Globalization;
+using Mesh.Telemetry;
 using Mesh.TestKit.Time;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.TestKit.Nodes;
 
 /// <summary>Writes one node's log to that of its cluster, until the node is killed.</summary>
-internal sealed class NodeLog(string node, NodeLife life, ClusterLog log, TimeProvider clock) : ILoggerProvider
+internal sealed class NodeLog(string node, NodeLife life, ClusterLog log, TimeProvider clock) : ILoggerProvider, ISupportExternalScope
 {
-    public ILogger CreateLogger(string categoryName) => new Logger(node, life, categoryName, log, clock);
+    private IExternalScopeProvider? _scopes;
+
+    public ILogger CreateLogger(string categoryName) => new Logger(node, life, categoryName, log, clock, this);
+
+    public void SetScopeProvider(IExternalScopeProvider scopeProvider) => _scopes = scopeProvider;
 
     public void Dispose()
     {
     }
 
-    private sealed class Logger(string node, NodeLife life, string category, ClusterLog log, TimeProvider clock) : ILogger
+    private sealed class Logger(string node, NodeLife life, string category, ClusterLog log, TimeProvider clock, NodeLog owner) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
@@ -23,7 +28,7 @@ internal sealed class NodeLog(string node, NodeLife life, ClusterLog log, TimePr
         public void Log<TState>(
             LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            var message = formatter(state, exception);
+            var message = RequestLogScope.AppendTo(formatter(state, exception), owner._scopes);
             if (life.IsAlive && !IsAboutTheCluster(message))
             {
                 log.Add(string.Create(

@@ -35,6 +35,22 @@ public sealed class JsonLogTests : ILogger, IDisposable
     }
 
     [Fact]
+    public void Write_InARequestScope_AddsServiceKeyAndMethodToBothFormats()
+    {
+        var scopes = new LoggerExternalScopeProvider();
+        using var request = scopes.Push(new RequestLogScope("cart", "anna\nben", "add"));
+        using var other = scopes.Push("a scope of the application");
+        var entry = new LogEntry<string>(LogLevel.Information, "Shop", default, "added", null, (text, _) => text);
+        using var plain = new StringWriter();
+
+        _formatter.Write(in entry, scopes, _text);
+        new NodeLogFormatter(TestPlans.Of(1, "mesh.node.name = node1")[0], _clock).Write(in entry, scopes, plain);
+
+        Assert.Equal("""{"service":"cart","key":"anna\nben","method":"add"}""", Line().GetProperty("scope").GetRawText());
+        Assert.EndsWith("Shop: added [service=cart key=anna ben method=add]", plain.ToString().TrimEnd(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void ANumberThatJsonHasNoWordForIsAText()
     {
         this.PeerSuspect("node2", double.PositiveInfinity, SuspicionCause.PhiAboveThreshold);

@@ -7,7 +7,7 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests;
 
 /// <summary>A cluster of one node that records its log, and can be restarted with other code on the same store.</summary>
-internal sealed class ObservedCluster(ITestOutputHelper output) : IAsyncDisposable
+internal sealed class ObservedCluster(ITestOutputHelper output)
 {
     private Action<MeshBuilder> _configure = _ => { };
     private MeshTestCluster? _cluster;
@@ -72,7 +72,7 @@ internal sealed class ObservedCluster(ITestOutputHelper output) : IAsyncDisposab
 
     public bool HasLogged(params string[] parts) => Log.Any(line => Mentions.Has(line, parts));
 
-    public ValueTask DisposeAsync() => _cluster?.DisposeAsync() ?? default;
+    public Task StopAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
 }
 
 /// <summary>Records the calls that services received.</summary>

@@ -6,7 +6,7 @@ namespace Mesh.Telemetry;
 /// <summary>Keeps the last lines of the node's log in memory, and passes new ones on to followers. Thread-safe.</summary>
 /// <remarks>Logging never waits for readers: a follower that is too slow misses lines.</remarks>
 [ProviderAlias("MeshLog")]
-internal sealed class LogBuffer : ILoggerProvider
+internal sealed class LogBuffer : ILoggerProvider, ISupportExternalScope
 {
     /// <summary>The longest message, and the longest exception text. The rest is cut, with a note.</summary>
     public const int MaxChars = 4_000;
@@ -19,6 +19,7 @@ internal sealed class LogBuffer : ILoggerProvider
     private readonly LogLine[] _kept;
     private readonly List<Follower> _followers = [];
     private long _count;
+    private IExternalScopeProvider? _scopes;
 
     /// <param name="kept">The number of lines to keep; 0 or more.</param>
     /// <param name="clock">Provides the time of each line.</param>
@@ -42,6 +43,9 @@ internal sealed class LogBuffer : ILoggerProvider
 
     /// <inheritdoc/>
     public ILogger CreateLogger(string categoryName) => new Logger(categoryName, this);
+
+    /// <inheritdoc/>
+    public void SetScopeProvider(IExternalScopeProvider scopeProvider) => _scopes = scopeProvider;
 
     /// <summary>Returns the newest lines that match a filter, the oldest of them first.</summary>
     public ImmutableArray<LogLine> Last(int count, LogFilter filter) =>
@@ -130,7 +134,8 @@ internal sealed class LogBuffer : ILoggerProvider
             Exception? exception,
             Func<TState, Exception?, string> formatter)
         {
-            if (memory._lines.Of(logLevel, category, formatter(state, exception), exception) is { } line)
+            var message = RequestLogScope.AppendTo(formatter(state, exception), memory._scopes);
+            if (memory._lines.Of(logLevel, category, message, exception) is { } line)
             {
                 memory.Add(line);
             }

@@ -4,7 +4,8 @@ namespace Mesh;
 
 /// <summary>Calls typed services, wherever their keys are, and listens to their events. Thread-safe.</summary>
 /// <remarks>
-/// The one that a service takes in its constructor knows the request that it works for: calls end by that request's deadline.
+/// The instance that a typed service, or one of its scoped or transient dependencies, takes in its constructor belongs to the current
+/// request: calls end by that request's deadline, and are not repeated when the request is retried.
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
 public interface IMesh

@@ -8,11 +8,21 @@ namespace Mesh.TypedServices;
 /// <param name="request">That request, if it may run again; null for none.</param>
 internal sealed class RequestMesh(TypedClient client, TimeSpan until, CallingRequest? request = null) : IMesh
 {
+    private volatile bool _isDetached;
+
+    /// <summary>Whether further calls are independent of the request.</summary>
+    public bool IsDetached => _isDetached;
+
     /// <summary>The deadline, as monotonic time.</summary>
     public TimeSpan Until => until;
 
     /// <summary>The request, if it may run again.</summary>
     public CallingRequest? Request => request;
+
+    /// <summary>Returns an object for the same request that can be detached separately.</summary>
+    public RequestMesh Copy() => new(client, until, request);
+
+    public void Detach() => _isDetached = true;
 
     public T Get<T>(string key)
         where T : class => client.Get<T>(key, default, this);

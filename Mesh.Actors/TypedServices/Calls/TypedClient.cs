@@ -58,7 +58,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, RequestMesh? caller,
         CancellationToken cancellation)
     {
-        if (caller is not null)
+        if (caller is { IsDetached: false })
         {
             options = options with { Caller = caller.Request };
             var left = caller.Until - clock.Monotonic();

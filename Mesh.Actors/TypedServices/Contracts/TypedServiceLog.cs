@@ -55,4 +55,28 @@ internal static partial class TypedServiceLog
 
     [LoggerMessage(2368, LogLevel.Warning, "Failed to check the store for data of services that no node offers: {Why}")]
     public static partial void StoreCheckFailed(this ILogger log, string why);
+
+    [LoggerMessage(2369, LogLevel.Warning, "A registration for '{Service}' has no effect: Mesh does not resolve {Type}, because {Why}")]
+    public static partial void RegistrationIgnored(this ILogger log, string service, string type, string why);
+
+    [LoggerMessage(2370, LogLevel.Warning, "An attribute of '{Service}' has no effect: {Why}")]
+    public static partial void AttributeIgnored(this ILogger log, string service, string why);
+
+    [LoggerMessage(
+        2371,
+        LogLevel.Warning,
+        "One class is added for several contracts: {Class} implements {Services}, and each service has separate state for the same key. "
+        + "To share the state, add the class once, for one contract that inherits the interfaces")]
+    public static partial void ClassAddedTwice(this ILogger log, string @class, string services);
+
+    [LoggerMessage(
+        2372,
+        LogLevel.Warning,
+        "A dependency could not be checked at startup: {Type} of '{Service}' was resolved without a request, with the placeholder "
+        + "MeshKey '{Key}', and threw {Why} The node starts anyway. To avoid this warning, use the key and the state in methods, not in "
+        + "constructors or factories")]
+    public static partial void DependencyNotChecked(this ILogger log, string type, string service, string key, string why);
+
+    [LoggerMessage(2373, LogLevel.Warning, "Failed to dispose of the dependencies of a keyed actor of the class {Class}")]
+    public static partial void ActorScopeNotDisposed(this ILogger log, Exception exception, string @class);
 }

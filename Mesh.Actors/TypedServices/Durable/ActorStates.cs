@@ -23,10 +23,14 @@ internal static class ActorStates
         StateParameters.FaultsOf(actor, AllOf(actor), json);
 
     /// <summary>Returns the producer of a service's actors.</summary>
-    public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider) =>
-        TypeOf(service.Type!) is { } state
-        ? new Producer(provider, service.Type!, typeof(ActorState<>).MakeGenericType(state))
-        : new KeyedActorProducer(provider, service.Type!);
+    public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider)
+    {
+        var actor = service.Type!;
+        var stateType = TypeOf(actor) is { } state ? typeof(ActorState<>).MakeGenericType(state) : null;
+        IIndirectActorProducer producer = stateType is null ? new KeyedActorProducer(provider, actor) : new Producer(provider, actor, stateType);
+        var registrations = provider.GetService<ServiceRegistrations>();
+        return registrations?.Find(actor) is null ? producer : new RegisteredActorProducer(provider, registrations, stateType, producer);
+    }
 
     /// <summary>Returns the factory that gives each key of a service an actor.</summary>
     /// <param name="service">The service.</param>

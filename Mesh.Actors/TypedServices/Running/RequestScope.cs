@@ -1,14 +1,21 @@
 namespace Mesh.TypedServices;
 
-/// <summary>What the services in a request's scope can find out about it. Empty in any other scope.</summary>
+/// <summary>Connects a dependency injection scope to the request that it was created for. Empty in any other scope.</summary>
 internal sealed class RequestScope
 {
-    private MeshKey? _key;
+    public IRequestServices? Request { get; set; }
 
-    /// <exception cref="InvalidOperationException">There is no request with a key.</exception>
-    public MeshKey Key
-    {
-        get => _key ?? throw new InvalidOperationException("There is a MeshKey only in the scope of a request to a typed service.");
-        set => _key = value;
-    }
+    /// <summary>Returns the request's <see cref="MeshKey"/>, <see cref="IState{T}"/> or similar.</summary>
+    /// <exception cref="InvalidOperationException">The scope does not belong to a request that has such an object.</exception>
+    public object Resolve(Type type) => Request?.Find(type) ?? throw new InvalidOperationException(
+        $"There is a {TypeNames.Of(type)} only in the scope of a request to a typed service. "
+        + "Use the class that needs it only as a scoped or transient dependency of such a service.");
+}
+
+/// <summary>Supplies the objects that belong to one request.</summary>
+internal interface IRequestServices
+{
+    /// <summary>Returns the request's object of a type; null if the request has none.</summary>
+    /// <exception cref="InvalidOperationException">The service was not set up for that type.</exception>
+    object? Find(Type type);
 }

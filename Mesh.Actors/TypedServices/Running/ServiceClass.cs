@@ -10,18 +10,22 @@ namespace Mesh.TypedServices;
 /// <param name="Type">The class.</param>
 /// <param name="Constructor">Creates it for each request.</param>
 /// <param name="StateType">The T of its <see cref="IState{T}"/>; null without state.</param>
-internal sealed record ServiceClass(ServiceContract Contract, Type Type, ConstructorInfo Constructor, Type? StateType)
+/// <param name="RequestTypes">What the class and its dependencies take from the request: see <see cref="IsOfRequest"/>.</param>
+internal sealed record ServiceClass(
+    ServiceContract Contract, Type Type, ConstructorInfo Constructor, Type? StateType, ImmutableArray<Type> RequestTypes)
 {
+    private volatile bool _makesCalls = RequestTypes.Contains(typeof(IMesh));
+
     /// <summary>The class that hosts it: if it keeps something for each key, one that lets one request at a time write.</summary>
-    public Type HostType { get; } = StateType is null && !TakesStored(Constructor) && !Takes<IEvents>(Constructor) && !Contract.TakesEvents
+    public Type HostType { get; } = RequestTypes.All(type => type == typeof(MeshKey) || type == typeof(IMesh)) && !Contract.TakesEvents
         ? typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type)
         : typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState));
 
     /// <summary>Whether it takes <see cref="IMessages"/> or <see cref="IReminders{T}"/>, which need a store.</summary>
-    public bool NeedsStore { get; } = TakesStored(Constructor);
+    public bool NeedsStore { get; } = RequestTypes.Any(type => type == typeof(IMessages) || IsReminders(type));
 
     /// <summary>Whether it takes <see cref="IEvents"/>.</summary>
-    public bool TakesEvents { get; } = Takes<IEvents>(Constructor);
+    public bool TakesEvents { get; } = RequestTypes.Contains(typeof(IEvents));
 
     /// <summary>Whether it may publish events, or has a method that takes some.</summary>
     public bool UsesEvents => TakesEvents || Contract.TakesEvents;
@@ -29,13 +33,15 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
     /// <summary>Whether something besides its state leaves with its changes.</summary>
     public bool Sends => NeedsStore || TakesEvents;
 
-    /// <summary>Whether it takes an <see cref="IMesh"/>, by which it calls other services.</summary>
-    public bool MakesCalls { get; } = Takes<IMesh>(Constructor);
+    /// <summary>Whether it or one of its dependencies may call other services through the request's <see cref="IMesh"/>.</summary>
+    public bool MakesCalls => _makesCalls;
 
     /// <summary>Makes the reminders of its requests; null if it takes none.</summary>
-    public RequestReminders? Reminders { get; } = Constructor.GetParameters().Any(parameter => IsReminders(parameter.ParameterType))
-        ? RequestReminders.Of(Contract)
-        : null;
+    public RequestReminders? Reminders { get; } = RequestTypes.Any(IsReminders) ? RequestReminders.Of(Contract) : null;
+
+    /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
+    public string DeclarationRemedy =>
+        $"Add a parameter of that type to the constructor of {TypeNames.Of(Type)}, so that Mesh sets the service up for it.";
 
     /// <summary>The object that handles every request: the fake of a test. Null to create one for each.</summary>
     public object? Fake { get; private init; }
@@ -52,7 +58,9 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
     /// <param name="contract">The contract.</param>
     /// <param name="type">The class.</param>
     /// <param name="json">JSON options for its types; null for the default.</param>
-    public static (ServiceClass? Class, ImmutableArray<string> Faults) Read(Type contract, Type type, JsonSerializerOptions? json = null)
+    /// <param name="registrations">The container's registrations so far; null for none.</param>
+    public static (ServiceClass? Class, ImmutableArray<string> Faults) Read(
+        Type contract, Type type, JsonSerializerOptions? json = null, ServiceRegistrations? registrations = null)
     {
         var (read, faults) = ServiceContract.Of(contract, json);
         var found = new List<string>(faults);
@@ -68,9 +76,10 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
             return (null, [.. found]);
         }
 
-        var states = chosen.GetParameters().Select(parameter => parameter.ParameterType).Where(StateParameters.IsState)
-            .Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
-        found.AddRange(chosen.GetParameters().Select(parameter => parameter.ParameterType)
+        var own = chosen.GetParameters().Select(parameter => parameter.ParameterType).Where(IsOfRequest).ToArray();
+        ImmutableArray<Type> requestTypes = [.. own, .. DependencyGraph.FindRequestTypes(chosen, registrations).Except(own)];
+        var states = requestTypes.Where(StateParameters.IsState).Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
+        found.AddRange(requestTypes
             .Where(parameter => IsReminders(parameter) && parameter.GenericTypeArguments[0] != contract)
             .Select(parameter =>
                 $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}; IReminders<{TypeNames.Of(contract)}> is wanted: a key "
@@ -79,7 +88,7 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
             .Where(method => method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().Any())
             .Select(method => $"{TypeNames.Of(type)}.{method.Name} has [On]; it is wanted on the method of {TypeNames.Of(contract)}."));
         found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
-        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault()), []);
+        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault(), requestTypes), []);
     }
 
     /// <summary>
@@ -90,7 +99,7 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
         var (read, faults) = ServiceContract.Of(contract, json);
         return read is null
             ? (null, faults)
-            : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null) { Fake = fake }, []);
+            : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null, RequestTypes: []) { Fake = fake }, []);
     }
 
     /// <summary>The class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
@@ -110,10 +119,18 @@ internal sealed record ServiceClass(ServiceContract Contract, Type Type, Constru
     /// <summary>Whether a type is an <see cref="IReminders{T}"/>.</summary>
     public static bool IsReminders(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReminders<>);
 
+    /// <summary>Records at startup that a dependency can resolve the request's <see cref="IMesh"/>, which constructors may not show.</summary>
+    public void AssumeCalls() => _makesCalls = true;
+
+    /// <exception cref="InvalidOperationException">The service was not set up for this state, or for messages, reminders or events.</exception>
+    public void ThrowIfUndeclared(Type requestType)
+    {
+        if (!RequestTypes.Contains(requestType))
+        {
+            throw new InvalidOperationException(
+                $"Cannot resolve {TypeNames.Of(requestType)} for a dependency of '{Contract.Name}'. {DeclarationRemedy}");
+        }
+    }
+
     private static bool IsHost(Type type) => type.IsAssignableTo(typeof(ITypedHost));
-
-    private static bool TakesStored(ConstructorInfo constructor) =>
-        constructor.GetParameters().Any(parameter => parameter.ParameterType == typeof(IMessages) || IsReminders(parameter.ParameterType));
-
-    private static bool Takes<T>(ConstructorInfo constructor) => constructor.GetParameters().Any(one => one.ParameterType == typeof(T));
 }

@@ -8,6 +8,9 @@ namespace Mesh.TypedServices;
 /// <param name="Scope">Null if it takes nothing from the service provider.</param>
 internal readonly record struct ServiceInstance(object Service, bool IsDisposable, AsyncServiceScope? Scope)
 {
+    /// <summary>What the scope has of the request; null without a scope.</summary>
+    public ScopedRequest? Request { get; init; }
+
     /// <summary>Disposes of the object, and of its scope.</summary>
     public ValueTask DisposeAsync() => IsDisposable || Scope is not null ? DisposeBothAsync() : default;
 
@@ -27,10 +30,22 @@ internal readonly record struct ServiceInstance(object Service, bool IsDisposabl
         }
         finally
         {
+            await DisposeScopeAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask DisposeScopeAsync()
+    {
+        try
+        {
             if (Scope is { } scope)
             {
                 await scope.DisposeAsync().ConfigureAwait(false);
             }
+        }
+        finally
+        {
+            Request?.End();
         }
     }
 }

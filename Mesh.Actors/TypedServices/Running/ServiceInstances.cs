@@ -19,17 +19,27 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     private readonly bool _isDisposable =
         service.Fake is null && (service.Type.IsAssignableTo(typeof(IDisposable)) || service.Type.IsAssignableTo(typeof(IAsyncDisposable)));
 
-    private readonly IServiceScopeFactory? _scopes =
-        service.ProvidedParameters.IsEmpty ? null : provider.GetRequiredService<IServiceScopeFactory>();
+    // Both may change at startup, before the first request.
+    private IServiceScopeFactory? _scopes = service.ProvidedParameters.IsEmpty ? null : provider.GetRequiredService<IServiceScopeFactory>();
+    private Type? _registeredType;
 
     /// <summary>Whether a request without a key can't be handled.</summary>
-    public bool NeedsKey { get; } = service.RequestParameters.Contains(typeof(MeshKey));
+    public bool NeedsKey { get; } = service.RequestTypes.Contains(typeof(MeshKey));
+
+    /// <summary>Whether the object, or anything that it takes, comes from the container.</summary>
+    public bool UsesContainer => _scopes is not null;
 
     /// <summary>Whether something is to be disposed of after a request.</summary>
     public bool NeedDisposal => _isDisposable || _scopes is not null;
 
+    /// <summary>Resolves the objects from the container instead of calling their constructor. Call it before the first request.</summary>
+    /// <param name="registeredType">The class or the contract.</param>
+    public void UseRegistration(Type registeredType) =>
+        (_registeredType, _scopes) = (registeredType, provider.GetRequiredService<IServiceScopeFactory>());
+
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
-    public object Create(in Request request, RequestState? state) => _create(provider, ArgumentsOf(request, state, outlivesRequest: false));
+    public object Create(in Request request, RequestState? state) =>
+        _create(provider, CreateArguments(request.Key, state, service.MakesCalls ? CreateMesh(request) : null));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>
@@ -37,43 +47,46 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <param name="outlivesRequest">Whether the object goes on after the request's deadline.</param>
     public ValueTask<ServiceInstance> CreateAsync(in Request request, RequestState? state, bool outlivesRequest = false)
     {
-        var arguments = ArgumentsOf(request, state, outlivesRequest);
+        var mesh = outlivesRequest ? null : CreateMesh(request);
         if (_scopes is null)
         {
-            return new(new ServiceInstance(_create(provider, arguments), _isDisposable, Scope: null));
+            return new(new ServiceInstance(_create(provider, CreateArguments(request.Key, state, mesh)), _isDisposable, Scope: null));
         }
 
         var scope = _scopes.CreateAsyncScope();
+        var scoped = new ScopedRequest(service, request.Key, state, mesh);
         try
         {
-            if (request.Key is { } key)
-            {
-                scope.ServiceProvider.GetRequiredService<RequestScope>().Key = new MeshKey(key);
-            }
-
-            return new(new ServiceInstance(_create(scope.ServiceProvider, arguments), _isDisposable, scope));
+            var services = scope.ServiceProvider;
+            services.GetRequiredService<RequestScope>().Request = scoped;
+            var instance = _registeredType is null
+                ? new ServiceInstance(_create(services, CreateArguments(request.Key, state, mesh)), _isDisposable, scope)
+                : new ServiceInstance(services.GetRequiredService(_registeredType), IsDisposable: false, scope); // the container owns it
+            return new(instance with { Request = scoped });
         }
         catch (Exception fault)
         {
+            scoped.End();
             return FailAsync(scope, fault);
         }
     }
 
     /// <summary>What the constructor takes from the request.</summary>
-    private object?[] ArgumentsOf(in Request request, RequestState? state, bool outlivesRequest)
+    private object?[] CreateArguments(string? key, RequestState? state, IMesh? mesh)
     {
         var arguments = service.RequestParameters.IsEmpty ? [] : new object?[service.RequestParameters.Length];
         for (var i = 0; i < arguments.Length; i++)
         {
             var type = service.RequestParameters[i];
-            arguments[i] = type == typeof(MeshKey) ? new MeshKey(request.Key!)
-                : type == typeof(IMesh)
-                    ? outlivesRequest ? client : new RequestMesh(client, clock.Monotonic() + request.TimeLeft, CallerOf(request))
+            arguments[i] = type == typeof(MeshKey) ? new MeshKey(key!)
+                : type == typeof(IMesh) ? mesh ?? client
                 : state!.Of(type);
         }
 
         return arguments;
     }
+
+    private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request));
 
     private CallingRequest? CallerOf(in Request request) =>
         request is { IsStored: true, AttemptsId: { } id } ? new CallingRequest(request, id, clock.GetTimestamp()) : null;
@@ -92,30 +105,5 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
         ExceptionDispatchInfo.Throw(fault);
         return default;
-    }
-
-    /// <summary>
-    /// Creates everything that the constructor takes from the service provider, to find what is missing before there are requests.
-    /// </summary>
-    public async Task TryDependenciesAsync()
-    {
-        if (_scopes is null)
-        {
-            return;
-        }
-
-        var scope = _scopes.CreateAsyncScope();
-        await using (scope.ConfigureAwait(false))
-        {
-            scope.ServiceProvider.GetRequiredService<RequestScope>().Key = new MeshKey("start");
-            foreach (var parameter in service.ProvidedParameters.Where(one => !one.HasDefaultValue))
-            {
-                var key = parameter.GetCustomAttributes(typeof(FromKeyedServicesAttribute), inherit: false)
-                    .OfType<FromKeyedServicesAttribute>().FirstOrDefault();
-                _ = key is null
-                    ? scope.ServiceProvider.GetRequiredService(parameter.ParameterType)
-                    : scope.ServiceProvider.GetRequiredKeyedService(parameter.ParameterType, key.Key);
-            }
-        }
     }
 }

@@ -1,5 +1,7 @@
 using System.Text;
 using Mesh.Contracts;
+using Mesh.Telemetry;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
@@ -24,6 +26,9 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
     /// <summary>Reports calls that do not fit this version; null only in tests.</summary>
     public CallWarnings? Warnings { get; init; }
 
+    /// <summary>Opens the logging scope of each request; null only in tests.</summary>
+    public ILogger? Log { get; init; }
+
     public HotReloadGuard HotReload { get; init; } = HotReloadGuard.Shared;
 
     ServiceClass? IKeyRequests.Class => service;
@@ -32,8 +37,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
     public bool IsReadOnly(ReadOnlySpan<byte> payload) =>
         TypedCall.TryRead(payload, out var name, out _, out _) && Contract.Find(name) is { IsReadOnly: true };
 
-    /// <inheritdoc cref="ServiceInstances.TryDependenciesAsync"/>
-    public Task TryDependenciesAsync() => instances.TryDependenciesAsync();
+    /// <inheritdoc cref="ServiceInstances.UseRegistration"/>
+    public void UseRegistration(Type registeredType) => instances.UseRegistration(registeredType);
 
     /// <inheritdoc/>
     public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation)
@@ -81,7 +86,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var format = formatName.IsEmpty ? null : method.Format;
         if (method.IsStream && format is null && StreamRequest.Of(sent) is { } next)
         {
-            return _open.ContinueAsync(next, MaxWaitOf(request), cancellation);
+            return ContinueStreamAsync(method, request, next, cancellation);
         }
 
         var isExactMatch = true;
@@ -100,15 +105,28 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
         var kept = state?.Begin(method.IsReadOnly);
         return method.IsStream
-            ? OpenAsync(_streams[method.Index]!, request, arguments, format, kept, cancellation)
+            ? OpenAsync(method, request, arguments, format, kept, cancellation)
             : Run(_methods[method.Index]!, request, arguments, format, kept, cancellation);
     }
 
     /// <summary>How long a part of a stream may wait for an item: well within the deadline of its request.</summary>
     private static TimeSpan MaxWaitOf(in Request request) => request.TimeLeft / 2;
 
+    /// <summary>
+    /// A class that takes nothing from the container has no logger, so its requests do not pay for a scope. Call this only from an async
+    /// method, which keeps the scope out of its caller's execution context.
+    /// </summary>
+    private IDisposable? BeginLogScope(ContractMethod method, string? key) =>
+        instances.UsesContainer ? Log?.BeginScope(new RequestLogScope(Contract.Name, key, method.Name)) : null;
+
+    private async ValueTask<Reply> ContinueStreamAsync(ContractMethod method, Request request, StreamRequest next, CancellationToken cancellation)
+    {
+        using var logScope = BeginLogScope(method, request.Key);
+        return await _open.ContinueAsync(next, MaxWaitOf(request), cancellation).ConfigureAwait(false);
+    }
+
     private async ValueTask<Reply> OpenAsync(
-        StreamMethod method,
+        ContractMethod method,
         Request request,
         object?[] arguments,
         MeshFormatAttribute? format,
@@ -120,11 +138,12 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             return Reply.Rejected(Reason.Overloaded, $"too many streams of '{Contract.Name}' are read from this node already.");
         }
 
+        using var logScope = BeginLogScope(method, request.Key);
         var instance = await instances.CreateAsync(request, state, outlivesRequest: true).ConfigureAwait(false);
         OpenStream stream;
         try
         {
-            stream = method.Open(instance.Service, arguments, Release, clock, format);
+            stream = _streams[method.Index]!.Open(instance.Service, arguments, Release, clock, format);
             stream.MaxReplyBytes = maxReplyBytes;
             stream.AtEnd = state is null ? null : state.Commit; // throws if the stream has changed something
         }
@@ -177,6 +196,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         ServiceMethod method, Request request, object?[] arguments, MeshFormatAttribute? format, RequestState? state,
         CancellationToken cancellation)
     {
+        using var logScope = BeginLogScope(method.Contract, request.Key);
         var instance = await instances.CreateAsync(request, state).ConfigureAwait(false);
         try
         {

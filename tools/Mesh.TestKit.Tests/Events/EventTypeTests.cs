@@ -11,7 +11,7 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
 
     public Task InitializeAsync() => _test.StartAsync(mesh => mesh.AddService<IDesk, DeskService>().AddService<IShipping, Shipping>());
 
-    public Task DisposeAsync() => _test.DisposeAsync().AsTask();
+    public Task DisposeAsync() => _test.StopAsync();
 
     [Theory]
     [InlineData("unrelated")]

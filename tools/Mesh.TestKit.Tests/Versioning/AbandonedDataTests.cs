@@ -16,7 +16,7 @@ public sealed class AbandonedDataTests(ITestOutputHelper output) : IAsyncLifetim
 
     public async Task DisposeAsync()
     {
-        await _test.DisposeAsync();
+        await _test.StopAsync();
         _directory.Delete(recursive: true);
     }
 

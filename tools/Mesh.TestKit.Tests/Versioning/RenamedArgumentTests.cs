@@ -11,7 +11,7 @@ public sealed class RenamedArgumentTests(ITestOutputHelper output) : IAsyncLifet
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _test.DisposeAsync().AsTask();
+    public Task DisposeAsync() => _test.StopAsync();
 
     [Fact]
     public async Task Reminder_MembersRenamed_WaitsForAVersionThatKnowsThem()

@@ -12,7 +12,7 @@ public sealed class StoredStateWarningTests(ITestOutputHelper output) : IAsyncLi
 
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _test.DisposeAsync().AsTask();
+    public Task DisposeAsync() => _test.StopAsync();
 
     [Fact]
     public async Task Load_MemberRenamed_WarnsAndRaisesAnAlarm()
@@ -136,7 +136,7 @@ public sealed class StoredStateWarningTests(ITestOutputHelper output) : IAsyncLi
         public long Cents { get; set; }
 
         [JsonInclude]
-        private long Balance { init => Cents = value; }
+        internal long Balance { init => Cents = value; }
 
         public long Add(long cents) => Cents += cents;
     }

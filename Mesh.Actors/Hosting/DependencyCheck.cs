@@ -1,0 +1,152 @@
+using System.Reflection;
+using System.Runtime.ExceptionServices;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Decides at startup how the objects of a typed service are created, and checks that their dependencies can be resolved.</summary>
+/// <param name="service">The service.</param>
+/// <param name="provider">The root provider.</param>
+/// <param name="warnings">Reports registrations that can't be used.</param>
+internal sealed class DependencyCheck(ServiceClass service, IServiceProvider provider, StartupWarnings warnings)
+{
+    private string Name => service.Contract.Name;
+
+    /// <summary>Returns the type under which the service is resolved from the container; null if Mesh calls its constructor.</summary>
+    /// <exception cref="Exception">Whatever the container or a dependency throws.</exception>
+    public async Task<Type?> RunAsync()
+    {
+        if (service.Fake is not null)
+        {
+            return null;
+        }
+
+        var registrations = provider.GetRequiredService<ServiceRegistrations>();
+        foreach (var type in new[] { service.Type, service.Contract.Type })
+        {
+            if (registrations.Find(type) is { } registration && await CanUseAsync(registration).ConfigureAwait(false))
+            {
+                if (registration.Lifetime != ServiceLifetime.Singleton)
+                {
+                    service.AssumeCalls();
+                }
+
+                return type;
+            }
+        }
+
+        // Any dependency that lives in the request's scope may resolve IMesh, even in the middle of a method.
+        if (service.ProvidedParameters.Any(parameter => !registrations.IsSingleton(parameter.ParameterType)))
+        {
+            service.AssumeCalls();
+        }
+
+        foreach (var parameter in service.ProvidedParameters.Where(parameter => !parameter.HasDefaultValue))
+        {
+            await CheckAsync(parameter).ConfigureAwait(false);
+        }
+
+        return null;
+    }
+
+    private static bool IsAboutRequestType(Exception exception) => exception is InvalidOperationException
+        && (exception.Message.Contains(typeof(IState<>).FullName!, StringComparison.Ordinal)
+            || exception.Message.Contains(typeof(IReminders<>).FullName!, StringComparison.Ordinal));
+
+    private async Task<bool> CanUseAsync(ServiceDescriptor registration)
+    {
+        var type = registration.ServiceType;
+        var isSingleton = registration.Lifetime == ServiceLifetime.Singleton;
+        var implementation = registration.ImplementationType ?? registration.ImplementationInstance?.GetType();
+        if (implementation is not null && !implementation.IsAssignableTo(service.Type))
+        {
+            return false; // the application uses another implementation of the contract elsewhere
+        }
+
+        if (implementation == service.Type && !isSingleton)
+        {
+            return false; // the same as calling the constructor
+        }
+
+        // A factory that is registered for the contract may return the service, or a client proxy that calls it.
+        var isTheService = type == service.Type || implementation is not null;
+        var capturesRequest = isSingleton && !service.RequestTypes.IsEmpty;
+        if (isTheService && capturesRequest)
+        {
+            return RejectSingleton(type);
+        }
+
+        var trial = await TryResolveAsync(scope => scope.GetRequiredService(type)).ConfigureAwait(false);
+        if (trial.Exception is null)
+        {
+            return trial.Resolved!.IsAssignableTo(service.Type) && (!capturesRequest || RejectSingleton(type));
+        }
+
+        if (isTheService && trial.IsPlaceholderUsed)
+        {
+            warnings.OnCheckSkipped(Name, type, trial.Exception);
+            return true;
+        }
+
+        var remedy = isTheService
+            ? "Correct or remove the registration."
+            : $"If the registration is meant to create the service, register {TypeNames.Of(service.Type)} itself.";
+        var why = $"resolving it at startup threw {trial.Exception.GetType().Name}: {trial.Exception.Message} {remedy}";
+        warnings.OnRegistrationIgnored(Name, type, why, raisesAlarm: isTheService);
+        return false;
+    }
+
+    private bool RejectSingleton(Type registered)
+    {
+        var why = $"it is a singleton, but {TypeNames.Of(service.Type)} needs the {TypeNames.Of(service.RequestTypes[0])} of each request. "
+            + "Register it as scoped, or remove the registration.";
+        warnings.OnRegistrationIgnored(Name, registered, why);
+        return false;
+    }
+
+    private async Task CheckAsync(ParameterInfo parameter)
+    {
+        var type = parameter.ParameterType;
+        var keyed = parameter.GetCustomAttribute<FromKeyedServicesAttribute>(inherit: false);
+        var trial = await TryResolveAsync(scope => keyed is null ? scope.GetRequiredService(type) : scope.GetRequiredKeyedService(type, keyed.Key))
+            .ConfigureAwait(false);
+        if (trial.Exception is null)
+        {
+            return;
+        }
+
+        if (IsAboutRequestType(trial.Exception))
+        {
+            throw new InvalidOperationException($"{trial.Exception.Message} {service.DeclarationRemedy}", trial.Exception);
+        }
+
+        if (!trial.IsPlaceholderUsed)
+        {
+            ExceptionDispatchInfo.Throw(trial.Exception);
+        }
+
+        warnings.OnCheckSkipped(Name, type, trial.Exception);
+    }
+
+    /// <summary>Uses a new scope each time, so that a placeholder in one dependency does not excuse the failure of another.</summary>
+    private async Task<Trial> TryResolveAsync(Func<IServiceProvider, object> resolve)
+    {
+        var request = new StartupRequest(service);
+        var scope = provider.CreateAsyncScope();
+        try
+        {
+            await using (scope.ConfigureAwait(false))
+            {
+                scope.ServiceProvider.GetRequiredService<RequestScope>().Request = request;
+                return new(resolve(scope.ServiceProvider).GetType(), Exception: null, request.IsPlaceholderUsed);
+            }
+        }
+        catch (Exception exception) // constructors and factories may throw anything
+        {
+            return new(Resolved: null, exception, request.IsPlaceholderUsed);
+        }
+    }
+
+    private readonly record struct Trial(Type? Resolved, Exception? Exception, bool IsPlaceholderUsed);
+}

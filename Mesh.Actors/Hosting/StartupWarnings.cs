@@ -1,0 +1,112 @@
+using System.Reflection;
+using Mesh.Configuration;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
+using Microsoft.AspNetCore.Authorization;
+
+namespace Mesh.Hosting;
+
+/// <summary>Reports registrations, attributes and settings of services that are accepted, but have no effect.</summary>
+/// <remarks>They are warnings and not errors, because applications that have them must still start.</remarks>
+/// <param name="node">The node's log and alarms.</param>
+internal sealed class StartupWarnings(NodeContext node)
+{
+    /// <summary>Reports that Mesh creates a service itself, although the container has a registration for it.</summary>
+    /// <param name="service">The service's name.</param>
+    /// <param name="registered">The registered type.</param>
+    /// <param name="why">The cause and the remedy.</param>
+    /// <param name="raisesAlarm">False if the registration may be meant for something else, such as a client proxy.</param>
+    public void OnRegistrationIgnored(string service, Type registered, string why, bool raisesAlarm = true)
+    {
+        node.Log.RegistrationIgnored(service, TypeNames.Of(registered), why);
+        if (raisesAlarm)
+        {
+            node.Alarms.Raise("registration-ignored", service, $"The registration of {TypeNames.Of(registered)} has no effect: {why}");
+        }
+    }
+
+    /// <summary>Reports that a dependency failed with the placeholders that stand in for a request at startup.</summary>
+    public void OnCheckSkipped(string service, Type dependency, Exception exception) => node.Log.DependencyNotChecked(
+        TypeNames.Of(dependency), service, StartupRequest.Key, $"{exception.GetType().Name}: {exception.Message}");
+
+    /// <summary>Checks the classes and attributes of this node's services. See <see cref="IneffectiveSettings"/> for other settings.</summary>
+    public void Check(MeshOptions options, TypedServiceSet typed, Deployment deployment)
+    {
+        var classes = typed.Contracts.Select(contract => typed.Find(contract.Name)!.Class).Where(service => service.Fake is null).ToArray();
+        foreach (var shared in classes.Where(service => service.StateType is not null).GroupBy(service => service.Type))
+        {
+            if (shared.Count() > 1)
+            {
+                node.Log.ClassAddedTwice(TypeNames.Of(shared.Key), string.Join(" and ", shared.Select(one => $"'{one.Contract.Name}'")));
+            }
+        }
+
+        foreach (var service in classes)
+        {
+            foreach (var why in FindIgnoredAttributes(service))
+            {
+                node.Log.AttributeIgnored(service.Contract.Name, why);
+                node.Alarms.Raise("attribute-ignored", service.Contract.Name, $"An attribute has no effect: {why}");
+            }
+        }
+
+        foreach (var service in options.Services.Where(service => service.Type is not null && service.Name != TopicKey.Service))
+        {
+            var (typePath, added) = ($"mesh.services.{service.Name}.type", ServiceClass.Of(service.Type!));
+            if (deployment.Hocon.HasPath(typePath) && ServiceTypes.Find(deployment.Hocon.GetString(typePath)).Type != added)
+            {
+                node.Log.SettingHasNoEffect(typePath, $"the application adds {TypeNames.Of(added)} under that name. Remove one of the two.");
+            }
+        }
+    }
+
+    private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service)
+    {
+        var contract = service.Contract.Type;
+        var methods = service.Contract.Methods.Select(method => (Method: method, Implementation: FindImplementation(service, method))).ToArray();
+        foreach (var (method, implementation) in methods)
+        {
+            var (declared, implemented) = (Describe(method.Info), Describe(implementation));
+            if (!method.IsReadOnly && implementation.IsDefined(typeof(ReadOnlyAttribute)))
+            {
+                yield return $"[ReadOnly] is on {implemented}. Move it to {declared}.";
+            }
+
+            if (implementation.GetCustomAttribute<MeshMethodAttribute>() is { } named
+                && !named.OtherNames.Append(named.Name).All(name => method.Names.Contains(name, StringComparer.OrdinalIgnoreCase)))
+            {
+                yield return $"[MeshMethod] is on {implemented}. Move it to {declared}.";
+            }
+
+            if (!method.IsReadOnly && method.Info.GetCustomAttribute<System.ComponentModel.ReadOnlyAttribute>() is { IsReadOnly: true })
+            {
+                yield return $"the [ReadOnly] of System.ComponentModel is on {declared}. Use Mesh.ReadOnlyAttribute.";
+            }
+        }
+
+        if (!contract.IsDefined(typeof(MeshFormatAttribute), inherit: false))
+        {
+            foreach (var inherited in contract.GetInterfaces().Where(type => type.IsDefined(typeof(MeshFormatAttribute), inherit: false)))
+            {
+                yield return $"the format attribute of {TypeNames.Of(inherited)} is not inherited. Add it to {TypeNames.Of(contract)}.";
+            }
+        }
+
+        MemberInfo[] members = [service.Type, .. methods.SelectMany(one => new[] { one.Method.Info, one.Implementation })];
+        if (members.FirstOrDefault(member => member.GetCustomAttributes(inherit: true).OfType<IAuthorizeData>().Any()) is { } secured)
+        {
+            yield return $"[Authorize] is on {Describe(secured)}, but Mesh does not check it. Authorize callers at the HTTP endpoint, "
+                + "for example with MapMesh(…).RequireAuthorization().";
+        }
+    }
+
+    private static MethodInfo FindImplementation(ServiceClass service, ContractMethod method)
+    {
+        var map = service.Type.GetInterfaceMap(method.Info.DeclaringType!);
+        var index = Array.IndexOf(map.InterfaceMethods, method.Info);
+        return index < 0 ? method.Info : map.TargetMethods[index];
+    }
+
+    private static string Describe(MemberInfo member) =>
+        member is Type type ? TypeNames.Of(type) : $"{TypeNames.Of(member.DeclaringType!)}.{member.Name}";
+}

@@ -1,0 +1,55 @@
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Finds what the dependencies of a service take from the request, as far as their constructors show it.</summary>
+/// <remarks>
+/// This decides whether a service has state, so it runs before the container is built. What factories resolve, and the implementations of
+/// interfaces that are registered later, can't be seen.
+/// </remarks>
+internal static class DependencyGraph
+{
+    /// <summary>Generic types can nest without end.</summary>
+    private const int MaxTypes = 1_000;
+
+    /// <summary>Returns the distinct types such as <see cref="IState{T}"/> that the direct and indirect dependencies take.</summary>
+    /// <param name="constructor">The service's constructor.</param>
+    /// <param name="registrations">The container's registrations so far; null for none.</param>
+    public static IEnumerable<Type> FindRequestTypes(ConstructorInfo constructor, ServiceRegistrations? registrations)
+    {
+        var found = new List<Type>();
+        var visited = new HashSet<Type>();
+        var pending = new Queue<ConstructorInfo>([constructor]);
+        while (visited.Count < MaxTypes && pending.TryDequeue(out var current))
+        {
+            foreach (var type in current.GetParameters().Where(IsRequired).Select(parameter => parameter.ParameterType).Where(visited.Add))
+            {
+                if (ServiceClass.IsOfRequest(type))
+                {
+                    found.Add(type);
+                }
+                else if (FindConstructor(type, registrations?.Find(type)) is { } next)
+                {
+                    pending.Enqueue(next);
+                }
+            }
+        }
+
+        return found;
+    }
+
+    private static bool IsRequired(ParameterInfo parameter) =>
+        !parameter.HasDefaultValue && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false);
+
+    private static ConstructorInfo? FindConstructor(Type type, ServiceDescriptor? registration)
+    {
+        var implementation = registration?.ImplementationType ?? type;
+        if (registration?.Lifetime == ServiceLifetime.Singleton || implementation.IsAbstract || JsonMembers.IsOfFramework(implementation))
+        {
+            return null;
+        }
+
+        return implementation.GetConstructors() is [var only] ? only : null;
+    }
+}

@@ -1,0 +1,26 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The application's registrations in the dependency injection container.</summary>
+/// <param name="services">The host's collection, which is complete once the host is built.</param>
+internal sealed class ServiceRegistrations(IServiceCollection services)
+{
+    private readonly ConcurrentDictionary<Type, bool> _resolvedActors = new();
+
+    /// <summary>Returns the registration that the container uses for a type; null if there is none.</summary>
+    public ServiceDescriptor? Find(Type type) => services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService);
+
+    /// <summary>Whether a type, or its generic definition, is registered as a singleton.</summary>
+    public bool IsSingleton(Type type)
+    {
+        var registration = Find(type) ?? (type.IsConstructedGenericType ? Find(type.GetGenericTypeDefinition()) : null);
+        return registration?.Lifetime == ServiceLifetime.Singleton;
+    }
+
+    /// <summary>Whether the keyed actors of a class come from the container. Decided at startup.</summary>
+    public bool ResolvesActor(Type actor) => _resolvedActors.GetValueOrDefault(actor);
+
+    public void SetResolvesActor(Type actor, bool isResolved) => _resolvedActors[actor] = isResolved;
+}

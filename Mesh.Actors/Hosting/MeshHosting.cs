@@ -272,7 +272,10 @@ public static class MeshHosting
             return;
         }
 
-        var context = new FeatureContext(new NodeQueryClient(system, runtime.State, runtime.Queries), runtime.Lifecycle.LeaveFor);
+        var context = new FeatureContext(new NodeQueryClient(system, runtime.State, runtime.Queries), runtime.Lifecycle.LeaveFor)
+        {
+            Exit = runtime.End,
+        };
         ImmutableArray<(string, FeatureActor)> features =
         [
             .. from feature in runtime.Features

@@ -22,6 +22,9 @@ internal sealed partial class KeyedHost
         ? Moved
         : AttemptReply.Rejected(Reason.Draining, $"'{Definition.Name}' is starting or stopping here.");
 
+    /// <summary>Why all requests are rejected: other nodes store the service's state, and this node lacks their store. Usually null.</summary>
+    public string? MissingStore { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     private AttemptReply NoLease => new(
         Outcome.Unreachable, Reason.NoLease, default, $"'{Definition.Name}' is strict, and this node has no lease.");
 
@@ -34,6 +37,11 @@ internal sealed partial class KeyedHost
         if (_isDraining)
         {
             return Unavailable;
+        }
+
+        if (MissingStore is { } reason)
+        {
+            return AttemptReply.Rejected(Reason.StoreUnavailable, reason);
         }
 
         if (!Definition.IsStrict)

@@ -43,8 +43,10 @@ spec:
               value: $(MESH_NODE_NAME).mesh
             - name: MESH_SEEDS # the voters. The same list on all nodes, also when there are more replicas
               value: mesh-0.mesh:4053,mesh-1.mesh:4053,mesh-2.mesh:4053
+            - name: MESH_STATE_STORE # an empty connection string is an error, instead of a fallback to memory
+              value: postgres
             - name: MESH_STATE_POSTGRES
-              valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection, optional: true } }
+              valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection } }
           ports:
             - { name: control, containerPort: 4053 }
             - { name: data, containerPort: 4054 }

@@ -25,7 +25,11 @@ internal interface INodeFeature
 /// <summary>What the actors of features need of a node that runs.</summary>
 /// <param name="Queries">Queries the other nodes.</param>
 /// <param name="Leave">Makes this node drain, leave the cluster and stop, with an exit code and a reason.</param>
-internal sealed record FeatureContext(INodeQueryClient Queries, Action<int, string> Leave);
+internal sealed record FeatureContext(INodeQueryClient Queries, Action<int, string> Leave)
+{
+    /// <summary>Stops this node without draining, with an exit code and a reason.</summary>
+    public Action<int, string> Exit { get; init; } = Leave;
+}
 
 /// <summary>A child of <c>/user/mesh</c>. It receives each <see cref="Membership.MeshView"/>.</summary>
 /// <param name="Name">The last element of its path, which <c>pbm</c> shows.</param>

@@ -7,6 +7,9 @@ namespace Mesh.TypedServices;
 /// <content>Which nodes have the same store.</content>
 internal sealed partial class NodeStore
 {
+    /// <summary>The <see cref="Id"/> of every node that uses PostgreSQL.</summary>
+    public const string PostgresId = "postgres";
+
     private DirectoryLock? _place;
     private Tuple<MeshView, bool>? _older; // cached for one view
 
@@ -19,7 +22,7 @@ internal sealed partial class NodeStore
     {
         StateStoreKind.Memory => null,
         StateStoreKind.Sqlite => (_place ??= DirectoryLock.Take(options.Location)).Id,
-        _ => "postgres", // the operator must ensure that it is the same database
+        _ => PostgresId, // JoinPolicy checks that it is the same database
     };
 
     /// <summary>Whether some nodes of the cluster have a store, and know only an earlier version of its schema.</summary>

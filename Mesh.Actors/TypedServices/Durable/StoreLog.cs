@@ -1,0 +1,14 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Log events about the configuration and maintenance of the store: 2340 to 2359 of <c>docs/logs.md</c>.</summary>
+internal static partial class StoreLog
+{
+    [LoggerMessage(2340, LogLevel.Error, "Rejecting requests for '{Service}'. The node keeps running because the quorum needs it. {Reason}")]
+    public static partial void RequestsRejectedWithoutStore(this ILogger log, string service, string reason);
+
+    [LoggerMessage(2341, LogLevel.Warning, "State is not stored on all nodes: '{Service}' is in memory on {Nodes}, and in a store on other "
+        + "nodes. Keys that move between these nodes lose changes. Give all nodes the same mesh.state and the same settings for the service")]
+    public static partial void StateNotStoredEverywhere(this ILogger log, string service, string nodes);
+}

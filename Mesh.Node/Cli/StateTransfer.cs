@@ -44,6 +44,13 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 .ConfigureAwait(false);
             return 1;
         }
+        catch (DatabaseException exception) when (arguments.IsImport && exception.Fault == DatabaseFault.InDoubt)
+        {
+            await around.Error.WriteLineAsync(
+                $"The store did not confirm the import: {exception.Message}. The store has either all keys or none. "
+                + "Run the import again: it is refused if the keys are there.").ConfigureAwait(false);
+            return 1;
+        }
         catch (Exception fault) when (fault is StoreRefusedException or StoreUnavailableException or DatabaseException
             or FormatException or IOException or UnauthorizedAccessException)
         {

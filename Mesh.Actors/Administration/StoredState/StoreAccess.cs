@@ -64,6 +64,8 @@ internal static class StoreAccess
 
     private static CommandFailedException? Explain(Exception fault) => fault switch
     {
+        DatabaseException { Fault: DatabaseFault.InDoubt } =>
+            new($"The store did not confirm the command, which may have taken effect: {fault.Message}"),
         DatabaseException => new($"The store did not do it: {fault.Message}"),
         StoreRefusedException => new(fault.Message),
         _ => null,

@@ -46,7 +46,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         string? service, string? key, long mostMessages, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using var session = await connections.OpenAsync(cancellation).ConfigureAwait(false);
-        await using var transaction = await TryAsync(() => BeginAsync(session.Connection)).ConfigureAwait(false);
+        await using var transaction = await TryAsync(session, () => BeginAsync(session.Connection)).ConfigureAwait(false);
         var filter = key is not null ? "service = $1 and key = $2" : service is not null ? "service = $1" : StoredItem.All;
         foreach (var (sql, read) in Queries(filter, mostMessages))
         {
@@ -56,8 +56,8 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
                 command.Parameters.Add(new NpgsqlParameter<string> { TypedValue = value });
             }
 
-            await using var rows = await TryAsync(() => command.ExecuteReaderAsync(cancellation)).ConfigureAwait(false);
-            while (await TryAsync(() => rows.ReadAsync(cancellation)).ConfigureAwait(false))
+            await using var rows = await TryAsync(session, () => command.ExecuteReaderAsync(cancellation)).ConfigureAwait(false);
+            while (await TryAsync(session, () => rows.ReadAsync(cancellation)).ConfigureAwait(false))
             {
                 yield return read(rows);
             }
@@ -68,7 +68,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     public async Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode)
     {
         await using var session = await connections.OpenAsync(default).ConfigureAwait(false);
-        return await TryAsync(() => PostgresImport.RunAsync(session.Connection, items, mode)).ConfigureAwait(false);
+        return await TryAsync(session, () => PostgresImport.RunAsync(session.Connection, items, mode)).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -212,7 +212,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         return count;
     }
 
-    private static async Task<T> TryAsync<T>(Func<Task<T>> run)
+    private static async Task<T> TryAsync<T>(PostgresSession session, Func<Task<T>> run)
     {
         try
         {
@@ -220,7 +220,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         }
         catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException)
         {
-            throw PostgresFaults.Explain(failure);
+            throw PostgresFaults.Explain(failure, session.IsOpen);
         }
     }
 }

@@ -74,7 +74,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             var fault = session.IsOpen && failure is not PostgresException
                 ? PostgresFaults.Cancelled(failure)
-                : PostgresFaults.Explain(failure);
+                : PostgresFaults.Explain(failure, session.IsOpen);
             if (fault.Fault == DatabaseFault.InDoubt)
             {
                 OnCut();
@@ -189,7 +189,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
         catch (PostgresException error) when (error.InvariantSeverity == "ERROR")
         {
-            throw PostgresFaults.Explain(error);
+            throw PostgresFaults.Explain(error, isConnectionOpen: true); // no caller depends on the outcome of a check
         }
         catch (Exception failure)
             when (failure is NpgsqlException or TimeoutException or SocketException or IOException or OperationCanceledException)

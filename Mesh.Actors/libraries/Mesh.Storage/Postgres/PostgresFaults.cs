@@ -14,10 +14,20 @@ internal static class PostgresFaults
         server.Major < OldestServer ? $"The server is PostgreSQL {server}; Mesh needs version {OldestServer} or later." : null;
 
     /// <summary>The server was asked, and failed or did not answer.</summary>
-    public static DatabaseException Explain(Exception failure) => failure is PostgresException { InvariantSeverity: "ERROR" } error
-        ? new DatabaseException(
-            Judge(error.SqlState), $"PostgreSQL says: {error.MessageText} ({error.SqlState}){Advice(error.SqlState)}", error)
-        : new DatabaseException(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
+    /// <param name="failure">What Npgsql has thrown.</param>
+    /// <param name="isConnectionOpen">
+    /// Whether the connection has survived the error. If it has not, the error may come from a pooler, after the server has committed.
+    /// </param>
+    public static DatabaseException Explain(Exception failure, bool isConnectionOpen)
+    {
+        if (failure is not PostgresException { InvariantSeverity: "ERROR" } error)
+        {
+            return new(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
+        }
+
+        var fault = isConnectionOpen ? Judge(error.SqlState) : DatabaseFault.InDoubt;
+        return new(fault, $"PostgreSQL says: {Words(error)}{Advice(error.SqlState)}", error);
+    }
 
     /// <summary>The server took too long, and has rolled back the statement after its cancellation.</summary>
     public static DatabaseException Cancelled(Exception failure) =>
@@ -78,13 +88,15 @@ internal static class PostgresFaults
     public static DatabaseException Unconfirmed() =>
         new(DatabaseFault.InDoubt, "PostgreSQL has ended the wait for a standby, so that a failover may lose what was stored");
 
-    /// <summary>An error has ended the transaction, so nothing was stored.</summary>
+    /// <summary>Classifies an error that has left the connection open.</summary>
     private static DatabaseFault Judge(string state) => state switch
     {
         PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled or PostgresErrorCodes.DeadlockDetected
             or PostgresErrorCodes.SerializationFailure => DatabaseFault.Delayed,
+        PostgresErrorCodes.StatementCompletionUnknown => DatabaseFault.InDoubt,
         _ => state[..2] switch
         {
+            "08" => DatabaseFault.InDoubt, // a pooler has lost its connection to the server
             "22" or "23" or "54" => DatabaseFault.Refused, // invalid data, a broken constraint, a limit
             _ => DatabaseFault.NotReached, // disk full, read-only, no permission: succeeds once an operator has fixed it
         },

@@ -54,7 +54,10 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
     {
         try
         {
-            _last = new(await store.Store.Archive.CountAsync(node.Clock.GetUtcNow()).ConfigureAwait(false), now);
+            var open = store.Store;
+            var counts = await open.Jobs.RunAsync(StoreJobs.BacklogCount, () => open.Archive.CountAsync(node.Clock.GetUtcNow()))
+                .ConfigureAwait(false);
+            _last = new(counts, now);
         }
         catch (Exception fault) when (fault is DatabaseException or InvalidOperationException)
         {

@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Event;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
@@ -29,6 +30,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private MeshView _view = MeshView.Empty;
     private TimeSpan? _worseSince;
     private StoreFault? _published;
+    private JobMonitor? _jobs; // set by each check: the store may be closed when the result arrives
     private bool _isAsking;
 
     /// <param name="node">The node's name, clock and log.</param>
@@ -65,6 +67,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         if (!_isAsking && _store.IsOpen)
         {
             _isAsking = true;
+            _jobs = _store.Store.Jobs;
             AskAsync(_view).PipeTo(Self);
         }
     }
@@ -90,11 +93,16 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         _isAsking = false;
         _worseSince = null;
         Publish(null);
+        if (_jobs is not null)
+        {
+            MaintenanceAlarms.Update(_node, _jobs);
+        }
     }
 
     private void OnLost(TimeSpan since, StoreLossFacts facts)
     {
         _isAsking = false;
+        _jobs?.Reset();
         var reason = _store.Lost?.TrimEnd('.');
         if (!facts.OthersDoBetter)
         {

@@ -11,4 +11,10 @@ internal static partial class StoreLog
     [LoggerMessage(2341, LogLevel.Warning, "State is not stored on all nodes: '{Service}' is in memory on {Nodes}, and in a store on other "
         + "nodes. Keys that move between these nodes lose changes. Give all nodes the same mesh.state and the same settings for the service")]
     public static partial void StateNotStoredEverywhere(this ILogger log, string service, string nodes);
+
+    [LoggerMessage(2342, LogLevel.Error, "Store maintenance keeps failing: job {Job}: {Error}. The node continues to retry the job")]
+    public static partial void MaintenanceFailing(this ILogger log, string job, string error);
+
+    [LoggerMessage(2343, LogLevel.Information, "Store maintenance has stopped failing: job {Job}")]
+    public static partial void MaintenanceAlarmEnded(this ILogger log, string job);
 }

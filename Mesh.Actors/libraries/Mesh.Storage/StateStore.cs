@@ -33,6 +33,7 @@ internal sealed class StateStore : IAsyncDisposable
     private StateStore(IStateDatabase database, StoreOptions options)
     {
         (_database, _options) = (database, options);
+        Jobs = new JobMonitor(options.Clock);
         _readers = NewSemaphore(Readers);
         _claims = new GroupRunner(group => ClaimEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(
@@ -41,8 +42,7 @@ internal sealed class StateStore : IAsyncDisposable
             group => TakeEntry.RunAsync(database, group, options.Clock),
             Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
-        _removalTimer =
-            options.Clock.CreateTimer(_ => _removal = RemoveOldRepliesAsync(), null, ReplyRemovalInterval, ReplyRemovalInterval);
+        _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, ReplyRemovalInterval, ReplyRemovalInterval);
     }
 
     /// <summary>How often a connection was lost. Keys that were loaded before the last time are checked before they answer.</summary>
@@ -56,6 +56,9 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Whether <see cref="Archive"/> is available.</summary>
     public bool HasArchive => _database.Archive is not null;
+
+    /// <summary>The failures of background jobs.</summary>
+    public JobMonitor Jobs { get; }
 
     /// <summary>The store's operator functions. They neither wait nor retry.</summary>
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException("This store has nothing for operators.");
@@ -220,7 +223,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken giveUp) =>
-        WaitAsync(() => _database.FindMailAsync(service, from ?? ""), giveUp);
+        WaitAsync(() => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? "")), giveUp);
 
     /// <summary>
     /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: earliest first, at most 1,000.
@@ -230,8 +233,10 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="late">Only those that are overdue by at least this time.</param>
     /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) =>
-        WaitAsync(() => _database.FindDueAsync(service, from ?? DuePlace.First, _options.Clock.GetUtcNow() - late), giveUp);
+    public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) => WaitAsync(
+        () => Jobs.RunAsync(
+            StoreJobs.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, _options.Clock.GetUtcNow() - late)),
+        giveUp);
 
     /// <summary>Waits for what is under way, and closes the database.</summary>
     public async ValueTask DisposeAsync()
@@ -287,6 +292,14 @@ internal sealed class StateStore : IAsyncDisposable
         }
     }
 
+    private void StartRemoval()
+    {
+        if (_removal.IsCompleted)
+        {
+            _removal = RemoveOldRepliesAsync();
+        }
+    }
+
     private async Task RemoveOldRepliesAsync()
     {
         var clock = _options.Clock;
@@ -294,13 +307,14 @@ internal sealed class StateStore : IAsyncDisposable
         try
         {
             var passed = _period is { } seen && seen.HasPassed(clock) ? seen.Number : (long?)null;
-            var now = await _database.RemoveOldRepliesAsync(passed, dropsOlder: clock.GetElapsedTime(_olderSeenAt) > ReplyPeriod.Length)
+            var dropsOlder = clock.GetElapsedTime(_olderSeenAt) > ReplyPeriod.Length;
+            var now = await Jobs.RunAsync(StoreJobs.ReplyCleanup, () => _database.RemoveOldRepliesAsync(passed, dropsOlder))
                 .ConfigureAwait(false);
             _period = ReplyPeriod.See(_period, now, clock);
         }
         catch (DatabaseException)
         {
-            // The next run removes them. Until then they only take space.
+            // The next run tries again. Jobs reports a cleanup that keeps failing.
         }
     }
 }

@@ -22,6 +22,9 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
     /// <summary>How often a mailbox was counted.</summary>
     public int MailCounts { get; private set; }
 
+    /// <summary>What the cleanup of replies throws; null to let it run.</summary>
+    public DatabaseException? CleanupError { get; set; }
+
     /// <summary>Called before each transaction.</summary>
     public Func<Task> Before { get; set; } = () => Task.CompletedTask;
 
@@ -102,7 +105,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindDueAsync(service, from, until);
     }
 
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => database.RemoveOldRepliesAsync(passed, dropsOlder);
+    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) =>
+        CleanupError is { } error ? throw error : database.RemoveOldRepliesAsync(passed, dropsOlder);
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 

@@ -48,6 +48,10 @@ internal sealed class PostgresDatabase : IStateDatabase
         _connections.Database = Id = await PostgresMigration.RunAsync(_connections, MustExist, cancellation).ConfigureAwait(false);
         await _connections.ReserveAsync(cancellation).ConfigureAwait(false);
         await _replies.OpenAsync().ConfigureAwait(false);
+        if (!MustExist)
+        {
+            await PostgresAdditions.TryApplyAsync(_connections).ConfigureAwait(false);
+        }
     }
 
     /// <inheritdoc/>
@@ -122,7 +126,11 @@ internal sealed class PostgresDatabase : IStateDatabase
         _mailboxes.FindDueAsync(service, from, until);
 
     /// <inheritdoc/>
-    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => _replies.RemoveOldAsync(passed, dropsOlder);
+    public async Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder)
+    {
+        await PostgresAdditions.TryApplyAsync(_connections).ConfigureAwait(false);
+        return await _replies.RemoveOldAsync(passed, dropsOlder).ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();

@@ -5,6 +5,10 @@ namespace Mesh.Storage.Postgres;
 /// <summary>What a failure of PostgreSQL means for what was to be stored.</summary>
 internal static class PostgresFaults
 {
+    /// <summary>The remedy for a missing privilege, replica identity or optional table.</summary>
+    public const string ScriptAdvice =
+        "As the owner of the tables, run the SQL that `Mesh.Node --state-schema` prints, and grant the privileges that it lists";
+
     private const string RecoveryAdvice = "Restore it from a backup; or stop all nodes, and they begin with an empty one";
 
     private const int OldestServer = 12; // `materialized`, and plan_cache_mode
@@ -34,8 +38,16 @@ internal static class PostgresFaults
         new(DatabaseFault.Delayed, "PostgreSQL did not answer in time", failure);
 
     /// <summary>No connection could be made.</summary>
-    public static DatabaseException ExplainConnecting(Exception failure) => failure.InnerException as DatabaseException ??
-        new(DatabaseFault.NotReached, $"PostgreSQL can't be reached: {Words(failure)}", failure);
+    public static DatabaseException ExplainConnecting(Exception failure)
+    {
+        if (failure.InnerException is DatabaseException known)
+        {
+            return known;
+        }
+
+        var summary = failure is PostgresException ? "PostgreSQL refused the connection" : "PostgreSQL can't be reached";
+        return new(DatabaseFault.NotReached, $"{summary}: {Words(failure)}", failure);
+    }
 
     /// <summary>Whether a connection was refused because the server allows no more.</summary>
     public static bool IsFull(DatabaseException fault) =>
@@ -75,8 +87,12 @@ internal static class PostgresFaults
         DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {RecoveryAdvice}");
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
-    private static string Advice(string state) =>
-        state == PostgresErrorCodes.UndefinedTable ? $". Mesh's tables are gone. {RecoveryAdvice}" : "";
+    private static string Advice(string state) => state switch
+    {
+        PostgresErrorCodes.UndefinedTable => $". Mesh's tables are gone. {RecoveryAdvice}",
+        PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.ObjectNotInPrerequisiteState => $". {ScriptAdvice}",
+        _ => "",
+    };
 
     /// <summary>
     /// Whether a notice says that the transaction took place, and that its wait for a standby was ended: a failover may lose it.

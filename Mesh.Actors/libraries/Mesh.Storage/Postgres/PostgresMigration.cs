@@ -6,7 +6,8 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Makes or updates the tables, one node at a time, while others use them.</summary>
 internal static class PostgresMigration
 {
-    private const long Lock = 0x4D455348; // MESH
+    /// <summary>The advisory lock that a node holds while it changes the tables.</summary>
+    public const long Lock = 0x4D455348; // MESH
 
     /// <summary>Several clusters may share a database, each with a schema of its own.</summary>
     private const string Place =
@@ -62,6 +63,10 @@ internal static class PostgresMigration
         catch (PostgresException error) when (Explain(error) is { } explanation)
         {
             throw new DatabaseException(DatabaseFault.NotReached, explanation, error); // a job that sets up the database may only be late
+        }
+        catch (PostgresException error) when (error.InvariantSeverity == "ERROR")
+        {
+            throw new DatabaseException(DatabaseFault.NotReached, PostgresFaults.Explain(error, isConnectionOpen: true).Message, error);
         }
         catch (Exception failure) when (
             failure is NpgsqlException or TimeoutException or SocketException or IOException or OperationCanceledException)

@@ -45,10 +45,12 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
 
     private const string Advance = "update mesh_schema set period = period + 1 where period = $1";
 
-    /// <summary>Empties the table that the next period will fill: what it has is older than all of the last one.</summary>
-    private static readonly string RemoveOld = Empty("3 + ((select period from mesh_schema) + 1) % 3");
+    /// <summary>The table that the next period will fill: what it has is older than all of the last one.</summary>
+    private const string OldSlot = "3 + ((select period from mesh_schema) + 1) % 3";
 
-    private static readonly string[] RemoveOlder = [Empty("0"), Empty("1"), Empty("2")];
+    private const int DeleteBatchSize = 10_000;
+
+    private static readonly string[] SlotsOfOlderNodes = ["0", "1", "2"];
 
     private volatile bool _hasOlder;
 
@@ -90,12 +92,12 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
                 _ => Task.FromResult(true)).ConfigureAwait(false);
         }
 
-        await RunAsync(RemoveOld).ConfigureAwait(false);
+        await EmptyAsync(OldSlot).ConfigureAwait(false);
         if (dropsOlder && HasOlder)
         {
-            foreach (var table in RemoveOlder)
+            foreach (var slot in SlotsOfOlderNodes)
             {
-                await RunAsync(table).ConfigureAwait(false);
+                await EmptyAsync(slot).ConfigureAwait(false);
             }
 
             _hasOlder = false;
@@ -109,7 +111,39 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
             async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0).ConfigureAwait(false);
     }
 
-    private static string Empty(string table) => $"""
+    /// <summary>Empties a table of replies with TRUNCATE, or with DELETE if the role lacks the TRUNCATE privilege.</summary>
+    /// <param name="slot">An SQL expression for the table's number.</param>
+    private async Task EmptyAsync(string slot)
+    {
+        var (number, mayTruncate) = await connections.RunAsync(
+            $"select n::integer, has_table_privilege('mesh_reply_' || n, 'truncate') from (select {slot} as n) as slot",
+            _ => { },
+            async rows =>
+            {
+                await rows.ReadAsync().ConfigureAwait(false);
+                return (rows.GetInt32(0), rows.GetBoolean(1));
+            }).ConfigureAwait(false);
+        if (mayTruncate)
+        {
+            await RunAsync(Truncate(slot)).ConfigureAwait(false);
+            return;
+        }
+
+        // Each batch evaluates the slot again, so it deletes nothing after the period has changed. Other nodes delete at the same time.
+        var delete = $"""
+            with deleted as (
+              delete from mesh_reply_{number} where {number} = {slot}
+                 and ctid = any (array(select ctid from mesh_reply_{number} limit {DeleteBatchSize} for update skip locked)) returning 1
+            )
+            select from deleted having count(*) = {DeleteBatchSize}
+            """;
+        while (await connections.RunAsync(delete, _ => { }, rows => rows.ReadAsync()).ConfigureAwait(false))
+        {
+            // The batch was full, so more rows may remain.
+        }
+    }
+
+    private static string Truncate(string table) => $"""
         do $$
         declare
           old integer := {table};

@@ -16,6 +16,7 @@ internal static class PostgresSchema
           version integer not null,
           oldest  integer not null                -- builds that know this version may use the tables
         );
+        alter table mesh_schema replica identity full;
         insert into mesh_schema values (0, 1);
 
         create table mesh_state (
@@ -131,13 +132,19 @@ internal static class PostgresSchema
 
             end if;
             """))}
+
+        {PostgresAdditions.Script}
         end $mesh$;
 
         """;
 
     /// <summary>The migration from one version to another. Existing indexes stay.</summary>
-    public static string Statements(int from, int to) =>
-        $"{string.Join("\n\n", Steps[from..to].Select(step => step.Text))}\n\nupdate mesh_schema set version = {to};";
+    public static string Statements(int from, int to)
+    {
+        // The steps update mesh_schema, which fails without a replica identity if the table is published.
+        var identity = from == 0 ? "" : "alter table mesh_schema replica identity full;\n";
+        return $"{identity}{string.Join("\n\n", Steps[from..to].Select(step => step.Text))}\n\nupdate mesh_schema set version = {to};";
+    }
 
     /// <summary>The indexes that tables of a version lack, and that may take long.</summary>
     public static IEnumerable<SchemaIndex> IndexesSince(int version) => Steps[version..].SelectMany(step => step.Indexes);

@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+
+namespace Mesh.Storage;
+
+/// <summary>Records the failures of a store's background jobs, which have no caller to report to. Thread-safe.</summary>
+internal sealed class JobMonitor(TimeProvider clock)
+{
+    /// <summary>The slowest job runs once a minute, so this is its third failure in a row.</summary>
+    public static readonly TimeSpan ReportAfter = TimeSpan.FromSeconds(90);
+
+    /// <summary>A backup blocks the cleanup of replies for as long as it runs, which is normal.</summary>
+    public static readonly TimeSpan ReportBlockedCleanupAfter = TimeSpan.FromHours(1);
+
+    /// <summary>A job that has not run for this long has moved to another node.</summary>
+    private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(3);
+
+    private readonly ConcurrentDictionary<string, Failures> _failures = new();
+
+    /// <summary>Runs one attempt of a job, and records its outcome.</summary>
+    /// <param name="job">One of <see cref="StoreJobs"/>.</param>
+    /// <param name="attempt">The attempt. Its exceptions are rethrown.</param>
+    public async Task<T> RunAsync<T>(string job, Func<Task<T>> attempt)
+    {
+        try
+        {
+            var result = await attempt().ConfigureAwait(false);
+            _failures.TryRemove(job, out _);
+            return result;
+        }
+        catch (Exception exception)
+        {
+            var now = clock.GetTimestamp();
+            var first = _failures.TryGetValue(job, out var known) && IsRecent(known) ? known.First : now;
+            _failures[job] = new(first, now, exception);
+            throw;
+        }
+    }
+
+    /// <summary>Returns the last error of a job that keeps failing, or null.</summary>
+    public string? GetPersistentError(string job)
+    {
+        if (!_failures.TryGetValue(job, out var failures) || !IsRecent(failures))
+        {
+            return null;
+        }
+
+        var isBlockedCleanup = job == StoreJobs.ReplyCleanup && failures.Exception is DatabaseException { Fault: DatabaseFault.Delayed };
+        var threshold = isBlockedCleanup ? ReportBlockedCleanupAfter : ReportAfter;
+        return clock.GetElapsedTime(failures.First, failures.Last) >= threshold ? failures.Exception.Message : null;
+    }
+
+    /// <summary>Forgets all failures. An outage of the whole store has its own alarm.</summary>
+    public void Reset() => _failures.Clear();
+
+    private bool IsRecent(Failures failures) => clock.GetElapsedTime(failures.Last) < ForgetAfter;
+
+    /// <summary>An unbroken series of failures, with timestamps of the clock.</summary>
+    private sealed record Failures(long First, long Last, Exception Exception);
+}
+
+/// <summary>The names of a store's background jobs, as logs and alarms show them.</summary>
+internal static class StoreJobs
+{
+    public const string ReplyCleanup = "reply-cleanup";
+    public const string ReminderSearch = "reminder-search";
+    public const string MessageSearch = "message-search";
+    public const string BacklogCount = "backlog-count";
+
+    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount];
+}

@@ -59,6 +59,7 @@ internal static class StateHosting
             return new NodeStore(options.State, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
+                GetClusterId = () => runtime.ClusterId,
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),

@@ -43,6 +43,11 @@ internal sealed partial class DurableKeyHandler<TState>
                     return Moved;
                 }
 
+                if (!store.Sharing.RunsMail(key.Service))
+                {
+                    return Reply.Empty; // the sweep of the other cluster finds the mail
+                }
+
                 if (run.IsOver)
                 {
                     _ = _mailboxTurns.AskAsync();

@@ -56,7 +56,7 @@ internal sealed class MailSweep(
             began = node.RequestClock.Monotonic();
             store.NoticeVersions(service, view());
             store.FailingReminders.RemoveStale(service);
-            if (SweepRules.LateFor(service, node.Name, view()) is not { } late)
+            if (!store.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, view()) is not { } late)
             {
                 continue;
             }

@@ -40,6 +40,7 @@ internal sealed partial class NodeStore
                 _shared = await JoinAsync(attempt.Token).ConfigureAwait(false);
                 _awaited = null;
                 Store.Older.Ask(SeesOlderNodes);
+                WatchForOtherClusters();
                 node.Log.StoreOpened(options.Kind == StateStoreKind.Sqlite ? options.Location : "PostgreSQL");
                 if (HoldsReminders)
                 {
@@ -64,6 +65,16 @@ internal sealed partial class NodeStore
         }
 
         return null;
+    }
+
+    /// <summary>The default directory is named after the cluster's seed, so no other cluster uses it.</summary>
+    private void WatchForOtherClusters()
+    {
+        if (!options.IsDefault && GetClusterId is { } getClusterId && Store.Nodes is { } table)
+        {
+            _nodeTable = new(table, Store.Jobs, Sharing, node, () => (view(), getClusterId()), TimeProvider.System);
+            _nodeTable.Start();
+        }
     }
 
     /// <summary>

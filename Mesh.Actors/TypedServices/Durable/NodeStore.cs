@@ -21,6 +21,7 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
     private const int MaxUnclaimedReads = 2;
 
     private SharedStore? _shared;
+    private NodeTableWatcher? _nodeTable;
     private NodeTopics? _topics;
     private int _unclaimedReads;
     private volatile Tuple<string, TimeSpan>? _trouble; // why, and since when
@@ -45,6 +46,12 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
 
     /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }
+
+    /// <summary>Returns the id of this node's cluster, or null before it has one. If this is null, other clusters are not detected.</summary>
+    public Func<ClusterId?>? GetClusterId { get; init; }
+
+    /// <summary>Whether other clusters use the store.</summary>
+    public StoreSharing Sharing { get; } = new();
 
     /// <summary>Keeps mailboxes bounded.</summary>
     public MailboxLimits Mailboxes { get; } = new(node.RequestClock);
@@ -139,6 +146,11 @@ internal sealed partial class NodeStore(StateOptions options, NodeContext node, 
     public async ValueTask DisposeAsync()
     {
         _topics?.Dispose();
+        if (Interlocked.Exchange(ref _nodeTable, null) is { } nodeTable)
+        {
+            await nodeTable.DisposeAsync().ConfigureAwait(false);
+        }
+
         if (Interlocked.Exchange(ref _shared, null) is { } shared)
         {
             shared.Store.Older.Forget(SeesOlderNodes);

@@ -15,6 +15,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
     private ClaimedKey? _unreadable; // the last claim, if it could not be read; guarded by _turn
     private volatile bool _hasCommitted;
+    private volatile bool _isInDoubt; // the last commit may still be stored, until a claim prevents that
     private volatile KeyCommit? _underWay; // the commit in progress, if read-only methods must take it into account
     private long _began; // its start, in monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
@@ -31,7 +32,14 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         || ReadRules.MaySeeStateBefore(
             commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _began)));
 
-    private StoreCheck Now => new(store.Store.LostConnections, served.Epoch);
+    private StoreCheck Now
+    {
+        get
+        {
+            var sharing = store.Sharing.Status;
+            return new(store.Store.LostConnections, sharing.MustCompare ? null : served.Epoch) { SharingGeneration = sharing.Generation };
+        }
+    }
 
     /// <summary>
     /// Whether a state in memory was the last committed one at some moment since this call. A node whose clock was paused can't know that
@@ -74,12 +82,14 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _loaded = null;
             }
 
+            await store.Sharing.WaitUntilClaimsAreAllowedAsync(giveUp).ConfigureAwait(false);
             if (!served.IsHere)
             {
                 return null;
             }
 
             var claimed = await store.Store.ClaimAsync(key, giveUp).ConfigureAwait(false);
+            _isInDoubt = false;
             store.OnReached();
 
             // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered
@@ -109,6 +119,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         if (_underWay is not null)
         {
             return await LoadBesideAsync(giveUp).ConfigureAwait(false);
+        }
+
+        // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
+        if (store.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
+        {
+            return await ReadAsync(Now, giveUp).ConfigureAwait(false);
         }
 
         var now = store.Clock.Monotonic();
@@ -170,6 +186,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 CommitOutcome.Refused or CommitOutcome.Unavailable => _loaded,
                 _ => null,
             };
+            _isInDoubt |= outcome == CommitOutcome.InDoubt;
             _underWay = null;
             _turn.Release();
         }

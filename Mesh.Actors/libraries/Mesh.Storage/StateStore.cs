@@ -57,6 +57,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Whether <see cref="Archive"/> is available.</summary>
     public bool HasArchive => _database.Archive is not null;
 
+    /// <inheritdoc cref="IStateDatabase.Nodes"/>
+    public INodeTable? Nodes => _database.Nodes;
+
     /// <summary>The failures of background jobs.</summary>
     public JobMonitor Jobs { get; }
 

@@ -27,6 +27,8 @@ internal sealed class DurableRig : IAsyncDisposable
 
     public BreakableDatabase Database { get; }
 
+    public StoreSharing Sharing => _store.Sharing;
+
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
 

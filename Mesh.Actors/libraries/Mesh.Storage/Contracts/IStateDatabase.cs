@@ -24,6 +24,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Its operator functions; null if it has none.</summary>
     IStateArchive? Archive => null;
 
+    /// <summary>The nodes that use it; null if only one cluster can reach it.</summary>
+    INodeTable? Nodes => null;
+
     /// <summary>Connects, and makes or updates the tables.</summary>
     /// <exception cref="StoreRefusedException">The database can't be used.</exception>
     Task OpenAsync(CancellationToken cancellation);

@@ -65,6 +65,7 @@ internal static class StoreJobs
     public const string ReminderSearch = "reminder-search";
     public const string MessageSearch = "message-search";
     public const string BacklogCount = "backlog-count";
+    public const string NodeTable = "node-table";
 
-    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount];
+    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable];
 }

@@ -43,6 +43,9 @@ internal sealed class PostgresDatabase : IStateDatabase
     public IStateArchive Archive => new PostgresArchive(_connections);
 
     /// <inheritdoc/>
+    public INodeTable Nodes => new PostgresNodes(_connections);
+
+    /// <inheritdoc/>
     public async Task OpenAsync(CancellationToken cancellation)
     {
         _connections.Database = Id = await PostgresMigration.RunAsync(_connections, MustExist, cancellation).ConfigureAwait(false);

@@ -113,7 +113,7 @@ internal static class PostgresSchema
         -- The role of the nodes needs these rights:
         -- grant select, insert, update, delete, truncate
         --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_0, mesh_reply_1, mesh_reply_2,
-        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin to ROLE;
+        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node to ROLE;
         --
         -- Tables of version 1 with many rows: first run each of these by itself, outside of a transaction. Otherwise nobody can write
         -- while this script reads them all.

@@ -76,9 +76,10 @@ internal static class PostgresStatements
     /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead
     /// rows; the update finds no row, and fails where those of requests do.
     /// </summary>
+    /// <remarks>The digest is 1. Releases that write no row in <c>mesh_node</c> use 0, so that their checks can be counted.</remarks>
     public const string Check = """
         with stored as (
-          insert into mesh_reply (id, slot, digest, answer) values ($1, 3 + (select period from mesh_schema) % 3, 0, '')
+          insert into mesh_reply (id, slot, digest, answer) values ($1, 3 + (select period from mesh_schema) % 3, 1, '')
         )
         update mesh_state set claim = claim where service = '' and key = ''
         """;

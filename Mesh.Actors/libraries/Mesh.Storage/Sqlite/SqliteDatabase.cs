@@ -34,6 +34,9 @@ internal sealed class SqliteDatabase : IStateDatabase
     /// <inheritdoc/>
     public IStateArchive Archive => new SqliteArchive(File, _writer!, _reader!);
 
+    /// <inheritdoc/>
+    public INodeTable Nodes => new SqliteNodes(_writer!, _reader!);
+
     private string File => Path.Combine(_directory, "state.db");
 
     /// <inheritdoc/>

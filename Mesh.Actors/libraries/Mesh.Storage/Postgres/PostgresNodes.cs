@@ -1,0 +1,97 @@
+using Npgsql;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>The table <c>mesh_node</c> in PostgreSQL.</summary>
+internal sealed class PostgresNodes(PostgresConnections connections) : INodeTable
+{
+    /// <summary>PL/pgSQL that creates the table. Roles get the same access to it as to <c>mesh_message</c>.</summary>
+    public const string Create = """
+        create table if not exists mesh_node (    -- the nodes that use these tables
+          id          text primary key,           -- name#incarnation
+          address     text not null,
+          certificate bytea,                      -- reserved
+          cluster     text,
+          leader      text,                       -- reserved
+          services    text[] not null default '{}', -- the services whose state the node stores
+          born        timestamptz not null default clock_timestamp(),
+          seen        timestamptz not null default clock_timestamp()
+        );
+        declare who text; what text; begin
+          for who, what in select case grantee when 0 then 'public' else grantee::regrole::text end,
+                                  case privilege_type when 'INSERT' then 'select, insert, update, delete' else 'select' end
+                             from pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
+                            where oid = 'mesh_message'::regclass and privilege_type in ('INSERT', 'SELECT') loop
+            execute 'grant ' || what || ' on mesh_node to ' || who;
+          end loop;
+        end;
+        """;
+
+    /// <summary>A lost write is repeated within a second, so it need not wait for the disk or for a standby.</summary>
+    private const string Unsynced = "with unsynced as (select set_config('synchronous_commit', 'off', true))";
+
+    private const string Write = $"""
+        {Unsynced}
+        insert into mesh_node (id, address, cluster, services) select $1, $2, $3, $4 from unsynced
+            on conflict (id) do update set cluster = excluded.cluster, seen = clock_timestamp()
+        """;
+
+    private const string List = """
+        select id, address, cluster, services, extract(epoch from clock_timestamp() - seen)::float8
+          from mesh_node where cluster is not null order by born, id
+        """;
+
+    private const string Remove = $"{Unsynced} delete from mesh_node using unsynced where id = $1";
+
+    /// <summary>A row from the future was written before the clock was set back.</summary>
+    private const string RemoveExpired =
+        $"{Unsynced} delete from mesh_node using unsynced where abs(extract(epoch from clock_timestamp() - seen)) >= $1";
+
+    /// <summary>See <see cref="PostgresStatements.Check"/>.</summary>
+    private const string CountChecks = "select count(*) from mesh_reply where digest = 0 and answer = ''";
+
+    /// <inheritdoc/>
+    public Task WriteAsync(NodeRow row) => ExecuteAsync(Write, row.Id, row.Address, row.Cluster, row.Services.ToArray());
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<NodeRow>> ListAsync() => RunAsync<IReadOnlyList<NodeRow>>(List, [], async rows =>
+    {
+        var nodes = new List<NodeRow>();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            nodes.Add(new(rows.GetString(0), rows.GetString(1), rows.GetString(2), rows.GetFieldValue<string[]>(3))
+            {
+                Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
+            });
+        }
+
+        return nodes;
+    });
+
+    /// <inheritdoc/>
+    public Task RemoveAsync(string id) => ExecuteAsync(Remove, id);
+
+    /// <inheritdoc/>
+    public Task RemoveExpiredAsync() => ExecuteAsync(RemoveExpired, NodeRow.ExpiresAfter.TotalSeconds);
+
+    /// <inheritdoc/>
+    public Task<long> CountChecksOfUnlistedNodesAsync() =>
+        RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
+
+    private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
+
+    private async Task<T> RunAsync<T>(string sql, object[] values, Func<NpgsqlDataReader, Task<T>> read)
+    {
+        try
+        {
+            return await connections.RunAsync(
+                sql,
+                parameters => Array.ForEach(values, value => parameters.Add(new NpgsqlParameter { Value = value })),
+                read).ConfigureAwait(false);
+        }
+        catch (DatabaseException exception) when (exception.InnerException is PostgresException { SqlState: PostgresErrorCodes.UndefinedTable })
+        {
+            throw new DatabaseException(exception.Fault, $"the table mesh_node does not exist. {PostgresFaults.ScriptAdvice}", exception);
+        }
+    }
+}

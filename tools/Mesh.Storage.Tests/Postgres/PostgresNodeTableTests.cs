@@ -1,0 +1,40 @@
+using Mesh.Storage.Postgres;
+using Mesh.Storage.Tests.Support;
+
+namespace Mesh.Storage.Tests.Postgres;
+
+[Collection(PostgresTests.Name)]
+public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableContract(new PostgresTestDatabase(server), "now() - interval '2 min'")
+{
+    [StoreFact]
+    public async Task CountChecks_NodesOfTwoReleases_CountsOnlyTheEarlierRelease()
+    {
+        await Store.Archive.PingAsync(default);
+        await Beside.QueryAsync("insert into mesh_reply values (md5('check')::uuid, 3, 0, '')");
+
+        Assert.Equal(1, await Table.CountChecksOfUnlistedNodesAsync());
+    }
+
+    [StoreFact]
+    public async Task Write_RoleCannotCreateTheTable_WorksAfterTheOwnerHasRunTheScript()
+    {
+        var role = $"node_{Guid.NewGuid():N}";
+        var schema = await Beside.QueryAsync("select current_schema()::text");
+        await Beside.QueryAsync($"""
+            drop table mesh_node;
+            create role {role} login;
+            grant usage on schema {schema} to {role};
+            grant select, insert, update, delete, truncate on all tables in schema {schema} to {role}
+            """);
+        await using var database = new PostgresDatabase($"{((PostgresTestDatabase)Beside).ConnectionString};Username={role}");
+        await database.OpenAsync(default);
+        var row = new NodeRow("a#1", "a:4053", "one", ["cart"]);
+
+        var exception = await Assert.ThrowsAsync<DatabaseException>(() => database.Nodes.WriteAsync(row));
+        Mentions.All(exception.Message, "mesh_node", "--state-schema");
+
+        await Beside.QueryAsync(PostgresSchema.Script());
+        await database.Nodes.WriteAsync(row);
+        Assert.Single(await database.Nodes.ListAsync());
+    }
+}

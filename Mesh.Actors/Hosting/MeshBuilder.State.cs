@@ -1,8 +1,14 @@
+using Mesh.Hosting;
+using Npgsql;
+
 namespace Mesh;
 
 /// <content>Where the state of typed services is stored.</content>
 public sealed partial class MeshBuilder
 {
+    /// <summary>What the last call of <c>UsePostgres</c> has supplied besides a connection string; null for nothing.</summary>
+    internal PostgresRegistration? Postgres { get; private set; }
+
     /// <summary>
     /// Keeps the <see cref="IState{T}"/> of typed services in PostgreSQL, so that it outlives nodes. The tables are created when a node starts.
     /// </summary>
@@ -10,8 +16,50 @@ public sealed partial class MeshBuilder
     /// configuration, <c>mesh.state.postgres</c>, wins over it.</param>
     /// <exception cref="InvalidOperationException">The node has got its whole configuration already.</exception>
     /// <exception cref="ArgumentNullException">There is no connection string.</exception>
-    public MeshBuilder UsePostgres(string connectionString) => Set(
-        "mesh.state.postgres",
-        connectionString ?? throw new ArgumentNullException(
+    public MeshBuilder UsePostgres(string connectionString) => SetPostgres(connectionString, registration: null);
+
+    /// <summary>Stores the state of typed services in PostgreSQL, with a password that changes, such as a token of RDS IAM or Entra ID.</summary>
+    /// <param name="connectionString">An Npgsql connection string without a password. <c>mesh.state.postgres</c> overrides it.</param>
+    /// <param name="passwordProvider">
+    /// Returns the current password. Mesh calls it for each new connection, unless the connection string has a <c>Password</c> or a
+    /// <c>Passfile</c>. If it throws, the connection is retried.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    public MeshBuilder UsePostgres(string connectionString, Func<CancellationToken, ValueTask<string>> passwordProvider)
+    {
+        ArgumentNullException.ThrowIfNull(passwordProvider);
+
+        return SetPostgres(connectionString, new() { PasswordProvider = passwordProvider });
+    }
+
+    /// <summary>Stores the state of typed services in PostgreSQL, through a data source of the application.</summary>
+    /// <param name="dataSource">
+    /// Opens the connections, unless the deployment sets <c>mesh.state.postgres</c>. Mesh does not dispose it. It must not use multiplexing or
+    /// automatic preparation.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    public MeshBuilder UsePostgres(NpgsqlDataSource dataSource)
+    {
+        ArgumentNullException.ThrowIfNull(dataSource);
+
+        return UsePostgres(_ => dataSource);
+    }
+
+    /// <summary>Stores the state of typed services in PostgreSQL, through a data source from the container, such as that of Aspire.</summary>
+    /// <param name="getDataSource">Returns the data source, once at startup. See <see cref="UsePostgres(NpgsqlDataSource)"/>.</param>
+    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    public MeshBuilder UsePostgres(Func<IServiceProvider, NpgsqlDataSource> getDataSource)
+    {
+        ArgumentNullException.ThrowIfNull(getDataSource);
+
+        return SetPostgres(PostgresRegistration.DataSourcePlaceholder, new() { GetDataSource = getDataSource });
+    }
+
+    private MeshBuilder SetPostgres(string connectionString, PostgresRegistration? registration)
+    {
+        Set("mesh.state.postgres", connectionString ?? throw new ArgumentNullException(
             nameof(connectionString), "The connection string is null; one such as \"Host=db;Database=shop;Username=shop\" is wanted."));
+        Postgres = registration;
+        return this;
+    }
 }

@@ -206,7 +206,7 @@ public static class MeshHosting
         services.ConfigureActorSystem();
         services.AddServices(options);
         services.AddTypedServices(builder.Typed, options);
-        services.AddNodeStore();
+        services.AddNodeStore(builder.Postgres);
         services.AddListeners();
         services.AddHostedService<LeaveOnStop>();
         return services;

@@ -50,13 +50,14 @@ internal static class StateHosting
                 ? $"mesh.services.{definition.Name}.state is memory, and auto is wanted."
                 : "set mesh.state.postgres, or for nodes of one machine mesh.state.store = sqlite.");
 
-    internal static void AddNodeStore(this IServiceCollection services)
+    internal static void AddNodeStore(this IServiceCollection services, PostgresRegistration? postgres)
     {
         services.AddSingleton(provider =>
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();
             var options = runtime.Options;
-            return new NodeStore(options.State, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
+            var state = postgres?.ApplyTo(options.State, provider) ?? options.State;
+            return new NodeStore(state, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
                 GetClusterId = () => runtime.ClusterId,

@@ -33,7 +33,10 @@ internal sealed class SharedStore
         StateOptions options, StoreSafeguards safeguards, bool mustExist, CancellationToken giveUp)
     {
         var isFile = options.Kind == StateStoreKind.Sqlite;
-        var place = new Place(options.Kind, isFile ? Path.GetFullPath(options.Location) : options.Location, Syncs: !options.IsDefault);
+        var place = new Place(options.Kind, isFile ? Path.GetFullPath(options.Location) : options.Location, Syncs: !options.IsDefault)
+        {
+            Access = options.Access,
+        };
         if (mustExist && isFile && !File.Exists(Path.Combine(place.Location, "state.db")))
         {
             throw new StoreRefusedException($"there is no state.db in {options.Location}. See mesh.state.directory.");
@@ -46,7 +49,7 @@ internal sealed class SharedStore
             {
                 IStateDatabase database = isFile
                     ? new SqliteDatabase(place.Location, safeguards, place.Syncs)
-                    : new PostgresDatabase(place.Location, safeguards) { MustExist = mustExist };
+                    : new PostgresDatabase(place.Location, safeguards, place.Access) { MustExist = mustExist };
                 Open[place] = shared = new(
                     place,
                     await StateStore.OpenAsync(database, new StoreOptions { Together = PostponedWrites.Run }, giveUp)
@@ -80,5 +83,8 @@ internal sealed class SharedStore
         }
     }
 
-    private readonly record struct Place(StateStoreKind Kind, string Location, bool Syncs);
+    private readonly record struct Place(StateStoreKind Kind, string Location, bool Syncs)
+    {
+        public PostgresAccess? Access { get; init; }
+    }
 }

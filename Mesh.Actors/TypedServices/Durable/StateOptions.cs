@@ -1,4 +1,5 @@
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 
 namespace Mesh.TypedServices;
 
@@ -22,6 +23,9 @@ internal sealed class StateOptions(StateStoreKind kind, string location) // not 
 
     /// <summary>The database, if a test has made one.</summary>
     public IStateDatabase? Database { get; private init; }
+
+    /// <summary>The data source or password provider that the application has supplied for PostgreSQL; null for none.</summary>
+    public PostgresAccess? Access { get; init; }
 
     public StateStoreKind Kind { get; } = kind;
 

@@ -16,17 +16,19 @@ internal sealed class PostgresConnections : IAsyncDisposable
     private bool _isCut; // a connection was lost or could not be made, and none has answered since
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
+    /// <param name="access">What the application supplies; null for nothing.</param>
     /// <exception cref="StoreRefusedException">It is no connection string.</exception>
-    public PostgresConnections(string connectionString)
+    public PostgresConnections(string connectionString, PostgresAccess? access = null)
     {
+        access ??= PostgresAccess.None;
         try
         {
-            var (settings, target) = PostgresConnectionString.Complete(connectionString);
+            var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString));
             var (most, idleLifetime) = (settings.MaxPoolSize, TimeSpan.FromSeconds(settings.ConnectionIdleLifetime));
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
-            _source = new PostgresSource(settings, target);
+            _source = new PostgresSource(settings, target, access);
             (settings.MinPoolSize, settings.MaxPoolSize) = (0, 2); // requests may have taken one
-            _reserve = new PostgresSource(settings, target);
+            _reserve = new PostgresSource(settings, target, access);
             _reserved = new ReservedConnection(_reserve.ConnectAsync, OnCut);
             var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later

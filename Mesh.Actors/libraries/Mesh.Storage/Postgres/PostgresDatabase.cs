@@ -14,12 +14,13 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
     /// <param name="safeguards">Which guards are on.</param>
+    /// <param name="access">What the application supplies; null for nothing.</param>
     /// <exception cref="StoreRefusedException">It is no connection string.</exception>
-    public PostgresDatabase(string connectionString, StoreSafeguards? safeguards = null)
+    public PostgresDatabase(string connectionString, StoreSafeguards? safeguards = null, PostgresAccess? access = null)
     {
         _safeguards = safeguards ?? StoreSafeguards.All;
         _commits = [Commits(hasOlder: false), Commits(hasOlder: true)];
-        _connections = new PostgresConnections(connectionString);
+        _connections = new PostgresConnections(connectionString, access);
         _mailboxes = new PostgresMailboxes(_connections, _safeguards);
         _replies = new PostgresReplies(_connections, Older);
     }

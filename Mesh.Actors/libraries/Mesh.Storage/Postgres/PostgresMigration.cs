@@ -42,7 +42,7 @@ internal static class PostgresMigration
                 if (connections.IsPooled)
                 {
                     throw new StoreRefusedException(
-                        "The tables are those of an earlier version, and can't be updated through a pooler. "
+                        "The tables are those of an earlier version, and can't be updated through a pooler or an NpgsqlDataSource. "
                         + "Let the owner of the database run what "
                         + "`Mesh.Node --state-schema` prints, or start one node with mesh.state.postgres naming the server itself.");
                 }

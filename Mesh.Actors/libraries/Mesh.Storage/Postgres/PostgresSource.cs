@@ -1,3 +1,4 @@
+using System.Transactions;
 using Npgsql;
 
 namespace Mesh.Storage.Postgres;
@@ -10,19 +11,23 @@ internal sealed class PostgresSource : IAsyncDisposable
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(1); // so that Npgsql times out first, with a more precise error
 
     // One source per server: given several, Npgsql begins with the first one every time.
-    private readonly NpgsqlMultiHostDataSource[] _servers;
+    private readonly NpgsqlDataSource[] _servers;
+    private readonly PostgresAccess _access;
     private readonly TargetSessionAttributes _target;
     private int _next; // the server to try first: the last that worked, or the one after the last that failed
     private volatile bool _isPooled;
 
     /// <param name="settings">See <see cref="PostgresConnectionString"/>.</param>
     /// <param name="target">Which of the servers is wanted.</param>
+    /// <param name="access">What the application supplies.</param>
     /// <exception cref="ArgumentException">The settings don't go together.</exception>
-    public PostgresSource(NpgsqlConnectionStringBuilder settings, TargetSessionAttributes target)
+    public PostgresSource(NpgsqlConnectionStringBuilder settings, TargetSessionAttributes target, PostgresAccess access)
     {
-        _target = target;
+        (_target, _access) = (target, access);
         Limit = settings.Timeout == 0 ? Timeout.InfiniteTimeSpan : TimeSpan.FromSeconds(settings.Timeout) + Margin;
-        _servers = [.. (settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).Select(host => Build(settings, host))];
+        _servers = access.DataSource is { } borrowed
+            ? [borrowed]
+            : [.. (settings.Host ?? "").Split(',', StringSplitOptions.TrimEntries).Select(host => Build(settings, host))];
     }
 
     /// <summary>
@@ -36,8 +41,11 @@ internal sealed class PostgresSource : IAsyncDisposable
 
     /// <summary>
     /// Whether the connections opened so far lead through a pooler: then each transaction may reach another process of the server.
+    /// Connections of the application's data source are treated alike, because Mesh's settings must not stay on them.
     /// </summary>
-    public bool IsPooled => _isPooled;
+    public bool IsPooled => _isPooled || IsBorrowed;
+
+    private bool IsBorrowed => _access.DataSource is not null;
 
     /// <summary>Returns a connection of the pool. Tries each server once.</summary>
     /// <exception cref="NpgsqlException">There is none.</exception>
@@ -72,7 +80,7 @@ internal sealed class PostgresSource : IAsyncDisposable
         foreach (var server in _servers)
         {
             server.Clear();
-            server.ClearDatabaseStates();
+            (server as NpgsqlMultiHostDataSource)?.ClearDatabaseStates();
         }
     }
 
@@ -90,6 +98,11 @@ internal sealed class PostgresSource : IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
+        if (IsBorrowed)
+        {
+            return;
+        }
+
         foreach (var server in _servers)
         {
             await server.DisposeAsync().ConfigureAwait(false);
@@ -101,16 +114,25 @@ internal sealed class PostgresSource : IAsyncDisposable
         var builder = new NpgsqlDataSourceBuilder(settings.ConnectionString);
         builder.ConnectionStringBuilder.Host = host;
         builder.UsePhysicalConnectionInitializer(_ => throw new NotSupportedException("Connections are opened asynchronously."), SetAsync);
+
+        // A password in the connection string is the deployment's choice, and Npgsql refuses to have both.
+        if (_access.PasswordProvider is { } getPassword && settings is { Password: null, Passfile: null })
+        {
+            builder.UsePasswordProvider(
+                _ => throw new NotSupportedException("Connections are opened asynchronously."),
+                (_, cancellationToken) => getPassword(cancellationToken));
+        }
+
         return builder.BuildMultiHost();
     }
 
-    private async Task<NpgsqlConnection> ConnectAsync(NpgsqlMultiHostDataSource server, CancellationToken cancellation)
+    private async Task<NpgsqlConnection> ConnectAsync(NpgsqlDataSource server, CancellationToken cancellation)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         limit.CancelAfter(Limit); // Npgsql's Timeout does not end a TLS handshake
         try
         {
-            return await server.OpenConnectionAsync(_target, limit.Token).ConfigureAwait(false);
+            return await OpenAsync(server, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -119,8 +141,44 @@ internal sealed class PostgresSource : IAsyncDisposable
         catch (NpgsqlException failure) when (failure is { InnerException: null } and not PostgresException)
         {
             // Npgsql remembers for ten seconds that it is a standby, or away, and does not ask; it may be the primary by now.
-            server.ClearDatabaseStates();
-            return await server.OpenConnectionAsync(_target, limit.Token).ConfigureAwait(false);
+            (server as NpgsqlMultiHostDataSource)?.ClearDatabaseStates();
+            return await OpenAsync(server, limit.Token).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<NpgsqlConnection> OpenAsync(NpgsqlDataSource server, CancellationToken cancellationToken)
+    {
+        if (!IsBorrowed)
+        {
+            return await ((NpgsqlMultiHostDataSource)server).OpenConnectionAsync(_target, cancellationToken).ConfigureAwait(false);
+        }
+
+        var connection = await OpenBorrowedAsync(server, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await IdentifyAsync(connection).ConfigureAwait(false);
+            return connection;
+        }
+        catch
+        {
+            await connection.DisposeAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task<NpgsqlConnection> OpenBorrowedAsync(NpgsqlDataSource source, CancellationToken cancellationToken)
+    {
+        // The connection would enlist in a transaction that the caller of a request has open.
+        using var scope = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+        try
+        {
+            return source is NpgsqlMultiHostDataSource hosts
+                ? await hosts.OpenConnectionAsync(_target, cancellationToken).ConfigureAwait(false)
+                : await source.OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (ObjectDisposedException exception)
+        {
+            throw new NpgsqlException("the application has disposed the NpgsqlDataSource that it gave to UsePostgres", exception);
         }
     }
 

@@ -1,0 +1,37 @@
+using Npgsql;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>What an application supplies in code in order to connect. At most one member is set.</summary>
+internal sealed record PostgresAccess
+{
+    /// <summary>The connection string has everything.</summary>
+    public static PostgresAccess None { get; } = new();
+
+    /// <summary>Opens all connections, in place of the connection string. The application owns it.</summary>
+    public NpgsqlDataSource? DataSource { get; init; }
+
+    /// <summary>Returns the password for each new connection.</summary>
+    public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
+
+    /// <summary>Returns the settings that Mesh's connections have.</summary>
+    /// <exception cref="StoreRefusedException">The data source has a setting that Mesh cannot work with.</exception>
+    public string GetConnectionString(string configured)
+    {
+        if (DataSource is null)
+        {
+            return configured;
+        }
+
+        // Mesh turns both off in its own pools: see PostgresConnectionString.
+        var settings = new NpgsqlConnectionStringBuilder(DataSource.ConnectionString);
+        if (settings.Multiplexing || settings.MaxAutoPrepare > 0)
+        {
+            throw new StoreRefusedException(
+                "UsePostgres cannot use the NpgsqlDataSource, because it has Multiplexing or Max Auto Prepare turned on. "
+                + "Turn both off, or give Mesh a separate data source.");
+        }
+
+        return DataSource.ConnectionString;
+    }
+}

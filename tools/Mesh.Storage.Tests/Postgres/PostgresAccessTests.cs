@@ -1,0 +1,82 @@
+using System.Transactions;
+using Mesh.Storage.Postgres;
+using Mesh.Storage.Tests.Support;
+using Npgsql;
+
+namespace Mesh.Storage.Tests.Postgres;
+
+/// <summary>Stores that connect through a data source or a password provider of the application.</summary>
+[Collection(PostgresTests.Name)]
+public sealed class PostgresAccessTests(PostgresServer server) : StoreTest(new PostgresTestDatabase(server))
+{
+    private string ConnectionString => ((PostgresTestDatabase)Beside).ConnectionString;
+
+    [StoreFact]
+    public async Task Commit_ThroughADataSource_LeavesTheDataSourceUnchanged()
+    {
+        await using var source = NpgsqlDataSource.Create($"{ConnectionString};No Reset On Close=true");
+
+        await using (var database = new PostgresDatabase("", access: new() { DataSource = source }))
+        {
+            await database.OpenAsync(default);
+            Assert.Equal([true], await database.CommitAsync([new KeyCommit { Before = await ClaimAsync("anna"), State = Json("1") }]));
+            await database.Archive.PingAsync(default);
+        }
+
+        Assert.Equal("1", await ReadAsync("anna"));
+        await using var first = await source.OpenConnectionAsync();
+        await using var second = await source.OpenConnectionAsync();
+        foreach (var connection in new[] { first, second })
+        {
+            Assert.Equal("on", await PostgresMigration.ExecuteAsync(connection, "show enable_seqscan"));
+        }
+    }
+
+    [StoreFact]
+    public async Task Commit_CallerRollsBackItsTransactionScope_IsKept()
+    {
+        await using var source = NpgsqlDataSource.Create(ConnectionString);
+        await using var database = new PostgresDatabase("", access: new() { DataSource = source });
+        var commit = new KeyCommit { Before = await ClaimAsync("anna"), State = Json("1") };
+
+        using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            await database.CommitAsync([commit]);
+        }
+
+        Assert.Equal("1", await ReadAsync("anna"));
+    }
+
+    [StoreFact]
+    public async Task Create_DataSourceWithMultiplexing_IsRefused()
+    {
+        await using var source = NpgsqlDataSource.Create($"{ConnectionString};Multiplexing=true");
+
+        var exception = Assert.Throws<StoreRefusedException>(() => new PostgresDatabase("", access: new() { DataSource = source }));
+
+        Mentions.All(exception.Message, "Multiplexing");
+    }
+
+    [StoreFact]
+    public async Task Open_PasswordProviderFailsAndThenReturnsAnExpiredToken_ConnectsWithTheNextToken()
+    {
+        var role = $"token_{Guid.NewGuid():N}";
+        await Beside.QueryAsync($"create role {role} login superuser password 'current'");
+        var rules = (string)(await Beside.QueryAsync("show hba_file"))!;
+        await File.WriteAllTextAsync(rules, $"local all {role} md5\n{await File.ReadAllTextAsync(rules)}");
+        await Beside.QueryAsync("select pg_reload_conf()");
+        string? token = null;
+        await using var database = new PostgresDatabase(
+            $"{ConnectionString};Username={role}",
+            access: new() { PasswordProvider = _ => token is null ? throw new InvalidOperationException("no credentials") : new(token) });
+
+        Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "no credentials");
+
+        token = "expired";
+        Mentions.All((await Assert.ThrowsAsync<DatabaseException>(() => database.OpenAsync(default))).Message, "authentication failed");
+
+        token = "current";
+        await database.OpenAsync(default);
+        Assert.Null(await database.ReadAsync(Key("anna")));
+    }
+}

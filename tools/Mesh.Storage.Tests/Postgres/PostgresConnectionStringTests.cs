@@ -45,4 +45,12 @@ public sealed class PostgresConnectionStringTests
     [InlineData("12.0", null)]
     [InlineData("18.1", null)]
     public void AnOldServerIsRefused(string version, string? fault) => Assert.Equal(fault, PostgresFaults.OfVersion(new Version(version)));
+
+    [Theory]
+    [InlineData("Host=db", false, GssEncryptionMode.Disable)]
+    [InlineData("Host=db;GSS Encryption Mode=Require", false, GssEncryptionMode.Require)]
+    [InlineData("Host=db;GssEncryptionMode=Prefer", false, GssEncryptionMode.Prefer)]
+    [InlineData("Host=db", true, GssEncryptionMode.Prefer)]
+    public void Complete_KerberosLibraryIsMissing_DisablesGssUnlessRequested(string given, bool triesGss, GssEncryptionMode expected) =>
+        Assert.Equal(expected, PostgresConnectionString.Complete(given, triesGss).Settings.GssEncryptionMode);
 }

@@ -20,12 +20,15 @@ internal static class PostgresConnectionString
     /// <summary>
     /// Returns all settings, and which kind of host is wanted. That is passed to Npgsql separately, since a single host may be a standby.
     /// </summary>
+    /// <param name="given">The user's connection string.</param>
+    /// <param name="triesGss">Whether GSS encryption is tried if the connection string names no mode. See <see cref="Gssapi"/>.</param>
     /// <exception cref="ArgumentException">It is no connection string.</exception>
-    public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(string given)
+    public static (NpgsqlConnectionStringBuilder Settings, TargetSessionAttributes Target) Complete(string given, bool triesGss = true)
     {
         var hosts = new NpgsqlConnectionStringBuilder(given).Host?.Split(',', StringSplitOptions.TrimEntries) ?? [];
         var isTcp = !hosts.Any(host => host is ['/' or '@', ..]);
-        var settings = new NpgsqlConnectionStringBuilder(Defaults + (isTcp ? TcpDefaults : "") + given)
+        var defaults = Defaults + (isTcp ? TcpDefaults : "") + (triesGss ? "" : "GSS Encryption Mode=Disable;");
+        var settings = new NpgsqlConnectionStringBuilder(defaults + given)
         {
             NoResetOnClose = true, // the settings of a connection stay
             MaxAutoPrepare = 0, // a statement that fails while Npgsql prepares it by itself stays broken

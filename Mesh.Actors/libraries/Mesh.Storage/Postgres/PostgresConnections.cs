@@ -23,7 +23,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         access ??= PostgresAccess.None;
         try
         {
-            var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString));
+            var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString), Gssapi.KeepsDefault);
             var (most, idleLifetime) = (settings.MaxPoolSize, TimeSpan.FromSeconds(settings.ConnectionIdleLifetime));
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
             _source = new PostgresSource(settings, target, access);

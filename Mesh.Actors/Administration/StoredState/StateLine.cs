@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Mesh.Identity;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -92,10 +93,25 @@ internal static class StateLine
             throw new FormatException($"has a key that can't be stored: {fault}");
         }
 
+        if (!NameRules.IsService(key.Service))
+        {
+            throw new FormatException(
+                "has an invalid \"service\". A service name has 1 to 63 lower-case letters, digits and hyphens, and begins with a letter.");
+        }
+
+        if (RequestKey.FaultOf(key.Key) is { } error)
+        {
+            throw new FormatException($"has a \"key\" that no request can reach: {error}");
+        }
+
         return members.Has("method")
             ? new MessageItem(
                 key,
-                new StoredMessage(0, members.Text("method"), members.Raw("arguments") ?? "{}"u8.ToArray(), (int)members.Number("tries", short.MaxValue))
+                new StoredMessage(
+                    0,
+                    ValidateMethod(members.Text("method")),
+                    members.Raw("arguments") ?? "{}"u8.ToArray(),
+                    (int)members.Number("tries", short.MaxValue))
                 {
                     Id = members.Id("id"),
                 },
@@ -111,12 +127,29 @@ internal static class StateLine
         members.Time("wake");
         try
         {
-            return new(members.Number("version"), (int)members.Number("shape", int.MaxValue), state, reminders, ReminderSet.Parse(reminders).Wake);
+            var parsed = ReminderSet.Parse(reminders);
+            foreach (var reminder in parsed.All.Values)
+            {
+                ValidateMethod(reminder.Method);
+            }
+
+            return new(members.Number("version"), (int)members.Number("shape", int.MaxValue), state, reminders, parsed.Wake);
         }
         catch (JsonException fault)
         {
             throw new FormatException($"has reminders that nobody could run: {fault.Message}", fault);
         }
+    }
+
+    /// <summary>A call with such a name would wait forever for a version of the service that has the method.</summary>
+    private static string ValidateMethod(string method)
+    {
+        if (string.IsNullOrWhiteSpace(method) || method.Any(char.IsControl) || Encoding.UTF8.GetByteCount(method) > byte.MaxValue)
+        {
+            throw new FormatException("has an invalid \"method\". A method name has 1 to 255 bytes of UTF-8, and no control characters.");
+        }
+
+        return method;
     }
 
     private static string Write(Action<Utf8JsonWriter> members)

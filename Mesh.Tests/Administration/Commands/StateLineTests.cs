@@ -54,6 +54,24 @@ public sealed class StateLineTests
     public void EveryOtherLineIsRefusedWithItsFault(string line, params string[] fault) =>
         Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, fault);
 
+    [Theory]
+    [InlineData("""{"service":"","key":"a"}""", "\"service\"")]
+    [InlineData("""{"service":"Account","key":"a"}""", "\"service\"")]
+    [InlineData("""{"service":"","key":"a","method":"deposit"}""", "\"service\"")]
+    [InlineData("""{"service":"account","key":""}""", "\"key\"")]
+    [InlineData("""{"service":"account","key":"LONG"}""", "\"key\"")]
+    [InlineData("""{"service":"account","key":"a","method":""}""", "\"method\"")]
+    [InlineData("""{"service":"account","key":"a","method":"LONG"}""", "\"method\"")]
+    [InlineData("""{"service":"account","key":"a","reminders":{"r":{"due":"2027-01-02T12:00:00Z","method":"","arguments":{}}}}""", "\"method\"")]
+    public void Read_ValueThatNoRequestCanReach_IsRefusedWithItsLineNumber(string line, string member)
+    {
+        var text = """{"service":"account","key":"b"}""" + "\n" + line.Replace("LONG", new string('x', 1_025), StringComparison.Ordinal);
+
+        var exception = Assert.Throws<FormatException>(() => new StateReader(new StringReader(text)).Read().ToList());
+
+        Mentions.All(exception.Message, "Line 2 ", member);
+    }
+
     [Fact]
     public void AFileWithoutItsEndIsNoticed()
     {

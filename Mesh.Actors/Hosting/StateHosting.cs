@@ -34,7 +34,8 @@ internal static class StateHosting
 
     private static void RefuseNetwork(string directory)
     {
-        if (new DriveInfo(directory).DriveType == DriveType.Network)
+        // DriveInfo does not accept the UNC path of a redirected Windows profile.
+        if (directory.StartsWith(@"\\", StringComparison.Ordinal) || new DriveInfo(directory).DriveType == DriveType.Network)
         {
             throw new IOException("SQLite needs a disk of this machine");
         }

@@ -23,12 +23,16 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
     /// <summary>The program that is configured.</summary>
     internal RunningProgram Program { get; init; } = RunningProgram.Current;
 
+    /// <summary>Whether the machine runs Windows.</summary>
+    internal bool IsWindows { get; init; }
+
     /// <summary>Whether a file or a folder exists.</summary>
     internal Func<string, bool> Exists { get; init; } = Path.Exists;
 
     /// <summary>This machine.</summary>
     internal static NodeEnvironment OfThisMachine => new(Environment.MachineName, IsOfThisMachine)
     {
+        IsWindows = OperatingSystem.IsWindows(),
         HasOnlyIPv6 = Socket.OSSupportsIPv6
             && !Addresses().Any(own => own.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(own)),
         HasRoutableIPv6 = Socket.OSSupportsIPv6 && Addresses().Any(IsRoutableIPv6),

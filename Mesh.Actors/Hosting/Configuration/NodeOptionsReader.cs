@@ -2,8 +2,8 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using Mesh.Configuration;
+using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.Storage.Sqlite;
 using Mesh.Upstreams;
 
 namespace Mesh.Hosting;
@@ -38,12 +38,15 @@ internal static partial class NodeOptionsReader
     /// </summary>
     internal static string? Directory(SettingsReader settings, NodeOptions node, Func<string, string?> environment, NodeEnvironment machine) =>
         settings.Text("mesh.node.directory") is { Length: > 0 } given ? given
-        : machine.Program.IsTest || machine.Program.IsBuildTool || NodeEnvironment.IsContainer(environment) || StateDirectory.Find(environment) is not { } home ? null
-        : Path.Combine(
-            home,
-            machine.Program.PlaceName(machine.Exists),
-            "nodes",
-            string.Create(CultureInfo.InvariantCulture, $"{HostName.Canonical(node.Hostname)}-{node.Port}"));
+        : machine.Program.IsTest || machine.Program.IsBuildTool || NodeEnvironment.IsContainer(environment) ? null
+        : DefaultDirectories.Find(
+            Path.Combine(
+                machine.Program.PlaceName(machine.Exists),
+                "nodes",
+                DefaultDirectories.GetName(HostName.Canonical(node.Hostname), node.Port, machine)),
+            VoterFile.Name,
+            environment,
+            machine).FirstOrDefault();
 
     /// <summary>Whether a host name is <c>localhost</c>.</summary>
     internal static bool IsLocalhost(string hostname) => HostName.AreSame(hostname, "localhost");

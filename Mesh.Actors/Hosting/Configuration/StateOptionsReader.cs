@@ -1,8 +1,6 @@
-using System.Globalization;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Npgsql;
 
@@ -14,6 +12,7 @@ internal static class StateOptionsReader
     private const string Directory = "mesh.state.directory";
     private const string Postgres = "mesh.state.postgres";
     private const string LocalDirectory = "mesh.state.local-directory";
+    private const string StateFile = "state.db";
     private const string NeedDatabase = "nodes on several machines need a database";
     private const string NoHome = "neither XDG_STATE_HOME nor HOME is set";
 
@@ -24,8 +23,13 @@ internal static class StateOptionsReader
         {
             case "memory":
                 return StateOptions.InMemory;
+            case "sqlite" when directory.Length > 0:
+                return Sqlite(settings, directory);
+            case "sqlite" when FormerDirectory(node, environment, machine) is { } former:
+                return Sqlite(settings, former);
             case "sqlite":
-                return Sqlite(settings, directory.Length > 0 ? directory : FormerDirectory(node, environment, machine) ?? SharedDirectory(node, environment, machine));
+                var found = FindSharedDirectories(node, environment, machine);
+                return Sqlite(settings, found.FirstOrDefault(), ignored: found.ElementAtOrDefault(1));
             case "postgres":
                 return InPostgres(settings, connection);
             case "auto" when directory.Length > 0 && connection.Length > 0:
@@ -47,7 +51,8 @@ internal static class StateOptionsReader
         machine.Program.IsTest ? StateOptions.InMemory
         : !NodeOptionsReader.IsLoopback(node.Hostname) ? StateOptions.Without(NeedDatabase)
         : NodeEnvironment.IsContainer(environment) ? StateOptions.Without("the files of a container end with it")
-        : SharedDirectory(node, environment, machine) is { } directory ? StateOptions.ByDefault(directory)
+        : FindSharedDirectories(node, environment, machine) is [var directory, .. var others]
+            ? StateOptions.ByDefault(directory, others.FirstOrDefault())
         : StateOptions.Without($"there is no directory for it, because {NoHome}");
 
     /// <summary>Whether all that this node knows of its cluster is on its machine.</summary>
@@ -56,27 +61,26 @@ internal static class StateOptionsReader
             || (NodeOptionsReader.IsLoopback(voter.Host) && NodeOptionsReader.IsLoopback(node.Hostname)));
 
     /// <summary>Returns the directory of all nodes of a cluster that run the same program on this machine, such as <c>…/mesh/Shop/127.0.0.1-4053</c>.</summary>
-    private static string? SharedDirectory(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine)
+    /// <remarks>Further directories also have a state file: see <see cref="DefaultDirectories.Find"/>.</remarks>
+    private static string[] FindSharedDirectories(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine)
     {
         // All nodes have the same seeds. The first one stays the same when others are added.
         var seed = Voters.Of(node).OrderBy(voter => voter.Port).ThenBy(voter => voter.Host, HostName.Comparer).First();
         var host = NodeOptionsReader.IsLocalhost(seed.Host) ? "127.0.0.1" : HostName.Canonical(seed.Host);
-        return StateDirectory.Find(environment) is { } directory
-            ? Path.Combine(directory, machine.Program.PlaceName(machine.Exists), string.Create(CultureInfo.InvariantCulture, $"{host}-{seed.Port}"))
-            : null;
+        var path = Path.Combine(machine.Program.PlaceName(machine.Exists), DefaultDirectories.GetName(host, seed.Port, machine));
+        return DefaultDirectories.Find(path, StateFile, environment, machine);
     }
 
     /// <summary>Returns the directory that Mesh 0.6.0 gave each node, if it has state.</summary>
     private static string? FormerDirectory(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine) =>
-        StateDirectory.Find(environment) is { } directory && machine.Exists(Path.Combine(directory, node.Name, "state.db"))
-            ? Path.Combine(directory, node.Name)
-            : null;
+        DefaultDirectories.Find(node.Name, StateFile, environment, machine)
+            .FirstOrDefault(directory => machine.Exists(Path.Combine(directory, StateFile)));
 
-    private static StateOptions Sqlite(SettingsReader settings, string? directory)
+    private static StateOptions Sqlite(SettingsReader settings, string? directory, string? ignored = null)
     {
         if (directory is not null)
         {
-            return new(StateStoreKind.Sqlite, directory);
+            return new(StateStoreKind.Sqlite, directory) { IgnoredDirectory = ignored };
         }
 
         settings.Fault(Directory, "\"\"", $"a directory, because {NoHome}");

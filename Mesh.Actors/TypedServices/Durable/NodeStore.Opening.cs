@@ -31,6 +31,11 @@ internal sealed partial class NodeStore
             node.Log.StateInMemory(why);
         }
 
+        if (options.IgnoredDirectory is { } ignored)
+        {
+            node.Log.StateFileIgnored(options.Location, ignored);
+        }
+
         for (var timeout = FirstTry; options.Kind != StateStoreKind.Memory; timeout = LogInterval)
         {
             using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellation);

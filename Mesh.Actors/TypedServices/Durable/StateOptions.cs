@@ -40,8 +40,12 @@ internal sealed class StateOptions(StateStoreKind kind, string location) // not 
     /// <summary>Why state is in memory although that was not configured; null if it was configured, or if state is stored.</summary>
     public string? WhyInMemory { get; private init; }
 
+    /// <summary>Another default directory that also has a state file of this program, which is not used; usually null.</summary>
+    public string? IgnoredDirectory { get; init; }
+
     /// <summary>The default SQLite file.</summary>
-    public static StateOptions ByDefault(string directory) => new(StateStoreKind.Sqlite, directory) { IsDefault = true };
+    public static StateOptions ByDefault(string directory, string? ignoredDirectory = null) =>
+        new(StateStoreKind.Sqlite, directory) { IsDefault = true, IgnoredDirectory = ignoredDirectory };
 
     /// <summary>No store: none is configured, and no default is available.</summary>
     /// <param name="why">The reason, worded as the end of a sentence.</param>

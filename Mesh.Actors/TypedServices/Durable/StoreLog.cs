@@ -24,4 +24,8 @@ internal static partial class StoreLog
 
     [LoggerMessage(2345, LogLevel.Information, "The other cluster has stopped using this node's store. Reads are answered from memory again")]
     public static partial void OtherClusterGone(this ILogger log);
+
+    [LoggerMessage(2346, LogLevel.Warning, "Found two state files for this application. The node uses the file in {Directory}, and ignores "
+        + "the file in {Ignored}. Delete the directory that you do not need, or choose one with mesh.state.directory")]
+    public static partial void StateFileIgnored(this ILogger log, string directory, string ignored);
 }

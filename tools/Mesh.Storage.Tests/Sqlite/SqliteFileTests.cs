@@ -109,7 +109,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
     [InlineData(null, null, "/local", "/local/mesh")]
     [InlineData(null, null, null, null)]
     public void TheDefaultDirectoryIsThatOfTheDesktopStandard(string? state, string? home, string? local, string? directory) =>
-        Assert.Equal(directory, StateDirectory.Find(name => name == "HOME" ? home : name == "LOCALAPPDATA" ? local : state));
+        Assert.Equal(directory, StateDirectory.FindAll(name => name == "HOME" ? home : name == "LOCALAPPDATA" ? local : state, isWindows: false).SingleOrDefault());
 
     private static UnixFileMode ModeOf(string path) =>
         OperatingSystem.IsWindows() ? throw new PlatformNotSupportedException() : System.IO.File.GetUnixFileMode(path);

@@ -83,6 +83,7 @@ internal static class SqliteFile
 
     private static void Update(SqliteSession session, SqliteConnection connection)
     {
+        session.ExecuteOnce("pragma fullfsync = on"); // on macOS a plain fsync leaves the data in the drive's cache; no effect elsewhere
         session.ExecuteOnce("pragma journal_mode = wal");
         while (Read(connection, "pragma user_version") < SqliteSchema.Version)
         {

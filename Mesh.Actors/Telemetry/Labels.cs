@@ -19,6 +19,7 @@ internal static class Labels
     public const string Message = "mesh.message";
     public const string Upstream = "mesh.upstream";
     public const string Topic = "mesh.topic";
+    public const string Alarm = "mesh.alarm";
     public const string Instance = "mesh.instance";
 
     /// <summary>OpenTelemetry's standard label: <c>transmit</c> or <c>receive</c>.</summary>

@@ -20,6 +20,11 @@ internal static class NodeMeter
             "mesh.node.draining", () => mesh.IsDraining ? 1 : 0, "{state}", "Whether this node takes no new work, because it is leaving: 1 or 0.");
         meter.CreateObservableGauge(
             "mesh.node.doubt", () => mesh.Doubt, "{level}", "How many times this node has raised its thresholds, being starved itself.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.node.alarms",
+            () => mesh.Alarms.CountBy(alarm => alarm.Kind).Select(kind => Labels.Of(kind.Value, Labels.Alarm, kind.Key)),
+            "{alarm}",
+            "Current alarms of this node, by kind.");
         meter.CreateObservableCounter(
             "mesh.connection.refusals",
             () => ports.Select(port => Labels.Of(port.Refused, Labels.Plane, port.Plane)),

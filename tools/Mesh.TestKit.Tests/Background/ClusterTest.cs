@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -21,13 +21,8 @@ public abstract class ClusterTest(ITestOutputHelper output)
     protected static Task WaitUntilAsync(Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
         WaitUntilAsync(() => Task.FromResult(condition()), text);
 
-    protected static async Task WaitUntilAsync(Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string text = "")
-    {
-        for (var waited = Stopwatch.StartNew(); !await condition(); await Task.Delay(10))
-        {
-            Assert.True(waited.Elapsed < Timeout, $"Not true within {Timeout}: {text}");
-        }
-    }
+    protected static Task WaitUntilAsync(Func<Task<bool>> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
+        Eventually.Async(condition, () => $"this is not true: {text}", Timeout);
 
     /// <summary>Moves the clock in steps until a condition holds.</summary>
     protected Task AdvanceUntilAsync(TimeSpan step, Func<bool> condition, [CallerArgumentExpression(nameof(condition))] string text = "") =>
@@ -44,7 +39,7 @@ public abstract class ClusterTest(ITestOutputHelper output)
             },
             text);
 
-    protected bool IsLogged(params string[] parts) => Log.Any(line => parts.All(part => line.Contains(part, StringComparison.Ordinal)));
+    protected bool IsLogged(params string[] parts) => Log.Any(line => Mentions.Has(line, parts));
 
     protected Task<MeshTestCluster> StartJobsAsync(Action<ServiceSettings> settings, string hocon = "") =>
         StartAsync(mesh => mesh.AddService<IJobs, JobsService>(settings), hocon);

@@ -58,7 +58,6 @@ internal static class ProgramUnderTest
     /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault.</exception>
     public static IServiceCollection AddMesh(IServiceCollection services, Deployment deployment, MeshBuilder mesh, RunningProgram program)
     {
-        ThrownText.IsWhole = true;
         var ports = new HeldPorts();
         var port = ports.HoldFree(IPAddress.Loopback).ToString(CultureInfo.InvariantCulture);
         var hocon = ConfigurationFactory.ParseString(Alone.Replace("PORT", port, StringComparison.Ordinal)).WithFallback(deployment.Hocon);
@@ -66,6 +65,10 @@ internal static class ProgramUnderTest
         {
             hocon = ConfigurationFactory.ParseString(WithoutStorage).WithFallback(hocon);
             mesh.State = StateOptions.Of(new MemoryDatabase());
+        }
+        else
+        {
+            ThrownText.IsWhole = true;
         }
 
         mesh.State ??= NamesStore(hocon) ? null : StateOptions.Of(new MemoryDatabase());

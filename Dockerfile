@@ -10,9 +10,9 @@ ENV CI=true
 
 # What decides the packages comes first, so that a change of code does not fetch them again.
 COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt ./
-COPY Mesh.Actors/libraries/Mesh.Identity/Mesh.Identity.csproj Mesh.Actors/libraries/Mesh.Identity/packages.lock.json Mesh.Actors/libraries/Mesh.Identity/
-COPY Mesh.Actors/libraries/Mesh.Inspection/Mesh.Inspection.csproj Mesh.Actors/libraries/Mesh.Inspection/packages.lock.json Mesh.Actors/libraries/Mesh.Inspection/
-COPY Mesh.Actors/libraries/Mesh.Storage/Mesh.Storage.csproj Mesh.Actors/libraries/Mesh.Storage/packages.lock.json Mesh.Actors/libraries/Mesh.Storage/
+COPY libraries/Mesh.Identity/Mesh.Identity.csproj libraries/Mesh.Identity/packages.lock.json libraries/Mesh.Identity/
+COPY libraries/Mesh.Inspection/Mesh.Inspection.csproj libraries/Mesh.Inspection/packages.lock.json libraries/Mesh.Inspection/
+COPY libraries/Mesh.Storage/Mesh.Storage.csproj libraries/Mesh.Storage/packages.lock.json libraries/Mesh.Storage/
 COPY Mesh.Actors/Mesh.Actors.csproj Mesh.Actors/packages.lock.json Mesh.Actors/
 COPY Mesh.Actors/buildTransitive/ Mesh.Actors/buildTransitive/
 COPY Mesh.Gateway/Mesh.Gateway.csproj Mesh.Gateway/packages.lock.json Mesh.Gateway/
@@ -29,6 +29,7 @@ RUN dotnet tool restore \
 
 COPY .editorconfig ./
 COPY hocon/ hocon/
+COPY libraries/ libraries/
 COPY Mesh.Actors/ Mesh.Actors/
 COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/

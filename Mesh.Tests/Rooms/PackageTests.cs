@@ -11,8 +11,8 @@ public sealed class PackageTests
 {
     [Theory]
     [InlineData("Mesh.Actors")]
-    [InlineData("Mesh.Actors/libraries/Mesh.Identity")]
-    [InlineData("Mesh.Actors/libraries/Mesh.Inspection")]
+    [InlineData("libraries/Mesh.Identity")]
+    [InlineData("libraries/Mesh.Inspection")]
     public void ALibraryReferencesWhatIsPinned(string project)
     {
         using var file = JsonDocument.Parse(File.ReadAllText(PathOf($"{project}/packages.lock.json")));

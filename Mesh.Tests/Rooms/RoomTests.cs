@@ -28,9 +28,9 @@ public sealed class RoomTests
     /// <summary>Likewise; tests, tools and samples may use them all.</summary>
     private static readonly string[] Projects =
     [
-        "Mesh.Actors/libraries/Mesh.Identity",
-        "Mesh.Actors/libraries/Mesh.Inspection",
-        "Mesh.Actors/libraries/Mesh.Storage",
+        "libraries/Mesh.Identity",
+        "libraries/Mesh.Inspection",
+        "libraries/Mesh.Storage",
         "Mesh.Pbm",
         "Mesh.Actors",
         "Mesh.MessagePack",
@@ -48,7 +48,7 @@ public sealed class RoomTests
     public void EachProjectOfTheProductIsListed() => Assert.Equal(
         Projects.Append("Mesh.Tests").Select(project => ProjectOf(project)).Order(),
         Directory.GetDirectories(ProjectOf("."))
-            .Concat(Directory.GetDirectories(ProjectOf("Mesh.Actors/libraries")))
+            .Concat(Directory.GetDirectories(ProjectOf("libraries")))
             .Where(folder => Directory.EnumerateFiles(folder, "*.csproj").Any())
             .Order());
 

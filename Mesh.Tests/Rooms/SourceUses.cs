@@ -31,7 +31,7 @@ internal static class SourceUses
     public static Dictionary<string, string> Read(string project) => Directory
         .EnumerateFiles(project, "*.cs", SearchOption.AllDirectories)
         .Select(path => (Name: Path.GetRelativePath(project, path).Replace('\\', '/'), Path: path))
-        .Where(file => file.Name.Split('/')[0] is not ("obj" or "bin" or "libraries"))
+        .Where(file => file.Name.Split('/')[0] is not ("obj" or "bin" or "libraries")) // build output; see Mesh.Actors.csproj
         .ToDictionary(file => file.Name, file => File.ReadAllText(file.Path));
 
     /// <summary>Returns every use of one folder by another.</summary>

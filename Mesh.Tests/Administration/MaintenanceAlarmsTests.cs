@@ -3,7 +3,6 @@ using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
-using Mesh.Tests.TypedServices.Durable;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

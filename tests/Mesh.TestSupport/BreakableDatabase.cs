@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.Tests.TypedServices.Durable;
+namespace Mesh.Tests.Support;
 
 /// <summary>A real database whose connection the test can break.</summary>
 internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabase

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace Mesh.Storage.Tests.Support;
+namespace Mesh.Tests.Support;
 
 /// <summary>A PostgreSQL of the tests' own, in a temporary directory and on a Unix socket. It ends with this process, however that ends.</summary>
 public sealed class PostgresServer : IAsyncLifetime
@@ -116,11 +116,4 @@ public sealed class PostgresServer : IAsyncLifetime
         process.BeginErrorReadLine();
         return process;
     }
-}
-
-/// <summary>The tests that share the server.</summary>
-[CollectionDefinition(Name)]
-public sealed class PostgresTests : ICollectionFixture<PostgresServer>
-{
-    public const string Name = "PostgreSQL";
 }

@@ -1,6 +1,5 @@
 using Mesh.FunctionalTests.Nodes;
 using Mesh.FunctionalTests.Processes;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -1,5 +1,4 @@
 using Mesh.FunctionalTests.Processes;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.FunctionalTests.Nodes.DurableServiceTests;

@@ -1,6 +1,5 @@
 using System.Net.Http.Json;
 using System.Text.Json;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Processes;

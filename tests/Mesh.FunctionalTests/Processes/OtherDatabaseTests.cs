@@ -1,4 +1,3 @@
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 using Npgsql;
 

@@ -1,4 +1,4 @@
-using Mesh.Storage.Tests.Support;
+using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Processes;
 

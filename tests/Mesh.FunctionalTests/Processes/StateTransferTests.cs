@@ -1,6 +1,5 @@
 using Mesh.FunctionalTests.Inspection;
 using Mesh.Node.Cli;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Processes;

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 using Npgsql;
 

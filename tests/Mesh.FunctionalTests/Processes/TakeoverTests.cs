@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Net.Http.Json;
-using Mesh.Storage.Tests.Support;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 

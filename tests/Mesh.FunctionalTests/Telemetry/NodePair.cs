@@ -76,8 +76,8 @@ internal sealed class NodePair : IAsyncDisposable
               gateway.port = {{gateway}}
               services {
                 echo { type = "Mesh.Node.Services.Echo, Mesh.Node" }
-                moody { type = "Mesh.Tests.Support.MoodyHandler, Mesh.FunctionalTests" }
-                counter { type = "Mesh.Tests.Support.CounterActor, Mesh.FunctionalTests" }
+                moody { type = "Mesh.Tests.Support.MoodyHandler, Mesh.TestSupport.Nodes" }
+                counter { type = "Mesh.Tests.Support.CounterActor, Mesh.TestSupport.Nodes" }
               }
               upstreams.shop.instances.nobody.address = "http://127.0.0.1:{{Ports.Free()}}"
             }

@@ -1,5 +1,4 @@
 using Mesh.Storage.Memory;
-using Mesh.Tests.TypedServices.Durable;
 
 namespace Mesh.Storage.Tests.Groups;
 

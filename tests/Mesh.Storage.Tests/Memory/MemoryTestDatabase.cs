@@ -1,7 +1,6 @@
 using Mesh.Storage.Memory;
 using Mesh.Storage.Sqlite;
 using Mesh.Storage.Tests.Support;
-using Mesh.Tests.TypedServices.Durable;
 using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Tests.Memory;

@@ -21,7 +21,7 @@ COPY Mesh.Pbm/Mesh.Pbm.csproj Mesh.Pbm/packages.lock.json Mesh.Pbm/
 RUN dotnet restore Mesh.Node --locked-mode -p:PublishReadyToRun=true \
     && dotnet restore Mesh.Pbm --locked-mode -p:PublishReadyToRun=true
 
-# What they are made of: .ci/sbom holds the same against the lock files.
+# What they are made of: .ci/packaging/sbom holds the same against the lock files.
 COPY .config/ .config/
 RUN dotnet tool restore \
     && dotnet tool run dotnet-CycloneDX Mesh.Node/Mesh.Node.csproj --disable-package-restore --output /out/node --filename sbom.json \

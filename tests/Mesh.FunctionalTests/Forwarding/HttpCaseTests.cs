@@ -3,7 +3,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Forwarding;
 
-/// <summary>The cases that <c>.ci/http-cases</c> compares with other proxies, through a node alone.</summary>
+/// <summary>The cases that <c>.ci/suites/http-cases</c> compares with other proxies, through a node alone.</summary>
 public sealed class HttpCaseTests(HttpCaseTests.OneNode node) : IClassFixture<HttpCaseTests.OneNode>
 {
     public static TheoryData<string> Cases => [.. HttpCaseList.All.Select(one => one.What)];

@@ -131,7 +131,7 @@ public sealed class GeneratedClientTests(TypedGateway gateway) : IClassFixture<T
     }
 }
 
-/// <summary>A test that is skipped where <c>.ci/tools</c> has installed no TypeScript.</summary>
+/// <summary>A test that is skipped where <c>.ci/support/tools</c> has installed no TypeScript.</summary>
 internal sealed class NeedsTypeScriptAttribute : FactAttribute
 {
     public NeedsTypeScriptAttribute()
@@ -139,7 +139,7 @@ internal sealed class NeedsTypeScriptAttribute : FactAttribute
         Skip = Requires.GetSkipReason(Requires.Programs);
         if (!Directory.Exists(Path.Combine(Folder, "node_modules")))
         {
-            Skip = "TypeScript is not installed: .ci/tools does that.";
+            Skip = "TypeScript is not installed: .ci/support/tools does that.";
         }
     }
 

@@ -13,7 +13,7 @@ internal static class ProveVerb
     };
 
     private static readonly Option<string?> Network = new("--network")
-    { Description = "The prefix of the namespaces that .ci/faults has set up.", HelpName = "PREFIX" };
+    { Description = "The prefix of the namespaces that .ci/suites/faults has set up.", HelpName = "PREFIX" };
 
     private static readonly Option<string> Folder = new("--folder")
     {

@@ -17,7 +17,7 @@ internal static class RunVerb
     };
 
     private static readonly Option<string?> Network = new("--network")
-    { Description = "The prefix of the namespaces that .ci/faults has set up.", HelpName = "PREFIX" };
+    { Description = "The prefix of the namespaces that .ci/suites/faults has set up.", HelpName = "PREFIX" };
 
     private static readonly Option<string?> Document = new("--document")
     { Description = "Write what was measured into this document's table.", HelpName = "FILE" };

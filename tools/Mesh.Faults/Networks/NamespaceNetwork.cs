@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace Mesh.Faults.Networks;
 
 /// <summary>
-/// A network namespace for each node, joined by a bridge in another one. <c>.ci/faults</c> sets them up. Needs root.
+/// A network namespace for each node, joined by a bridge in another one. <c>.ci/suites/faults</c> sets them up. Needs root.
 /// </summary>
 /// <param name="prefix">The prefix of the namespaces' names: <c>PREFIX1</c>, <c>PREFIX2</c>, …; the bridge is in <c>PREFIXs</c>,
 /// with a port <c>p1</c>, <c>p2</c>, … for each node.</param>

@@ -6,9 +6,9 @@ namespace Mesh.Faults.Processes;
 internal static class OtherBuild
 {
     /// <summary>
-    /// Compiled ahead of time, as <c>.ci/faults</c> does with the present version. Build servers would go on taking a part of a processor, and
-    /// analyzers know generated code only by its place in the project. Where <c>CI</c> is set, a locked restore would refuse a publish for
-    /// one runtime, because the lock files are for all of them.
+    /// Compiled ahead of time, as <c>.ci/suites/faults</c> does with the present version. Build servers would go on taking a part of a
+    /// processor, and analyzers know generated code only by its place in the project. Where <c>CI</c> is set, a locked restore would refuse a
+    /// publish for one runtime, because the lock files are for all of them.
     /// </summary>
     private const string Options =
         "--configuration Release --use-current-runtime --self-contained false --verbosity quiet --disable-build-servers "

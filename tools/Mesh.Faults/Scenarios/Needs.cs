@@ -7,7 +7,7 @@ internal enum Needs
     /// <summary>Nothing else.</summary>
     Processes = 0,
 
-    /// <summary>A network that it can break. This requires root, and <c>.ci/faults</c> to set it up.</summary>
+    /// <summary>A network that it can break. This requires root, and <c>.ci/suites/faults</c> to set it up.</summary>
     Network = 1,
 
     /// <summary>Programs of PostgreSQL, with which it starts a server of its own.</summary>

@@ -17,7 +17,7 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
 {
     private const double FormsWithin = 60;
     private const double DrawsWithin = 30;
-    private const int OwnNumber = 100; // .ci/faults gives this process the address of that number
+    private const int OwnNumber = 100; // .ci/suites/faults gives this process the address of that number
 
     private static readonly TimeSpan LongestScenario = TimeSpan.FromMinutes(15);
 

@@ -1,3 +1,5 @@
+using Mesh.Contracts;
+
 namespace Mesh;
 
 /// <summary>A request, as its handler receives it.</summary>
@@ -30,6 +32,6 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>Whether what it changes is stored together with its reply. Then it may run again, on any node.</summary>
     internal bool IsStored { get; init; }
 
-    /// <summary>Whether it is a message, reminder or event: no caller waits for it, and an earlier version may have written it.</summary>
-    internal bool IsDeferred { get; init; }
+    /// <summary>What the request asks its key to do. Always <see cref="RequestKind.Call"/> for a service that is not keyed.</summary>
+    internal RequestKind Kind { get; init; }
 }

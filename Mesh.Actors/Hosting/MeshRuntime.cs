@@ -5,6 +5,7 @@ using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.FailureDetection;
 using Mesh.Identity;
 using Mesh.Membership;
@@ -279,7 +280,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Log = Node.ThrottledLog,
                 Pool = pool,
                 KeyedServices = Options.Services.Count(one => one.IsKeyed),
-                IsForActiveOnly = service.IsDurable ? static payload => KeyCalls.IsRefresh(payload.Span) : null,
+                IsForActiveOnly = service.IsDurable ? static payload => KeyCalls.Classify(payload.Span) == RequestKind.Refresh : null,
             }
             : new HandlerHost(
                 service,

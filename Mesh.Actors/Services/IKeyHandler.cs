@@ -1,3 +1,5 @@
+using Mesh.Contracts;
+
 namespace Mesh.Services;
 
 /// <summary>
@@ -28,11 +30,11 @@ internal interface IKeyHandler
     /// <summary>Answers a request that timed out behind one that waits for the store.</summary>
     Reply RefuseForStore() => throw new NotSupportedException("There is no store.");
 
-    /// <summary>Whether a request is read-only, so that it need not wait for others.</summary>
-    bool IsReadOnly(ReadOnlySpan<byte> payload) => false;
+    /// <summary>Returns the kind of a caller's request. The handler later receives it as <see cref="Request.Kind"/>.</summary>
+    RequestKind Classify(ReadOnlySpan<byte> payload) => RequestKind.Call;
 
-    /// <summary>Whether it would answer such a request from memory. Then voters confirm first that this node may do so.</summary>
-    bool AnswersFromMemory(ReadOnlySpan<byte> payload) => false;
+    /// <summary>Whether a read-only request would be answered from memory. Voters must first confirm that this node may do so.</summary>
+    bool AnswersFromMemory(RequestKind kind) => false;
 
     /// <summary>Handles a read-only request.</summary>
     ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) =>

@@ -90,7 +90,7 @@ internal sealed partial class KeyedCall
     /// <summary>Gives a call that was cancelled before its handler began a new token, if a retry has joined it since.</summary>
     private bool TryRenew()
     {
-        if (isReader || activation.IsCancelled || request.Sink is not SharedRun run)
+        if (IsReader || activation.IsCancelled || request.Sink is not SharedRun run)
         {
             return false;
         }

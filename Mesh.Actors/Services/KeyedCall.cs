@@ -9,10 +9,10 @@ namespace Mesh.Services;
 /// <param name="request">The request.</param>
 /// <param name="host">The host of its service.</param>
 /// <param name="activation">The key, which the request has entered.</param>
+/// <param name="kind">What the request asks the key to do.</param>
 /// <param name="isRedelivery">Whether an actor of the key stopped before it reached this request.</param>
-/// <param name="isReader">Whether the call is read-only, and interleaves with others.</param>
 internal sealed partial class KeyedCall(
-    IncomingRequest request, KeyedHost host, Activation activation, bool isRedelivery = false, bool isReader = false)
+    IncomingRequest request, KeyedHost host, Activation activation, RequestKind kind = RequestKind.Call, bool isRedelivery = false)
     : IConfirmedWork
 {
     /// <summary>How many calls a thread of the pool runs one after the other before others get their turn.</summary>
@@ -39,7 +39,8 @@ internal sealed partial class KeyedCall(
 
     public Activation Activation => activation;
 
-    public bool IsReader => isReader;
+    /// <summary>Whether the call is read-only, and interleaves with others.</summary>
+    public bool IsReader => kind.IsReadOnly();
 
     public bool IsRedelivery => isRedelivery;
 
@@ -81,7 +82,7 @@ internal sealed partial class KeyedCall(
     /// <summary>Runs the call on a thread of the pool.</summary>
     void IThreadPoolWorkItem.Execute()
     {
-        _ownsThread = isReader;
+        _ownsThread = IsReader;
         Run(Burst);
     }
 
@@ -119,14 +120,14 @@ internal sealed partial class KeyedCall(
         using (CallersContext.Hide()) // this thread may be the caller's, or have run another call before
         {
             EnterHandler();
-            begun = begun with { Term = host.Strict?.Term ?? 0, IsConfirmed = begun.IsConfirmed || IsConfirmed };
+            begun = begun with { Kind = kind, Term = host.Strict?.Term ?? 0, IsConfirmed = begun.IsConfirmed || IsConfirmed };
             try
             {
                 var running = HandleAsync(begun);
                 if (!running.IsCompleted)
                 {
                     _ownsThread = false;
-                    _tracked ??= host.Track(request, _cancellation!, isReader); // from here on the call can be cancelled
+                    _tracked ??= host.Track(request, _cancellation!, IsReader); // from here on the call can be cancelled
                     _ = FinishAsync(running);
                     return null;
                 }
@@ -144,7 +145,7 @@ internal sealed partial class KeyedCall(
     }
 
     private ValueTask<Reply> HandleAsync(in Request begun) =>
-        isReader ? activation.Handler.ReadAsync(begun, Cancellation) : activation.Handler.HandleAsync(begun, Cancellation);
+        IsReader ? activation.Handler.ReadAsync(begun, Cancellation) : activation.Handler.HandleAsync(begun, Cancellation);
 
     private async Task FinishAsync(ValueTask<Reply> running)
     {

@@ -25,7 +25,7 @@ internal sealed partial class KeyedHost
     }
 
     /// <summary>Runs a request that changes nothing, or answers it if too many do; false if the key is stopping.</summary>
-    private bool TryRead(Activation activation, in IncomingRequest request, bool runsHere)
+    private bool TryRead(Activation activation, in IncomingRequest request, RequestKind kind, bool runsHere)
     {
         if (CallCycle.IsEndless(request))
         {
@@ -45,10 +45,10 @@ internal sealed partial class KeyedHost
                 return false;
         }
 
-        var call = new KeyedCall(request, this, activation, isReader: true);
+        var call = new KeyedCall(request, this, activation, kind);
         if (request.IsConfirmed
             || Strict is not { NeedsConfirmation: true } keys
-            || !activation.Handler.AnswersFromMemory(request.Payload.Span)
+            || !activation.Handler.AnswersFromMemory(kind)
             || !keys.TryAwaitVoters(call))
         {
             Run(call, runsHere);

@@ -155,12 +155,13 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <param name="runsHere">Whether it may run on this thread, and block it.</param>
     public bool TryDispatch(Activation activation, in IncomingRequest request, bool isRedelivery = false, bool runsHere = false)
     {
-        if (activation.Handler.IsReadOnly(request.Payload.Span))
+        var kind = request.InternalKind ?? activation.Handler.Classify(request.Payload.Span);
+        if (kind.IsReadOnly())
         {
-            return TryRead(activation, request, runsHere);
+            return TryRead(activation, request, kind, runsHere);
         }
 
-        var call = new KeyedCall(request, this, activation, isRedelivery);
+        var call = new KeyedCall(request, this, activation, kind, isRedelivery);
         var entry = activation.TryEnter(call, out var needsSweep);
         if (needsSweep)
         {

@@ -72,7 +72,8 @@ public sealed class FakeReminders<T> : IReminders<T>
         Cancel(name);
         try
         {
-            await ServiceMethod.Of(method).CallAsync(service, arguments, format: null, CancellationToken.None).ConfigureAwait(false);
+            await ServiceMethod.Create(method).InvokeAndSerializeAsync(service, arguments, format: null, CancellationToken.None)
+                .ConfigureAwait(false);
         }
         catch
         {

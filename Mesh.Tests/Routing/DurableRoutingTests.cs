@@ -75,7 +75,7 @@ public sealed class DurableRoutingTests
             }
         }
 
-        var calls = _owner.RequestIds.ConvertAll(id => CallingRequest.CallOf(id!));
+        var calls = _owner.RequestIds.ConvertAll(id => ParsedRequestId.Parse(id!).CallName);
         Assert.Equal(calls.Take(3), calls.Skip(3));
         Assert.Equal(3, calls.Distinct().Count());
         Assert.Equal(6, _owner.RequestIds.Distinct().Count());
@@ -104,23 +104,23 @@ public sealed class DurableRoutingTests
         var ids = new List<string>();
         for (var run = 0x1000; run < 0x1002; run++)
         {
-            var name = origin is null ? "node1 7" : CallingRequest.NameOf("message 7", origin);
+            var name = origin is null ? "node1 7" : ParsedRequestId.FormatBackgroundCall("message 7", origin);
             var first = new CallingRequest(new Request("s", "b", default, default), name, run).NextId("t", "c", "one"u8);
             ids.Add(new CallingRequest(new Request("t", "c", default, default), first, run).NextId("u", "d", "two"u8));
         }
 
-        Assert.Single(ids.Select(CallingRequest.CallOf).Distinct());
+        Assert.Single(ids.Select(id => ParsedRequestId.Parse(id).CallName).Distinct());
         Assert.Equal(2, ids.Distinct().Count());
-        Assert.All(ids, id => Assert.Equal(origin, CallingRequest.OriginOf(id)));
+        Assert.All(ids, id => Assert.Equal(origin, ParsedRequestId.Parse(id).Origin));
     }
 
     [Theory]
-    [InlineData(null)]
+    [InlineData("order-7")]
     [InlineData("node1 7")]
     [InlineData("~mine:7")]
     [InlineData("~0123-0 1f")]
     [InlineData("message 7\n")]
-    public void OtherRequestsHaveNoOrigin(string? id) => Assert.Null(CallingRequest.OriginOf(id));
+    public void OtherRequestsHaveNoOrigin(string id) => Assert.Null(ParsedRequestId.Parse(id).Origin);
 
     [Fact]
     public void WhatWasUnderWayAtAKilledOwnerGoesToItsStandInOnceItIsSilentForLong()

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.Tests.Services;
@@ -15,9 +16,9 @@ internal sealed class StubKey(IKeyHandler actor, StubState state) : IKeyHandler
 
     public Reply RefuseForStore() => Reply.Rejected(Reason.StoreUnavailable, "as asked");
 
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => payload.StartsWith("read"u8);
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => payload.StartsWith("read"u8) ? RequestKind.ReadOnlyCall : RequestKind.Call;
 
-    public bool AnswersFromMemory(ReadOnlySpan<byte> payload) => state.IsInMemory;
+    public bool AnswersFromMemory(RequestKind kind) => state.IsInMemory;
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => state.Read(request);
 

@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Text.Json.Serialization;
+using Mesh.Contracts;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -58,7 +59,12 @@ public sealed class HotReloadGuardTests
         Assert.Contains("\"bonus\"", HotReloadGuard.DescribeMembers(typeof(After.Cart)), StringComparison.Ordinal);
 
     private ValueTask<Reply> CallAsync(string method, bool isDeferred = false) => _service.HandleAsync(
-        new Request("cart", "a", TypedCall.ToPayload(method, default), TimeSpan.FromSeconds(5)) { IsDeferred = isDeferred }, _state, default);
+        new Request("cart", "a", TypedCall.ToPayload(method, default), TimeSpan.FromSeconds(5))
+        {
+            Kind = isDeferred ? RequestKind.Message : RequestKind.Call,
+        },
+        _state,
+        default);
 
     [MeshService("cart")]
     public interface ICart

@@ -24,14 +24,19 @@ internal readonly record struct IncomingRequest(
     /// <inheritdoc cref="Request.IsConfirmed"/>
     public bool IsConfirmed { get; init; }
 
+    /// <summary>
+    /// The kind of a request that a key sends to itself. It has no wire representation, so it is null for every request from a caller.
+    /// </summary>
+    public RequestKind? InternalKind { get; init; }
+
     /// <summary>The attempt's trace context; null unless it is recorded.</summary>
     public TraceParent? Trace { get; init; }
 
     /// <summary>The calls of keyed actors that wait for the request; null for none.</summary>
     public CallChain? Chain { get; init; }
 
-    /// <summary>The id that the caller gave; null for none. Ids that nodes generate contain a space.</summary>
-    public string? CallersId => RequestId is { } id && !id.Contains(' ', StringComparison.Ordinal) ? id : null;
+    /// <summary>The id that the caller gave; null for none.</summary>
+    public string? CallersId => RequestId is { } id && ParsedRequestId.IsFromCaller(id) ? id : null;
 
     /// <summary>When the last caller stops waiting: later than the deadline if other callers have joined the request.</summary>
     public TimeSpan WaitedForUntil => Sink.WaitsUntil ?? Deadline;

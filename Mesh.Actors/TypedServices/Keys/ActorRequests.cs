@@ -12,7 +12,7 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
     public ServiceClass? Class => null;
 
     /// <inheritdoc/>
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => false;
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => RequestKind.Call;
 
     /// <inheritdoc/>
     public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation) =>

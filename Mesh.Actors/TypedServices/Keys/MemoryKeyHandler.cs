@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.TypedServices;
@@ -18,7 +19,7 @@ internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, JsonSeriali
     public void Prefetch() => _state.Prefetch();
 
     /// <inheritdoc/>
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => service.IsReadOnly(payload);
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => service.Classify(payload);
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => HandleAsync(request, cancellation);

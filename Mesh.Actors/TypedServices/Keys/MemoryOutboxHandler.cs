@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.Storage;
 
@@ -25,7 +26,7 @@ internal sealed class MemoryOutboxHandler<TState>(IKeyRequests service, NodeStor
     private MemoryMail Mail => store.Topics.Mail!;
 
     /// <inheritdoc/>
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => service.IsReadOnly(payload);
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => service.Classify(payload);
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => service.HandleAsync(request, this, cancellation);

@@ -2,11 +2,17 @@ using System.Linq.Expressions;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Calls of a contract's methods without reflection.</summary>
+/// <summary>Invokes a method of a contract.</summary>
+/// <param name="service">The object that implements the contract.</param>
+/// <param name="arguments">The arguments by position. The element at the token's position is ignored.</param>
+/// <param name="cancellationToken">The method's token.</param>
+internal delegate TReturned MethodInvoker<out TReturned>(object service, object?[] arguments, CancellationToken cancellationToken);
+
+/// <summary>Compiles invokers for the methods of contracts, so that a call needs no reflection.</summary>
 internal static class CompiledCall
 {
-    /// <summary>Compiles a call of the method; what it returns is converted to <typeparamref name="TReturned"/>.</summary>
-    public static Func<object, object?[], CancellationToken, TReturned> Of<TReturned>(ContractMethod method)
+    /// <summary>Compiles an invoker that converts the method's return value to <typeparamref name="TReturned"/>.</summary>
+    public static MethodInvoker<TReturned> Compile<TReturned>(ContractMethod method)
     {
         var service = Expression.Parameter(typeof(object));
         var arguments = Expression.Parameter(typeof(object?[]));
@@ -20,7 +26,6 @@ internal static class CompiledCall
         var returned = method.ReturnsTask
             ? (Expression)Expression.New(typeof(TReturned).GetConstructor([method.Info.ReturnType])!, call)
             : call;
-        return Expression.Lambda<Func<object, object?[], CancellationToken, TReturned>>(returned, service, arguments, cancellation)
-            .Compile();
+        return Expression.Lambda<MethodInvoker<TReturned>>(returned, service, arguments, cancellation).Compile();
     }
 }

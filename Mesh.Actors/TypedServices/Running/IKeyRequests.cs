@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.TypedServices;
@@ -17,8 +18,8 @@ internal interface IKeyRequests
     /// <summary>Whether <c>expire-after</c> applies to a stored key with this state.</summary>
     bool MayExpire(KeyState state) => true;
 
-    /// <summary>Whether a payload calls a method that changes nothing.</summary>
-    bool IsReadOnly(ReadOnlySpan<byte> payload);
+    /// <summary>Returns <see cref="RequestKind.ReadOnlyCall"/> or <see cref="RequestKind.Call"/>, depending on the called method.</summary>
+    RequestKind Classify(ReadOnlySpan<byte> payload);
 
     /// <summary>Handles a request.</summary>
     /// <param name="request">The request.</param>

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Services;
 
 namespace Mesh.Tests.Simulation.Bank;
@@ -13,9 +14,9 @@ internal sealed class GuardedKey(IKeyHandler key, Func<bool> serves) : IKeyHandl
 
     public Reply RefuseForStore() => key.RefuseForStore();
 
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => key.IsReadOnly(payload);
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => key.Classify(payload);
 
-    public bool AnswersFromMemory(ReadOnlySpan<byte> payload) => key.AnswersFromMemory(payload);
+    public bool AnswersFromMemory(RequestKind kind) => key.AnswersFromMemory(kind);
 
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => key.ReadAsync(request, cancellation);
 

@@ -1,8 +1,10 @@
 using System.Collections.Frozen;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Support;
+using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -21,6 +23,15 @@ public sealed class DurableKeyTests : IAsyncLifetime
     }
 
     public async Task DisposeAsync() => await _rig.DisposeAsync();
+
+    [Theory]
+    [InlineData("add", nameof(RequestKind.Call))]
+    [InlineData("count", nameof(RequestKind.ReadOnlyCall))]
+    [InlineData("$mail", nameof(RequestKind.MailboxNotification))] // a mailbox turn has the same payload, and a caller must not reach it
+    [InlineData("$refresh", nameof(RequestKind.Refresh))]
+    [InlineData("$other", nameof(RequestKind.Call))]
+    public void Classify_PayloadOfCaller_ReturnsKindThatCallersMayUse(string method, string kind) =>
+        Assert.Equal(kind, _owner.Content.Classify(TypedCall.ToPayload(method, default)).ToString());
 
     [Fact]
     public async Task TheNextOwnerHasWhatTheLastOneHasAnswered()

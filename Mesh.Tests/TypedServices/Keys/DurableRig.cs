@@ -1,4 +1,5 @@
 using System.Text;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
@@ -86,8 +87,9 @@ internal sealed record Owner<T>(KeyedHost Host, DurableKeyHandler<T> Content)
         CancellationToken cancellation = default)
     {
         var payload = TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments));
-        var request = new Request("counter", "a", payload, TimeSpan.FromSeconds(seconds)) { AttemptsId = id, MayHaveRun = again };
-        var reply = await (Content.IsReadOnly(payload) ? Content.ReadAsync(request, cancellation) : Content.HandleAsync(request, cancellation));
+        var kind = Content.Classify(payload);
+        var request = new Request("counter", "a", payload, TimeSpan.FromSeconds(seconds)) { Kind = kind, AttemptsId = id, MayHaveRun = again };
+        var reply = await (kind.IsReadOnly() ? Content.ReadAsync(request, cancellation) : Content.HandleAsync(request, cancellation));
         return reply.Reason == Reason.None
             ? Encoding.UTF8.GetString(reply.Payload.Span)
             : $"{reply.Outcome ?? Outcome.Refused} {reply.Reason} {reply.Detail}";

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json.Serialization;
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
@@ -105,13 +106,16 @@ internal sealed record Account(string Key, DurableKeyHandler<Balance> Content)
     public async Task<string> Ask(string method, string arguments = "")
     {
         var payload = TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments));
-        return Show(await (Content.IsReadOnly(payload) ? Content.ReadAsync(RequestOf(payload), default) : Content.HandleAsync(RequestOf(payload), default)));
+        var request = CreateRequest(payload, Content.Classify(payload));
+        return Show(await (request.Kind.IsReadOnly() ? Content.ReadAsync(request, default) : Content.HandleAsync(request, default)));
     }
 
     /// <summary>Lets the key look at its mail.</summary>
-    public async Task<string> Look(CancellationToken cancellation = default) => Show(await Content.HandleAsync(RequestOf(MailboxTurns.Turn), cancellation));
+    public async Task<string> Look(CancellationToken cancellation = default) =>
+        Show(await Content.HandleAsync(CreateRequest(KeyCalls.Mail, RequestKind.MailboxTurn), cancellation));
 
-    private Request RequestOf(ReadOnlyMemory<byte> payload) => new("account", Key, payload, TimeSpan.FromSeconds(60));
+    private Request CreateRequest(ReadOnlyMemory<byte> payload, RequestKind kind) =>
+        new("account", Key, payload, TimeSpan.FromSeconds(60)) { Kind = kind };
 
     private static string Show(in Reply reply) => reply.Reason == Reason.None
         ? Encoding.UTF8.GetString(reply.Payload.Span)

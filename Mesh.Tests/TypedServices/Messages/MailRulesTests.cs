@@ -13,7 +13,7 @@ public sealed class MailRulesTests
     [InlineData(0, 2, nameof(MailStep.Park))]
     [InlineData(10, 0, nameof(MailStep.Park))]
     public void WhatMayHaveEndedAProcessRunsAloneOnceMore(int failures, int unknownEnds, string step) =>
-        Assert.Equal(step, MailRules.Judge(failures, unknownEnds).ToString());
+        Assert.Equal(step, MailRules.ChooseStep(failures, unknownEnds).ToString());
 
     [Theory]
     [InlineData(0, 0, 0)]
@@ -31,7 +31,7 @@ public sealed class MailRulesTests
     {
         var now = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
-        Assert.True(MailRules.AtOnce(now) <= now - TimeSpan.FromSeconds(2));
-        Assert.True(MailRules.AtOnce(now) > now - TimeSpan.FromSeconds(5)); // then another node would take it for left lying
+        Assert.True(MailRules.GetImmediateDueTime(now) <= now - TimeSpan.FromSeconds(2));
+        Assert.True(MailRules.GetImmediateDueTime(now) > now - TimeSpan.FromSeconds(5)); // then another node would take it for left lying
     }
 }

@@ -127,13 +127,13 @@ public sealed class SuspectMessageTests : MailTest
     [Fact]
     public void WhatIsLeftIsReturnedInItsOrder()
     {
-        var taken = new TakenMail();
+        var taken = new TakenMessages();
         StoredMessage[] messages = [.. Enumerable.Range(1, 6).Select(seq => new StoredMessage(seq, "deposit", [], Tries: 0))];
-        Array.ForEach(messages[..3], message => taken.TriesOf(message));
+        Array.ForEach(messages[..3], message => taken.Track(message));
         Array.ForEach(messages[..3], message => taken.Remove(message.Name));
-        Array.ForEach(messages[3..], message => taken.TriesOf(message));
+        Array.ForEach(messages[3..], message => taken.Track(message));
 
-        Assert.Equal([4, 5, 6], taken.All.Select(one => one.Message.Seq));
+        Assert.Equal([4, 5, 6], taken.Unfinished.Select(one => one.Message.Seq));
     }
 
     [Fact]

@@ -46,8 +46,8 @@ public sealed class LoadedStateTests
         var stored = StoredState.None with { Version = 1, Reminders = reminders, Wake = DateTimeOffset.UnixEpoch };
         var loaded = Load<Counted>(stored);
 
-        var changes = loaded.Begin(null, null!);
-        var commit = loaded.After(changes).Commit(changes, null);
+        var changes = loaded.BeginChanges(null, null!);
+        var commit = loaded.Apply(changes).CreateCommit(changes, null);
 
         Assert.Equal((stored.Reminders, stored.Wake), (commit.Reminders, commit.Wake));
     }
@@ -62,11 +62,11 @@ public sealed class LoadedStateTests
     private static (string? Json, LoadedState<T> After) Change<T>(LoadedState<T> loaded, Action<IState<T>> change)
         where T : class, new()
     {
-        var changes = loaded.Begin(null, null!);
+        var changes = loaded.BeginChanges(null, null!);
         var request = changes.State.Begin(isReadOnly: false);
         change((IState<T>)request);
         request.Commit();
-        return (loaded.Commit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null, loaded.After(changes));
+        return (loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null, loaded.Apply(changes));
     }
 
     private static LoadedState<T> Load<T>(StoredState stored)

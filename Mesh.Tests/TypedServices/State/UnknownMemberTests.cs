@@ -181,12 +181,12 @@ public sealed class UnknownMemberTests
     {
         var key = new ClaimedKey(1, StoredState.None with { Version = 1, State = Encoding.UTF8.GetBytes(stored) });
         var loaded = LoadedState<T>.Of(new DurableKey("cart", "a"), key, default, () => hasNewerNodes);
-        var changes = loaded.Begin(null, null!);
+        var changes = loaded.BeginChanges(null, null!);
         var request = changes.Begin(isReadOnly: false);
         var state = (IState<T>)request;
         state.Value = change(state.Value);
         request.Commit();
-        return loaded.Commit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
+        return loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
     }
 
     public sealed record Line(string Sku, int Count);

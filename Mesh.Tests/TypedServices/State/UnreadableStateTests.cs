@@ -59,12 +59,12 @@ public sealed class UnreadableStateTests
         var (changes, request) = Begin(loaded);
         change(request);
         ((RequestState)request).Commit();
-        return loaded.Commit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
+        return loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
     }
 
     private static (KeyChanges<Job> Changes, IState<Job> Request) Begin(LoadedState<Job> loaded)
     {
-        var changes = loaded.Begin(null, null!);
+        var changes = loaded.BeginChanges(null, null!);
         return (changes, (IState<Job>)changes.Begin(isReadOnly: false));
     }
 

@@ -49,7 +49,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     }
 
     /// <inheritdoc/>
-    public bool IsReadOnly(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => IsListenOrReplay(payload) ? RequestKind.ReadOnlyCall : RequestKind.Call;
 
     /// <inheritdoc/>
     public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation)
@@ -61,7 +61,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             return new(Malformed);
         }
 
-        var isReadOnly = IsReadOnly(request.Payload.Span);
+        var isReadOnly = IsListenOrReplay(request.Payload.Span);
         var access = state!.Begin(isReadOnly);
         try
         {
@@ -123,6 +123,8 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
 
     private static Reply Malformed => Reply.Malformed(ErrorText.Join(
         "bad-arguments", $"'{TopicKey.Service}' takes only what Mesh sends; publish by IEvents, and listen by IMesh or /v1/events."));
+
+    private static bool IsListenOrReplay(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
 
     /// <summary>Returns the state that a message meets. A page forgets subscribers that its topic's key has lost.</summary>
     private TopicState Begin(in TopicKey key, TopicState state, in TopicMessage message) =>

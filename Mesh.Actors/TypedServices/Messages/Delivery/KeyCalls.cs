@@ -1,24 +1,31 @@
+using Mesh.Contracts;
+
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// System calls that each stored key answers besides the methods of its contract, which can't have such names. They are harmless from any
-/// caller.
+/// The system calls that every stored key answers. No method of a contract can have their names. They are harmless from any caller.
 /// </summary>
 internal static class KeyCalls
 {
-    /// <summary>Notifies the key that it may have messages or reminders to run. Answered after it has checked its mailbox.</summary>
+    /// <summary>Tells the key that it may have messages or reminders to run. The key replies after it has checked its mailbox.</summary>
     public static ReadOnlyMemory<byte> Mail { get; } = TypedCall.ToPayload("$mail", default);
 
     /// <summary>
-    /// Notifies the key that a writer other than its owner may have changed it in the store. When it is answered, no request sees anything
-    /// older.
+    /// Tells the key that a writer other than its owner may have changed it in the store. After the reply, no request sees older state.
     /// </summary>
     public static ReadOnlyMemory<byte> Refresh { get; } = TypedCall.ToPayload("$refresh", default);
 
     /// <summary>The reply to <see cref="Mail"/> from a key that cannot check its mailbox soon. Otherwise the reply is empty.</summary>
     public static ReadOnlyMemory<byte> Delayed { get; } = "delayed"u8.ToArray();
 
-    public static bool IsMail(ReadOnlySpan<byte> payload) => payload.StartsWith(Mail.Span);
+    /// <summary>Returns the kind of a system call; null for any other payload.</summary>
+    public static RequestKind? Classify(ReadOnlySpan<byte> payload)
+    {
+        if (payload.StartsWith(Mail.Span))
+        {
+            return RequestKind.MailboxNotification;
+        }
 
-    public static bool IsRefresh(ReadOnlySpan<byte> payload) => payload.StartsWith(Refresh.Span);
+        return payload.StartsWith(Refresh.Span) ? RequestKind.Refresh : null;
+    }
 }

@@ -6,8 +6,8 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Gives a key turns to process its mailbox, between the turns of its callers. All notifications that arrive before a turn begins share it.
-/// Thread-safe.
+/// Schedules the turns in which a key processes its mailbox, between the requests of its callers. All notifications that arrive before a
+/// turn starts share that turn. Thread-safe.
 /// </summary>
 /// <remarks>A turn needs one of the service's <see cref="BackgroundSlots"/>. A key holds or waits for one slot at a time.</remarks>
 internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore store)
@@ -15,25 +15,19 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
     /// <summary>A turn that has run for this long is not expected to end soon.</summary>
     private static readonly TimeSpan SlowTurn = TimeSpan.FromSeconds(1);
 
-    /// <summary>The payload of such a turn. Compared by reference: no payload from the network can equal it.</summary>
-    public static ReadOnlyMemory<byte> Turn { get; } = KeyCalls.Mail.ToArray();
-
     private readonly Lock _gate = new();
     private MailboxTurn? _current; // holds the key's slot, or waits for it
     private MailboxTurn? _next; // has not begun; either _current, or the turn after it
 
-    /// <summary>Whether the next turn waits for a slot, or behind a slow turn. Then nobody should wait for it.</summary>
+    /// <summary>Whether the next turn waits for a slot, or behind a slow turn. A notifier should not wait for such a turn.</summary>
     public bool IsDelayed => Volatile.Read(ref _current) is { IsDelayed: true };
 
     private TimeSpan Now => store.Clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
 
-    /// <summary>Whether a request is such a turn.</summary>
-    public static bool IsTurn(ReadOnlySpan<byte> payload) => payload == Turn.Span;
-
-    /// <summary>Requests a mailbox turn. Completes when that has ended, with a refusal if it can't run.</summary>
-    public Task<AttemptReply> AskAsync()
+    /// <summary>Requests a mailbox turn. The task completes when the turn has ended, or with a rejection if it cannot run.</summary>
+    public Task<AttemptReply> RequestAsync()
     {
         MailboxTurn turn;
         lock (_gate)
@@ -60,8 +54,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
         return turn.End;
     }
 
-    /// <summary>Called when the turn begins: later notifications need another.</summary>
-    public void Begin()
+    /// <summary>Called when a turn starts. Later notifications need another turn.</summary>
+    public void OnTurnStarted()
     {
         lock (_gate)
         {
@@ -73,7 +67,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
         }
     }
 
-    /// <summary>Returns whether the turn has a slot. Otherwise it is scheduled when it gets one, or it has been refused.</summary>
+    /// <summary>Returns whether the turn has a slot. Otherwise the turn either waits for a slot or has been refused.</summary>
     private bool TryAcquireSlot(MailboxTurn turn)
     {
         var entry = served.Background.Acquire(turn);
@@ -92,7 +86,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
         return false;
     }
 
-    private void Submit(MailboxTurn turn) => served.Accept(new IncomingRequest(0, turn, key.Service, key.Key, Turn, Now + Timeout));
+    private void Submit(MailboxTurn turn) => served.Accept(
+        new IncomingRequest(0, turn, key.Service, key.Key, KeyCalls.Mail, Now + Timeout) { InternalKind = RequestKind.MailboxTurn });
 
     /// <summary>Called when a turn that had a slot has ended, possibly without having begun.</summary>
     private void OnReplied(MailboxTurn turn, in AttemptReply answer)
@@ -117,7 +112,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
         turn.Complete(answer);
     }
 
-    /// <summary>One mailbox turn; the reply sink of its request.</summary>
+    /// <summary>One mailbox turn. It receives the reply to the turn's request.</summary>
     private sealed class MailboxTurn(MailboxTurns turns) : IReplySink, IThreadPoolWorkItem
     {
         private const long NotBegun = -1;
@@ -131,7 +126,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
 
         public bool IsDelayed => Began is { } began ? turns.Now - began >= SlowTurn : _wasQueued;
 
-        /// <summary>It waits for its turn as long as that takes. From then on its time is limited.</summary>
+        /// <summary>A turn waits in the key's queue without a limit. Its timeout begins when it starts.</summary>
         public TimeSpan? WaitsUntil => (Began ?? turns.Now) + turns.Timeout;
 
         private TimeSpan? Began => Volatile.Read(ref _began) is not NotBegun and var ticks ? new TimeSpan(ticks) : null;

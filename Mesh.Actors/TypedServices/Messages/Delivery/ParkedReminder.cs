@@ -4,48 +4,49 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>
-/// A reminder that became a parked message to its key. Its last argument is the name under which it called other services:
-/// <c>"$reminder":"reminder 5f…"</c>. So they recognize its calls when an operator retries it. No parameter has such a name, and builds
-/// that don't know it ignore it.
-/// </summary>
+/// <summary>Converts a reminder into a parked message (a dead letter) to its own key.</summary>
+/// <remarks>
+/// The message has an extra last argument with the reminder's call name: <c>"$reminder":"reminder 5f…"</c>. When an operator retries the
+/// message, other services therefore recognize the calls that the reminder has already made. No parameter can have that name, and
+/// versions that do not know the argument ignore it.
+/// </remarks>
 internal static class ParkedReminder
 {
-    private static ReadOnlySpan<byte> Start => "\"$reminder\":"u8;
+    private static ReadOnlySpan<byte> ArgumentPrefix => "\"$reminder\":"u8;
 
-    /// <summary>Returns the message. It has the reminder's id, which keeps the answers to its calls.</summary>
+    /// <summary>Creates the message. It has the reminder's id, so the store keeps the replies to the reminder's calls.</summary>
     public static OutgoingMessage ToMessage(in DurableKey key, string name, StoredReminder reminder)
     {
-        var called = MailNames.CalledOf(name, reminder);
+        var callName = BackgroundCallIds.GetCallName(name, reminder);
         var arguments = JsonMarshal.GetRawUtf8Value(reminder.Arguments);
         byte[] body =
         [
-            .. arguments[..^1], // without its bracket
+            .. arguments[..^1], // without the closing brace
             .. reminder.Arguments.EnumerateObject().Any() ? ","u8 : default,
-            .. Start,
-            .. JsonSerializer.SerializeToUtf8Bytes(called),
+            .. ArgumentPrefix,
+            .. JsonSerializer.SerializeToUtf8Bytes(callName),
             .. "}"u8,
         ];
         return new(key, reminder.Method, body)
         {
-            Id = MailNames.IdOf(key, called, reminder),
-            // The next mailbox turn parks it.
+            Id = BackgroundCallIds.GetOriginId(key, callName, reminder),
+            // These attempts make the next mailbox turn park the message.
             Tries = new MessageTries(Math.Max(0, reminder.Tries - reminder.UnknownEnds), reminder.UnknownEnds).Stored,
         };
     }
 
-    /// <summary>Returns the name that a message had as a reminder; null for any other message.</summary>
+    /// <summary>Returns the call name that a message had as a reminder; null for any other message.</summary>
     /// <param name="arguments">The message's arguments.</param>
-    public static string? CalledOf(ReadOnlySpan<byte> arguments)
+    public static string? FindCallName(ReadOnlySpan<byte> arguments)
     {
-        var start = arguments.EndsWith("\"}"u8) ? arguments.LastIndexOf(Start) : -1;
+        var start = arguments.EndsWith("\"}"u8) ? arguments.LastIndexOf(ArgumentPrefix) : -1;
         if (start < 0)
         {
             return null;
         }
 
-        var last = arguments[(start + Start.Length)..^1];
-        var reader = new Utf8JsonReader(last);
-        return last[0] == '"' && reader.Read() && reader.BytesConsumed == last.Length ? reader.GetString() : null;
+        var value = arguments[(start + ArgumentPrefix.Length)..^1];
+        var reader = new Utf8JsonReader(value);
+        return value[0] == '"' && reader.Read() && reader.BytesConsumed == value.Length ? reader.GetString() : null;
     }
 }

@@ -73,16 +73,16 @@ internal static class MailRules
     /// </remarks>
     /// <param name="failures">How often its method has failed.</param>
     /// <param name="unknownEnds">How often it was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
-    public static MailStep Judge(int failures, int unknownEnds) =>
+    public static MailStep ChooseStep(int failures, int unknownEnds) =>
         unknownEnds >= MaxUnknownEnds || failures >= MaxTries ? MailStep.Park
         : unknownEnds > 0 ? MailStep.RunAlone
         : MailStep.Run;
 
     /// <summary>Returns how often a message that failed was tried, and when it is tried again; null if it is parked.</summary>
     /// <param name="tries">How often it was tried before.</param>
-    /// <param name="needsOtherVersion">See <see cref="MailFault"/>.</param>
+    /// <param name="needsOtherVersion">See <see cref="DeliveryFailure"/>.</param>
     /// <param name="now">The time.</param>
-    public static (int Tries, DateTimeOffset? Due) AfterFailure(int tries, bool needsOtherVersion, DateTimeOffset now) =>
+    public static (int Tries, DateTimeOffset? Due) GetRetry(int tries, bool needsOtherVersion, DateTimeOffset now) =>
         needsOtherVersion ? (tries, now + VersionPause)
         : tries + 1 >= MaxTries ? (tries + 1, null)
         : (tries + 1, now + Pause(tries));
@@ -91,16 +91,16 @@ internal static class MailRules
     /// Returns the due time of a message that keeps its position: early enough for the clock of the key's next owner, too. Otherwise later
     /// messages would overtake it.
     /// </summary>
-    public static DateTimeOffset AtOnce(DateTimeOffset now) => now - ClockDifference;
+    public static DateTimeOffset GetImmediateDueTime(DateTimeOffset now) => now - ClockDifference;
 
     /// <summary>Returns a reminder as it is stored before its method begins: the method may crash the process.</summary>
-    public static StoredReminder Begin(StoredReminder reminder, DateTimeOffset now) =>
+    public static StoredReminder StartAttempt(StoredReminder reminder, DateTimeOffset now) =>
         reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + Pause(reminder.Tries) };
 
     /// <summary>Returns a reminder as it is stored after its method has failed. The pause counts from the failure.</summary>
-    /// <param name="begun">The result of <see cref="Begin"/>.</param>
+    /// <param name="begun">The result of <see cref="StartAttempt"/>.</param>
     /// <param name="now">The time of the failure.</param>
-    public static StoredReminder Fail(StoredReminder begun, DateTimeOffset now) =>
+    public static StoredReminder FailAttempt(StoredReminder begun, DateTimeOffset now) =>
         begun with { UnknownEnds = 0, Next = now + Pause(begun.Tries - 1) };
 
     private static TimeSpan Pause(int tries) => FirstPause * Math.Min(1L << Math.Min(tries, 30), LongestPause / FirstPause);

@@ -25,7 +25,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
     /// <param name="sent">The messages.</param>
     /// <param name="most">How many messages may wait in a mailbox that gets another one.</param>
     /// <param name="giveUp">Cancels the wait.</param>
-    public async ValueTask<string?> FaultAsync(StateStore store, IEnumerable<OutgoingMessage> sent, int most, CancellationToken giveUp)
+    public async ValueTask<string?> ValidateAsync(StateStore store, IEnumerable<OutgoingMessage> sent, int most, CancellationToken giveUp)
     {
         foreach (var message in sent)
         {

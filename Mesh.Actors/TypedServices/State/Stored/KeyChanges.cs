@@ -60,7 +60,7 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Whether there is anything to commit.</summary>
     /// <param name="before">What was committed last.</param>
-    public bool IsChangeOf(LoadedState<T> before) =>
+    public bool DiffersFrom(LoadedState<T> before) =>
         !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null;
 
     /// <summary>Adds a message that no request has sent.</summary>

@@ -32,7 +32,7 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
             return null;
         }
 
-        var changes = loaded.Begin(service.Class, store);
+        var changes = loaded.BeginChanges(service.Class, store);
         var step = CanExpire(changes) ? expiry.Evaluate(loaded.Version.Version, now, expireAfter) : ExpiryStep.Renew;
         if (step == ExpiryStep.Postpone)
         {

@@ -37,10 +37,10 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     public bool IsEmpty => State.IsEmpty && Reminders.IsEmpty;
 
     /// <summary>Returns an object that takes the changes of requests.</summary>
-    public KeyChanges<T> Begin(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
+    public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
 
     /// <summary>Returns the commit that stores changes.</summary>
-    public KeyCommit Commit(KeyChanges<T> changes, StoredReply? reply) => new()
+    public KeyCommit CreateCommit(KeyChanges<T> changes, StoredReply? reply) => new()
     {
         Before = Version,
         Shape = Shape,
@@ -54,7 +54,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     };
 
     /// <summary>Returns what is stored after that commit.</summary>
-    public LoadedState<T> After(KeyChanges<T> changes) => this with
+    public LoadedState<T> Apply(KeyChanges<T> changes) => this with
     {
         Version = Version with { Version = Version.Version + 1 },
         State = changes.State,

@@ -51,10 +51,10 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Returns the last committed state, which may need a claim; null if the key is not served here any more.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store can't have such a key.</exception>
-    public async Task<LoadedState<T>?> LoadAsync(CancellationToken giveUp)
+    public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken)
     {
         var checksBefore = Volatile.Read(ref _checks);
-        await TakeTurnAsync(giveUp).ConfigureAwait(false);
+        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_loaded is { } known && _lastMatchingCheck > checksBefore)
@@ -73,7 +73,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             var now = Now; // before the store is asked: the numbers may change meanwhile
             if (_loaded is { } loaded)
             {
-                if (await store.Store.IsCurrentAsync(loaded.Version, giveUp).ConfigureAwait(false))
+                if (await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
                 {
                     _lastMatchingCheck = check;
                     return _loaded = loaded with { LastCheck = now };
@@ -82,19 +82,19 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _loaded = null;
             }
 
-            await store.Sharing.WaitUntilClaimsAreAllowedAsync(giveUp).ConfigureAwait(false);
+            await store.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
             if (!served.IsHere)
             {
                 return null;
             }
 
-            var claimed = await store.Store.ClaimAsync(key, giveUp).ConfigureAwait(false);
+            var claimed = await store.Store.ClaimAsync(key, cancellationToken).ConfigureAwait(false);
             _isInDoubt = false;
             store.OnReached();
 
             // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered
             // before.
-            if (await served.IsTakenAsync(giveUp).ConfigureAwait(false))
+            if (await served.IsTakenAsync(cancellationToken).ConfigureAwait(false))
             {
                 _lastMatchingCheck = check;
                 _unreadable = claimed;
@@ -114,17 +114,17 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// Returns the last committed state for a read-only method. The first read for a while takes no claim: nothing is written or cached.
     /// </summary>
     /// <inheritdoc cref="LoadAsync"/>
-    public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken giveUp)
+    public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
     {
         if (_underWay is not null)
         {
-            return await LoadBesideAsync(giveUp).ConfigureAwait(false);
+            return await LoadBesideAsync(cancellationToken).ConfigureAwait(false);
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
         if (store.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
         {
-            return await ReadAsync(Now, giveUp).ConfigureAwait(false);
+            return await ReadAsync(Now, cancellationToken).ConfigureAwait(false);
         }
 
         var now = store.Clock.Monotonic();
@@ -135,12 +135,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
             || !store.TryBeginUnclaimedRead())
         {
-            return await LoadAsync(giveUp).ConfigureAwait(false);
+            return await LoadAsync(cancellationToken).ConfigureAwait(false);
         }
 
         try
         {
-            return await ReadAsync(check, giveUp).ConfigureAwait(false);
+            return await ReadAsync(check, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -153,14 +153,14 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <param name="changes">What they have changed.</param>
     /// <param name="commit">These changes as they are stored.</param>
     /// <param name="isBrief">See <see cref="StateStore.CommitAsync"/>.</param>
-    /// <param name="giveUp">Ends the wait for a store that can't be reached, but no commit that has begun.</param>
+    /// <param name="cancellationToken">Ends the wait for a store that can't be reached, but no commit that has begun.</param>
     public async Task<CommitResult> CommitAsync(
-        LoadedState<T> before, KeyChanges<T> changes, KeyCommit commit, bool isBrief, CancellationToken giveUp)
+        LoadedState<T> before, KeyChanges<T> changes, KeyCommit commit, bool isBrief, CancellationToken cancellationToken)
     {
         _hasCommitted = true;
         try
         {
-            await TakeTurnAsync(giveUp).ConfigureAwait(false);
+            await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (StoreUnavailableException failure)
         {
@@ -172,7 +172,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         _underWay = store.ReadsAwaitCommits ? commit : null;
         try
         {
-            var result = await store.Store.CommitAsync(commit, giveUp, isBrief).ConfigureAwait(false);
+            var result = await store.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
             store.OnCommitted(key.Service, result, store.Clock.Monotonic() - began, commit.Bytes);
             store.Warnings?.OnCommitted(commit, result);
@@ -182,7 +182,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         {
             _loaded = outcome switch
             {
-                CommitOutcome.Committed => before.After(changes),
+                CommitOutcome.Committed => before.Apply(changes),
                 CommitOutcome.Refused or CommitOutcome.Unavailable => _loaded,
                 _ => null,
             };
@@ -194,16 +194,16 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     /// <summary>Whether a state is the last committed one in the store.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken giveUp) => store.Store.IsCurrentAsync(loaded.Version, giveUp);
+    public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken cancellationToken) => store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
 
     /// <summary>Checks whether another writer has changed the key. If so, the next request loads it again.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task RefreshAsync(CancellationToken giveUp)
+    public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        await TakeTurnAsync(giveUp).ConfigureAwait(false);
+        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (_loaded is { } loaded && !await store.Store.IsCurrentAsync(loaded.Version, giveUp).ConfigureAwait(false))
+            if (_loaded is { } loaded && !await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
             {
                 _loaded = null;
             }
@@ -216,9 +216,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     /// <summary>Postpones the wake-up of an unreadable key whose reminders are due: another version may be able to read it later.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task PauseUnreadableAsync(DateTimeOffset now, CancellationToken giveUp)
+    public async Task PauseUnreadableAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
-        await TakeTurnAsync(giveUp).ConfigureAwait(false);
+        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_unreadable is { Stored: { } stored, Claim: var claim } && stored.Wake <= now)
@@ -233,7 +233,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                     UncountedBytes = stored.Reminders?.Length ?? 0, // unparsed, so the size of their retry counts is unknown
                     Wake = now + MailRules.VersionPause,
                 };
-                await store.Store.CommitAsync(commit, giveUp).ConfigureAwait(false);
+                await store.Store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -243,7 +243,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     }
 
     /// <summary>Removes what the store has of a key that holds nothing.</summary>
-    public async Task ReleaseAsync(CancellationToken giveUp)
+    public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         if (_loaded is not { IsEmpty: true } loaded)
         {
@@ -252,7 +252,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         try
         {
-            await store.Store.ReleaseAsync(loaded.Version, giveUp).ConfigureAwait(false);
+            await store.Store.ReleaseAsync(loaded.Version, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreUnavailableException)
         {
@@ -266,27 +266,27 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>
     /// Returns the last committed state while a commit is under way: it waits for that, but not for long, and then asks the store.
     /// </summary>
-    private async Task<LoadedState<T>?> LoadBesideAsync(CancellationToken giveUp)
+    private async Task<LoadedState<T>?> LoadBesideAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(ReadRules.LongCommit, store.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, giveUp);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
             return await LoadAsync(either.Token).ConfigureAwait(false);
         }
-        catch (StoreUnavailableException) when (!giveUp.IsCancellationRequested)
+        catch (StoreUnavailableException) when (!cancellationToken.IsCancellationRequested)
         {
             var check = Now;
 
             // Without an epoch others may commit.
-            return await (check.Epoch is null ? LoadAsync(giveUp) : ReadAsync(check, giveUp)).ConfigureAwait(false);
+            return await (check.Epoch is null ? LoadAsync(cancellationToken) : ReadAsync(check, cancellationToken)).ConfigureAwait(false);
         }
     }
 
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
-    private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken giveUp)
+    private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
-        var stored = await store.Store.ReadAsync(key, giveUp).ConfigureAwait(false);
+        var stored = await store.Store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
         store.OnReached();
         return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
     }
@@ -307,9 +307,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         return read;
     }
 
-    private async Task TakeTurnAsync(CancellationToken giveUp)
+    private async Task TakeTurnAsync(CancellationToken cancellationToken)
     {
-        if (!await _turn.TakeAsync(giveUp).ConfigureAwait(false))
+        if (!await _turn.TakeAsync(cancellationToken).ConfigureAwait(false))
         {
             throw new StoreUnavailableException($"{key} waits for the store, which does not answer.");
         }

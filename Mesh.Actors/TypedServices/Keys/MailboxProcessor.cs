@@ -1,0 +1,164 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Runs the background work of a stored key in mailbox turns: its messages, its due reminders and its expiry.</summary>
+/// <remarks>Most keys never have background work, so the parts that do it are created on first use.</remarks>
+internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context)
+    where TState : class, new()
+{
+    /// <summary>A turn has nothing left to do when a step for reminders and a step for messages have both found no work.</summary>
+    private const int IdleStepsToFinish = 2;
+
+    private MailboxTurns? _turns; // any thread may create it
+    private Processors? _processors; // created by the first turn; turns never overlap
+
+    private NodeStore Store => context.Store;
+
+    private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
+
+    /// <summary>Schedules a mailbox turn without waiting for it. Thread-safe.</summary>
+    public void RequestTurn() => _ = Turns.RequestAsync();
+
+    /// <summary>Handles <see cref="KeyCalls.Mail"/>: schedules a mailbox turn, and replies when that turn has ended. Thread-safe.</summary>
+    public async ValueTask<Reply> HandleNotificationAsync(CancellationToken cancellationToken)
+    {
+        var turn = Turns.RequestAsync();
+        if (Turns.IsDelayed)
+        {
+            return Reply.With(KeyCalls.Delayed); // waiting would occupy a place in the service's queue
+        }
+
+        var result = await turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        return result.Outcome switch
+        {
+            Outcome.Replied => Reply.With(result.Payload),
+            Outcome.Rejected => Reply.Rejected(result.Reason, result.Detail ?? "", result.RetryAfter),
+            Outcome.Unreachable => StoreReplies.Moved,
+            _ => Reply.Unknown(result.Reason, result.Detail ?? ""),
+        };
+    }
+
+    /// <summary>Runs background work until none is left, or until the key's callers have waited long enough.</summary>
+    public async ValueTask<Reply> RunTurnAsync(Request request, CancellationToken cancellationToken)
+    {
+        Turns.OnTurnStarted();
+        var (messages, reminders) = _processors ??= CreateProcessors();
+        var turn = new RunningTurn(request, context.Served.Definition, Store.Clock, context.Stopping, cancellationToken);
+        try
+        {
+            var foundWork = false;
+            var idleSteps = 0;
+
+            // Reminders and messages alternate, so that neither starves the other.
+            for (var isReminderStep = true; idleSteps < IdleStepsToFinish; isReminderStep = !isReminderStep)
+            {
+                if (turn.IsStopping)
+                {
+                    return StoreReplies.Moved;
+                }
+
+                if (!Store.Sharing.RunsMail(context.Key.Service))
+                {
+                    return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
+                }
+
+                if (turn.IsTimeUp)
+                {
+                    RequestTurn();
+                    break;
+                }
+
+                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+                var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+                if (loaded is null)
+                {
+                    return rejection;
+                }
+
+                var result = isReminderStep
+                    ? await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false)
+                        ?? await ExpireAsync(loaded, deadline).ConfigureAwait(false)
+                    : await messages.ProcessBatchAsync(loaded, turn, deadline).ConfigureAwait(false);
+                if (result is null)
+                {
+                    idleSteps++;
+                    continue;
+                }
+
+                if (result.Value.Outcome is not (CommitOutcome.Committed or CommitOutcome.Refused))
+                {
+                    return StoreReplies.FromCommit(result.Value, Reply.Empty);
+                }
+
+                foundWork = true;
+                idleSteps = 0;
+            }
+
+            if (!foundWork) // the node that woke the key may have seen a newer version of it in the store
+            {
+                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+                await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
+            }
+
+            return Reply.Empty;
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            return context.HandleStoreFailure(exception);
+        }
+        catch (IncompatibleStateException exception)
+        {
+            return await HandleUnreadableKeyAsync(messages, exception).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Hands unprocessed messages back to the store. Called after the key's last turn.</summary>
+    public Task StopAsync(CancellationToken cancellationToken) => _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
+
+    /// <summary>Deletes the key if it has expired, or moves its expiry. Returns null if there is nothing to do.</summary>
+    private async Task<CommitResult?> ExpireAsync(LoadedState<TState> loaded, StoreDeadline deadline)
+    {
+        var changes = await context.Expirer.CheckAsync(loaded, deadline).ConfigureAwait(false);
+        if (changes is null)
+        {
+            return null;
+        }
+
+        // A refused commit counts as no work. Otherwise this turn would retry it without a pause.
+        var result = await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
+        return result.Outcome == CommitOutcome.Refused ? null : result;
+    }
+
+    /// <summary>No method of an unreadable key can run. Postpones its reminders, and records a failure for its waiting messages.</summary>
+    private async Task<Reply> HandleUnreadableKeyAsync(MessageProcessor<TState> messages, IncompatibleStateException cause)
+    {
+        var key = context.Key;
+        Store.Log.Of($"{key.Service} unreadable").KeyUnreadable(key.Service, key.Key, cause.Message);
+        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping);
+        try
+        {
+            await context.StoredKey.PauseUnreadableAsync(Store.Clock.GetUtcNow(), deadline.OrStopped).ConfigureAwait(false);
+            await messages.FailWaitingAsync(cause.Message, deadline).ConfigureAwait(false);
+            return cause.ToReply();
+        }
+        catch (StoreUnavailableException exception)
+        {
+            return context.HandleStoreFailure(exception);
+        }
+    }
+
+    private MailboxTurns CreateTurns()
+    {
+        var created = new MailboxTurns(context.Key, context.Served, Store);
+        return Interlocked.CompareExchange(ref _turns, created, null) ?? created;
+    }
+
+    private Processors CreateProcessors()
+    {
+        var suspectGate = new SuspectGate(Store, Turns, context.Stopping);
+        return new(new(context, suspectGate), new(context, suspectGate));
+    }
+
+    private sealed record Processors(MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders);
+}

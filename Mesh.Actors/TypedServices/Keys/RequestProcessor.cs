@@ -1,0 +1,160 @@
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Runs the requests that callers send to a stored key. A request's changes and its reply are committed together.</summary>
+/// <param name="context">The key.</param>
+/// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
+internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
+    where TState : class, new()
+{
+    private NodeStore Store => context.Store;
+
+    /// <summary>Runs a method that may change the key. The key's queue allows one such request at a time.</summary>
+    public async ValueTask<Reply> WriteAsync(Request request, CancellationToken cancellationToken)
+    {
+        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+        if (loaded is null)
+        {
+            return rejection;
+        }
+
+        ParsedRequestId? id = request.AttemptsId is null ? null : ParsedRequestId.Parse(request.AttemptsId);
+        if (id is not null && request.MayHaveRun && Store.FindsReplies
+            && await FindEarlierReplyAsync(id.Value, request.Payload, deadline).ConfigureAwait(false) is { } earlierReply)
+        {
+            return earlierReply;
+        }
+
+        var changes = context.BeginChanges(loaded);
+        context.IsRunningMethod = true;
+        var reply = await context.Service
+            .HandleAsync(request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellationToken)
+            .ConfigureAwait(false);
+        context.IsRunningMethod = false;
+
+        // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
+        var isChanged = changes.DiffersFrom(loaded);
+        var mustStoreReply = id is not null && request.MayHaveRun && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
+        if (!isChanged && !mustStoreReply)
+        {
+            return await ConfirmUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
+        }
+
+        if (changes.Sent.Count > 0
+            && await Store.Mailboxes.ValidateAsync(Store.Store, changes.Sent, MailRules.MailboxLimit, deadline.Token)
+                .ConfigureAwait(false) is { } limitError)
+        {
+            return StoreReplies.MailboxFull(limitError);
+        }
+
+        var storedReply = id is null ? null : CreateStoredReply(id.Value, request.Payload.Span, reply, isChanged);
+        context.Expirer.Renew(loaded, changes);
+        var result = await context.CommitAsync(loaded, changes, loaded.CreateCommit(changes, storedReply), isBrief: true, deadline.Token)
+            .ConfigureAwait(false);
+        if (changes.Reminders != loaded.Reminders && changes.Reminders.Wake <= Store.Clock.GetUtcNow())
+        {
+            mailbox.RequestTurn();
+        }
+
+        return StoreReplies.FromCommit(result, reply);
+    }
+
+    /// <summary>Runs a read-only method against the last committed state. Thread-safe.</summary>
+    public ValueTask<Reply> ReadAsync(in Request request, CancellationToken cancellationToken)
+    {
+        var loaded = context.StoredKey.Loaded;
+        if (loaded is not null && (request.IsConfirmed || !context.Served.NeedsConfirmation))
+        {
+            return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
+        }
+
+        return LoadAndReadAsync(request, cancellationToken);
+    }
+
+    /// <summary>Handles <see cref="KeyCalls.Refresh"/>. Thread-safe.</summary>
+    public async ValueTask<Reply> RefreshAsync(Request request)
+    {
+        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping);
+        try
+        {
+            await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
+            return Reply.Empty;
+        }
+        catch (StoreUnavailableException exception)
+        {
+            return context.HandleStoreFailure(exception);
+        }
+    }
+
+    private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
+    {
+        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping);
+        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+        if (loaded is null)
+        {
+            return rejection;
+        }
+
+        return await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, GetStateForRead(loaded), cancellationToken)
+            .ConfigureAwait(false);
+    }
+
+    /// <summary>A service that takes messages, reminders or events in its constructor needs a working copy even to read.</summary>
+    private KeyState GetStateForRead(LoadedState<TState> loaded) =>
+        context.Service.Class is { Sends: true } ? context.BeginChanges(loaded) : loaded.State;
+
+    /// <summary>Returns the stored reply of an earlier attempt, or a rejection if the lookup fails; null if the method must run.</summary>
+    private async Task<Reply?> FindEarlierReplyAsync(ParsedRequestId id, ReadOnlyMemory<byte> payload, StoreDeadline deadline)
+    {
+        try
+        {
+            var replyKey = ReplyKey.Create(context.Key, id, payload.Span, isChange: true);
+            var stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
+            if (stored is null && id.IsNestedCall) // for other ids, both keys are the same
+            {
+                replyKey = ReplyKey.Create(context.Key, id, payload.Span, isChange: false);
+                stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
+            }
+
+            if (stored is null)
+            {
+                return null;
+            }
+
+            return stored.Digest == replyKey.PayloadDigest ? StoredReplyFormat.Read(stored.Answer) : StoreReplies.RequestIdReused;
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            return context.HandleStoreFailure(exception);
+        }
+    }
+
+    private StoredReply CreateStoredReply(in ParsedRequestId id, ReadOnlySpan<byte> payload, in Reply reply, bool isChange)
+    {
+        var replyKey = ReplyKey.Create(context.Key, id, payload, isChange);
+        return new StoredReply(replyKey.Id, replyKey.PayloadDigest, StoredReplyFormat.Write(reply))
+        {
+            Origin = isChange ? CallOrigin.Parse(id.Origin) : null,
+        };
+    }
+
+    /// <summary>Returns the reply of a request that needs no commit, unless another node has changed the state that it read.</summary>
+    private async ValueTask<Reply> ConfirmUnchangedAsync(Request request, LoadedState<TState> loaded, Reply reply, StoreDeadline deadline)
+    {
+        try
+        {
+            var isCurrent = request.IsConfirmed
+                || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)
+                || await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false);
+            return isCurrent ? reply : StoreReplies.ClaimLost;
+        }
+        catch (StoreUnavailableException exception)
+        {
+            // A stopping key must not answer Moved here, because Moved promises that the method has not run.
+            return context.Stopping.IsCancellationRequested ? StoreReplies.ClaimLost : context.HandleStoreFailure(exception);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>
+/// Creates the request ids under which messages and reminders run. Every attempt has the same id, so a nested call that has already
+/// changed another service gets its stored reply.
+/// </summary>
+internal static class BackgroundCallIds
+{
+    /// <summary>Returns the request id of a message. A parked reminder keeps the name that it had as a reminder.</summary>
+    public static string CreateForMessage(NodeStore store, StoredMessage message)
+    {
+        var name = ParkedReminder.FindCallName(message.Body)
+            ?? (message.Id is { } id ? $"message {id:N}" : string.Create(CultureInfo.InvariantCulture, $"message {message.Seq}"));
+        var origin = store.Store.Older.AreThere ? null : new CallOrigin(message.Seq, message.Id).ToString();
+        return ParsedRequestId.FormatBackgroundCall(name, origin);
+    }
+
+    /// <summary>
+    /// Returns the request id of a reminder. If the service makes calls, first registers the reminder in the store, so that the replies to
+    /// those calls are kept for as long as the reminder exists.
+    /// </summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    public static async Task<string> CreateForReminderAsync(
+        NodeStore store, DurableKey key, string name, StoredReminder reminder, bool makesCalls)
+    {
+        var callName = GetCallName(name, reminder);
+        if (!makesCalls || store.Store.Older.AreThere)
+        {
+            return ParsedRequestId.FormatBackgroundCall(callName, origin: null);
+        }
+
+        var originId = GetOriginId(key, callName, reminder);
+        var marker = reminder.Id?.ToString() ?? JsonSerializer.Serialize(reminder.Due, ContractJson.Options);
+        using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, default);
+        await store.Store.NoteReminderAsync(originId, key, marker, deadline.Token).ConfigureAwait(false);
+        return ParsedRequestId.FormatBackgroundCall(callName, new CallOrigin(null, originId).ToString());
+    }
+
+    /// <summary>Returns a reminder's unique name. A reminder without an id is identified by its name, due time and version.</summary>
+    public static string GetCallName(string name, StoredReminder reminder) =>
+        reminder.Id is { } id ? $"reminder {id:N}" : $"reminder {name} {reminder.Due:O} {reminder.SetIn}";
+
+    /// <summary>Returns the id under which the replies to a reminder's calls are kept.</summary>
+    public static Guid GetOriginId(in DurableKey key, string callName, StoredReminder reminder) =>
+        reminder.Id ?? new Guid(SHA256.HashData(Encoding.UTF8.GetBytes($"{key.Service}\0{callName}\0{key.Key}")).AsSpan(0, 16));
+}

@@ -1,0 +1,18 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Why the call of a message or a reminder failed.</summary>
+/// <param name="Detail">The explanation for the log.</param>
+/// <param name="NeedsOtherVersion">
+/// Whether another version of the service may succeed: this version lacks the method, or cannot change state that a newer version stored.
+/// </param>
+/// <param name="Exception">The exception that the method threw; null if it threw none.</param>
+internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVersion = false, Exception? Exception = null)
+{
+    /// <summary>The failure of a call that is parked because it may crash processes.</summary>
+    public static DeliveryFailure CrashedProcesses { get; } = new("each process that ran it has ended meanwhile.");
+
+    public static DeliveryFailure FromRefusedCommit(in CommitResult result) =>
+        new(result.Detail ?? "the store does not accept what it changed.");
+}

@@ -1,0 +1,100 @@
+using Mesh.Configuration;
+using Mesh.Contracts;
+using Mesh.Primitives;
+
+namespace Mesh.TypedServices;
+
+/// <summary>A mailbox turn in progress. Tracks the turn's time, and calls methods with their time limits. Not thread-safe.</summary>
+/// <param name="turnRequest">The request that started the turn.</param>
+/// <param name="settings">The settings of the key's service.</param>
+/// <param name="clock">The clock of the time limits.</param>
+/// <param name="stopping">Cancelled when the key must move to another node. No further method starts after that.</param>
+/// <param name="cancellationToken">Cancelled when a running method must stop.</param>
+internal sealed class RunningTurn(
+    Request turnRequest, ServiceDefinition settings, TimeProvider clock, CancellationToken stopping, CancellationToken cancellationToken)
+{
+    private readonly TimeSpan _endsAt = clock.Monotonic() + MailRules.TurnTime;
+    private bool _lastCallTimedOut;
+    private bool _lastCallWasHandedOver; // cancelled because the key is moving
+
+    /// <summary>Whether the node interrupted the last call, so that its failure does not count. A timeout always counts.</summary>
+    public bool WasInterrupted => (cancellationToken.IsCancellationRequested || _lastCallWasHandedOver) && !_lastCallTimedOut;
+
+    /// <summary>Whether the key is moving, or the turn was cancelled.</summary>
+    public bool IsStopping => stopping.IsCancellationRequested || cancellationToken.IsCancellationRequested;
+
+    /// <summary>Whether the key's callers have waited long enough.</summary>
+    public bool IsTimeUp => clock.Monotonic() >= _endsAt;
+
+    /// <summary>Whether the calls that have run must be committed before another call starts.</summary>
+    public bool MustCommit => IsTimeUp || IsStopping;
+
+    /// <summary>Calls the method of a message or a reminder. Returns null if it succeeded.</summary>
+    /// <param name="service">Runs the method.</param>
+    /// <param name="changes">Receives the method's changes.</param>
+    /// <param name="call">The call.</param>
+    /// <param name="maxReplyBytes">The maximum size of the result. A larger result fails the call.</param>
+    public async Task<DeliveryFailure?> CallAsync(IKeyRequests service, KeyState changes, BackgroundCall call, int maxReplyBytes)
+    {
+        var timeout = settings.BackgroundTimeout;
+        using var timeLimit = new CancellationTokenSource(timeout, clock);
+        using var handover = timeout > MailRules.HandoverTime ? new CancellationTokenSource(Timeout.InfiniteTimeSpan, clock) : null;
+        using var onStopping = handover is null ? default : stopping.UnsafeRegister(StartHandoverTimer, handover);
+        using var linked = handover is null
+            ? CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken)
+            : CancellationTokenSource.CreateLinkedTokenSource(timeLimit.Token, cancellationToken, handover.Token);
+        try
+        {
+            var request = turnRequest with
+            {
+                Kind = call.Kind,
+                AttemptsId = call.Id,
+                Payload = call.Payload,
+                TimeLeft = timeout,
+                MayHaveRun = true,
+                IsStored = true,
+            };
+            var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
+            return FindFailure(reply, maxReplyBytes);
+        }
+        catch (Exception exception) when (timeLimit.IsCancellationRequested)
+        {
+            return new(
+                $"it was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
+                + $"raise mesh.services.{settings.Name}.background-timeout.",
+                Exception: exception);
+        }
+        catch (Exception exception)
+        {
+            return new($"{exception.GetType().Name}: {exception.Message}", Exception: exception);
+        }
+        finally
+        {
+            _lastCallTimedOut = timeLimit.IsCancellationRequested;
+            _lastCallWasHandedOver = handover is { IsCancellationRequested: true };
+        }
+    }
+
+    private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes)
+    {
+        if (reply.Reason != Reason.None)
+        {
+            return new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable);
+        }
+
+        if (reply.Payload.Length > maxReplyBytes)
+        {
+            return new($"its result has {reply.Payload.Length} bytes; the maximum is {maxReplyBytes} (mesh.requests.max-payload).");
+        }
+
+        return null;
+    }
+
+    private static void StartHandoverTimer(object? handover) => ((CancellationTokenSource)handover!).CancelAfter(MailRules.HandoverTime);
+}
+
+/// <summary>The call that a message or a reminder makes.</summary>
+/// <param name="Kind"><see cref="RequestKind.Message"/> or <see cref="RequestKind.Reminder"/>.</param>
+/// <param name="Id">The request id, from <see cref="BackgroundCallIds"/>.</param>
+/// <param name="Payload">The method name and the arguments.</param>
+internal readonly record struct BackgroundCall(RequestKind Kind, string Id, byte[] Payload);

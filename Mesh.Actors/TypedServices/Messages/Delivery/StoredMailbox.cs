@@ -1,0 +1,133 @@
+using Mesh.Configuration;
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The mailbox of one key in the store: takes messages from it, and records their attempts. Not thread-safe.</summary>
+/// <remarks>A message leaves the mailbox only through a commit of the key (<see cref="KeyChanges{T}.Consume"/>).</remarks>
+/// <param name="store">The node's store.</param>
+/// <param name="key">The key.</param>
+/// <param name="served">Provides the settings of the key's service.</param>
+/// <param name="stopping">Cancelled when the key must move to another node.</param>
+internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
+{
+    private readonly TakenMessages _taken = new();
+    private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
+
+    public bool HasStrictOrder => served.Definition.MessageOrder == MessageOrder.Strict;
+
+    /// <summary>Takes the messages that are ready. Under strict order, takes none while a failed message awaits a retry or is parked.</summary>
+    public Task<IReadOnlyList<StoredMessage>> TakeAsync(StoreDeadline deadline) =>
+        HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped);
+
+    /// <inheritdoc cref="TakenMessages.Track"/>
+    public MessageTries Track(StoredMessage message) => _taken.Track(message);
+
+    /// <summary>Called when a commit has removed messages from the mailbox.</summary>
+    public void OnConsumed(IReadOnlyList<MessageName> messages)
+    {
+        foreach (var message in messages)
+        {
+            _taken.Remove(message);
+        }
+    }
+
+    /// <summary>Logs a failed attempt, and schedules the message's retry or parks the message.</summary>
+    public Task RecordFailureAsync(StoredMessage message, in MessageTries before, in DeliveryFailure failure)
+    {
+        var now = store.Clock.GetUtcNow();
+        var (failures, retryAt) = failure == DeliveryFailure.CrashedProcesses
+            ? (before.All, null)
+            : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, now);
+        var log = store.Log.Of($"{key.Service} {message.Method}");
+        if (retryAt is null)
+        {
+            log.MessageParked(failure.Exception, key.Service, message.Method, key.Key, message.Seq, failures, failure.Detail);
+        }
+        else
+        {
+            log.MessageFailed(failure.Exception, key.Service, message.Method, key.Key, retryAt.Value - now, failure.Detail);
+        }
+
+        _taken.Remove(message.Name);
+        return PostponeAsync(message.Name, new(failures, UnknownEnds: 0), retryAt, isUrgent: false);
+    }
+
+    /// <summary>Returns a message to the mailbox without counting an attempt.</summary>
+    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset due)
+    {
+        await PostponeAsync(message, tries, due, isUrgent: false).ConfigureAwait(false);
+        _taken.Remove(message);
+    }
+
+    /// <summary>Records that a suspect starts, so that a crash of this process counts against it.</summary>
+    public Task RecordSuspectStartAsync(MessageName message, MessageTries before)
+    {
+        var started = before with { UnknownEnds = before.UnknownEnds + 1 };
+        _taken.OnTriesStored(message, started);
+        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(store.Clock.GetUtcNow()), isUrgent: true);
+    }
+
+    /// <summary>Records that a suspect's method has ended. This write is urgent: until it is stored, any crash parks the message.</summary>
+    public async Task RecordSuspectEndAsync(MessageName message, MessageTries tries)
+    {
+        await PostponeAsync(message, tries, MailRules.GetImmediateDueTime(store.Clock.GetUtcNow()), isUrgent: true).ConfigureAwait(false);
+        _taken.Remove(message);
+    }
+
+    /// <summary>Releases unprocessed messages, so that the key's next owner does not count them as crashes.</summary>
+    public async Task ReleaseTakenAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            foreach (var (message, tries) in HasStrictOrder ? _taken.Unfinished.Take(MailRules.MaxReturnedInOrder) : _taken.Unfinished)
+            {
+                var due = MailRules.GetImmediateDueTime(store.Clock.GetUtcNow());
+                await store.Store.PostponeAsync(key, message, tries.Stored, due, cancellationToken).ConfigureAwait(false);
+            }
+        }
+        catch (StoreUnavailableException)
+        {
+            // The next owner treats the remaining messages as suspects, and runs them one at a time.
+        }
+    }
+
+    private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
+    {
+        // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
+        var now = store.Clock.GetUtcNow();
+        if (_wasBlocked && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
+        {
+            return [];
+        }
+
+        var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
+        foreach (var message in messages)
+        {
+            _taken.Track(message); // the store counts a taken message as started, even if it does not run
+        }
+
+        // Check after the take, because the key's previous owner may record a failure at any moment.
+        return messages.Count > 0 && await IsBlockedAsync(now, deadline).ConfigureAwait(false) ? [] : messages;
+    }
+
+    private async Task<bool> IsBlockedAsync(DateTimeOffset now, StoreDeadline deadline)
+    {
+        var blockingMessage = await store.Store.FindPostponedAsync(key, now, deadline.OrStopped).ConfigureAwait(false);
+        if (blockingMessage is not null && !_wasBlocked)
+        {
+            store.Log.Of(key.Service).MailboxBlocked(key.Service, key.Key, blockingMessage.Value);
+        }
+
+        _wasBlocked = blockingMessage is not null;
+        return _wasBlocked;
+    }
+
+    /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
+    private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent)
+    {
+        using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
+        await store.Store.PostponeAsync(key, message, tries.Stored, due, isUrgent, deadline.Token).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,162 @@
+using System.Runtime.InteropServices;
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>
+/// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's
+/// changes and removes the reminder. Only the key's mailbox turn may use this object.
+/// </summary>
+internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate)
+    where TState : class, new()
+{
+    private Attempt? _lastAttempt;
+
+    private NodeStore Store => context.Store;
+
+    /// <summary>Runs or parks the first due reminder. Returns null if no reminder is due, or if the reminder has to wait.</summary>
+    public async Task<CommitResult?> ProcessNextAsync(LoadedState<TState> loaded, RunningTurn turn)
+    {
+        if (Store.HoldsReminders
+            || loaded.Reminders.DueAt(Store.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
+        {
+            return null;
+        }
+
+        var result = await TakeStepAsync(loaded, turn, name, reminder).ConfigureAwait(false);
+        if (result is not { Outcome: CommitOutcome.Refused })
+        {
+            return result;
+        }
+
+        // The store refused even the record of the attempt, so the reminder stays due. Leave it to the next sweep, because this turn
+        // would retry it without a pause.
+        LogFailure(name, reminder, DeliveryFailure.FromRefusedCommit(result.Value), MailSweep.Interval);
+        return null;
+    }
+
+    private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
+    {
+        if (_lastAttempt is { } last && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
+        {
+            // This process started the unfinished attempt and is still alive, so a commit failed. That is not a crash.
+            reminder = reminder with { UnknownEnds = last.Before.UnknownEnds };
+        }
+
+        var step = MailRules.ChooseStep(failures: 0, reminder.UnknownEnds); // a failing reminder is retried without limit
+        if (step == MailStep.Park)
+        {
+            return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);
+        }
+
+        if (step == MailStep.Run)
+        {
+            return await RunAsync(loaded, turn, name, reminder).ConfigureAwait(false);
+        }
+
+        if (!suspectGate.TryEnter())
+        {
+            return null;
+        }
+
+        try
+        {
+            return await RunAsync(loaded, turn, name, reminder).ConfigureAwait(false);
+        }
+        finally
+        {
+            suspectGate.Exit();
+        }
+    }
+
+    private async Task<CommitResult?> RunAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
+    {
+        var makesCalls = context.Service.Class is { MakesCalls: true };
+        var id = await BackgroundCallIds.CreateForReminderAsync(Store, context.Key, name, reminder, makesCalls).ConfigureAwait(false);
+        var started = MailRules.StartAttempt(reminder, Store.Clock.GetUtcNow());
+        _lastAttempt = new(name, reminder, started.UnknownEnds);
+        var (current, result) = await ReplaceAsync(loaded, name, started).ConfigureAwait(false);
+        if (result.Outcome != CommitOutcome.Committed)
+        {
+            return result;
+        }
+
+        var changes = context.BeginChanges(current);
+        changes.Reminders = changes.Reminders.Remove(name); // before the call, because the method may set the reminder again
+        var payload = TypedCall.ToPayload(reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments));
+        context.IsRunningMethod = true;
+        var failure = await turn.CallAsync(context.Service, changes, new(RequestKind.Reminder, id, payload), Store.MaxPayloadBytes)
+            .ConfigureAwait(false);
+        context.IsRunningMethod = false;
+
+        // Clear the suspicion before the main commit, because a crash from here on has another cause.
+        if (failure is null && reminder.UnknownEnds > 0)
+        {
+            (current, result) = await ReplaceAsync(current, name, started with { UnknownEnds = 0 }).ConfigureAwait(false);
+            if (result.Outcome != CommitOutcome.Committed)
+            {
+                return result;
+            }
+        }
+
+        if (failure is null)
+        {
+            result = await CommitAsync(current, changes).ConfigureAwait(false);
+            if (result.Outcome != CommitOutcome.Refused)
+            {
+                return result;
+            }
+
+            failure = DeliveryFailure.FromRefusedCommit(result);
+        }
+
+        if (turn.WasInterrupted)
+        {
+            await ReplaceAsync(current, name, reminder).ConfigureAwait(false); // the attempt does not count
+            return null;
+        }
+
+        var now = Store.Clock.GetUtcNow();
+        var failed = MailRules.FailAttempt(started, now);
+        LogFailure(name, reminder, failure.Value, failed.NextAttemptAt - now);
+        (_, result) = await ReplaceAsync(current, name, failed).ConfigureAwait(false);
+        return result;
+    }
+
+    /// <summary>Converts a reminder into a parked message to its key, which operators can list, retry or drop.</summary>
+    private Task<CommitResult> ParkAsync(LoadedState<TState> loaded, string name, StoredReminder reminder)
+    {
+        var changes = context.BeginChanges(loaded);
+        changes.Reminders = changes.Reminders.Remove(name);
+        changes.Send(ParkedReminder.ToMessage(context.Key, name, reminder));
+        return CommitAsync(loaded, changes);
+    }
+
+    /// <summary>Replaces the stored reminder that has the name. The returned state is valid only if the commit succeeded.</summary>
+    private async Task<(LoadedState<TState> After, CommitResult Result)> ReplaceAsync(
+        LoadedState<TState> loaded, string name, StoredReminder reminder)
+    {
+        var changes = context.BeginChanges(loaded);
+        changes.Reminders = changes.Reminders.Set(name, reminder);
+        var result = await CommitAsync(loaded, changes).ConfigureAwait(false);
+        return (loaded.Apply(changes), result);
+    }
+
+    /// <summary>A receiver's full mailbox counts as a failure of the reminder, so the reminder is retried after a pause.</summary>
+    private Task<CommitResult> CommitAsync(LoadedState<TState> before, KeyChanges<TState> changes) =>
+        context.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
+
+    private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
+    {
+        var key = context.Key;
+        Store.Log.Of($"{key.Service} {reminder.Method}")
+            .ReminderFailed(failure.Exception, key.Service, reminder.Method, key.Key, name, retryAfter, failure.Detail);
+    }
+
+    /// <summary>An attempt that this process started.</summary>
+    /// <param name="Name">The reminder's name.</param>
+    /// <param name="Before">The reminder before the attempt.</param>
+    /// <param name="StoredUnknownEnds">The count that this process stored when the attempt started.</param>
+    private readonly record struct Attempt(string Name, StoredReminder Before, int StoredUnknownEnds);
+}

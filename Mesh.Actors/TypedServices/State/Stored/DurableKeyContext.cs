@@ -1,0 +1,158 @@
+using Mesh.Contracts;
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>What the processors of one stored key share: the key's dependencies, and the steps before and after a method.</summary>
+internal sealed class DurableKeyContext<TState>
+    where TState : class, new()
+{
+    private volatile bool _isRunningMethod;
+
+    /// <summary>Creates the object for one activation of a key.</summary>
+    /// <param name="service">Runs the key's methods.</param>
+    /// <param name="store">The node's store.</param>
+    /// <param name="key">The key.</param>
+    /// <param name="served">Reports whether this node still serves the key.</param>
+    /// <param name="stopping">Cancelled when the key must move to another node.</param>
+    public DurableKeyContext(IKeyRequests service, NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
+    {
+        Service = service;
+        Store = store;
+        Key = key;
+        Served = served;
+        Stopping = stopping;
+        StoredKey = new(store, key, served);
+    }
+
+    public IKeyRequests Service { get; }
+
+    public NodeStore Store { get; }
+
+    public DurableKey Key { get; }
+
+    public ServedKey Served { get; }
+
+    /// <summary>Cancelled when the key must move to another node.</summary>
+    public CancellationToken Stopping { get; }
+
+    public StoredKey<TState> StoredKey { get; }
+
+    public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
+
+    /// <summary>Whether the request that has the key's turn is inside its method. All other steps of a request wait for the store.</summary>
+    public bool IsRunningMethod
+    {
+        get => _isRunningMethod;
+        set => _isRunningMethod = value;
+    }
+
+    /// <summary>Returns a working copy of the committed state.</summary>
+    public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded) => loaded.BeginChanges(Service.Class, Store);
+
+    /// <summary>Returns the committed state for a request. If the state is null, the request must not run and gets the rejection.</summary>
+    /// <exception cref="IncompatibleStateException">The key's stored reminders cannot be read.</exception>
+    public async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)
+    {
+        try
+        {
+            var isReadOnly = request.Kind == RequestKind.ReadOnlyCall;
+            var loaded = StoredKey.Loaded;
+
+            // A write needs no confirmation here, because its commit fails if the state in memory is outdated.
+            var needsConfirmation = isReadOnly && !request.IsConfirmed;
+            if (loaded is not null && (!needsConfirmation || await StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)))
+            {
+                return (loaded, default);
+            }
+
+            if (Store.FindMemberWithoutStore(Key.Service) is { } member)
+            {
+                return (null, StoreReplies.Unavailable($"the state of '{Key.Service}' is in an SQLite file, which {member} does not have."));
+            }
+
+            var load = isReadOnly ? StoredKey.ReadUnclaimedAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped);
+            loaded = await load.ConfigureAwait(false);
+            return loaded is null ? (null, StoreReplies.Moved) : (loaded, default);
+        }
+        catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
+        {
+            return (null, HandleStoreFailure(exception));
+        }
+    }
+
+    /// <summary>Commits changes. If that succeeds, notifies the receivers of their messages and runs their callbacks.</summary>
+    /// <inheritdoc cref="StoredKey{T}.CommitAsync"/>
+    public async Task<CommitResult> CommitAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, bool isBrief, CancellationToken cancellationToken)
+    {
+        var result = await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
+        if (result.Outcome != CommitOutcome.Committed)
+        {
+            return result;
+        }
+
+        Store.Notices?.Add(changes.Sent);
+        changes.OnCommitted();
+        if (changes.Reminders != before.Reminders)
+        {
+            Store.FailingReminders.Update(Key, changes.Reminders, Served.Definition.BackgroundTimeout);
+        }
+
+        return result;
+    }
+
+    /// <summary>Commits the changes of messages, a reminder or an expiry. No caller waits for them, so no reply is stored.</summary>
+    /// <param name="before">The state from which the changes began.</param>
+    /// <param name="changes">The changes.</param>
+    /// <param name="outcomeIfMailboxFull">The outcome if the changes send a message to another key whose mailbox is full.</param>
+    public async Task<CommitResult> CommitBackgroundAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome outcomeIfMailboxFull)
+    {
+        KeyCommit commit;
+        Expirer.Renew(before, changes);
+        try
+        {
+            commit = before.CreateCommit(changes, reply: null);
+        }
+        catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
+        {
+            return new(CommitOutcome.Refused, exception.Message);
+        }
+
+        // The key's own mailbox is exempt from the limit, because this commit may be what empties it.
+        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, Stopping);
+        var sentToOtherKeys = changes.Sent.Where(message => message.To != Key);
+        var limitError = await Store.Mailboxes.ValidateAsync(Store.Store, sentToOtherKeys, MailRules.MailboxLimitForMail, deadline.Token)
+            .ConfigureAwait(false);
+        if (limitError is null)
+        {
+            return await CommitAsync(before, changes, commit, isBrief: false, deadline.Token).ConfigureAwait(false);
+        }
+
+        if (outcomeIfMailboxFull == CommitOutcome.Unavailable)
+        {
+            Store.Log.Of($"{Key.Service} held up").MessagesHeldUp(Key.Service, Key.Key, limitError);
+        }
+
+        return new(outcomeIfMailboxFull, limitError);
+    }
+
+    /// <summary>Returns the reply for a store operation that threw, and reports an unreachable store to the node.</summary>
+    public Reply HandleStoreFailure(Exception exception)
+    {
+        if (exception is StoreRefusedException)
+        {
+            return Reply.Rejected(Reason.InvalidKey, exception.Message);
+        }
+
+        if (Stopping.IsCancellationRequested)
+        {
+            return StoreReplies.Moved;
+        }
+
+        Store.OnNotReached(Key.Service, exception.Message);
+        return StoreReplies.Unavailable(exception.Message);
+    }
+}

@@ -1,0 +1,37 @@
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The replies that callers get when a key cannot be loaded or committed.</summary>
+internal static class StoreReplies
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>The method has not run. The caller's node sends the request to the key's owner, which may be this node again.</summary>
+    public static Reply Moved { get; } = Reply.Rejected(Reason.Moved, "the key is claimed by another node, or moving there.");
+
+    /// <summary>Nothing was stored, but the method has run and may have had other side effects.</summary>
+    public static Reply ClaimLost { get; } =
+        Reply.Unknown(Reason.StoreUnavailable, "the key was claimed by another node while the request ran.");
+
+    public static Reply RequestIdReused { get; } = Reply.Rejected(
+        Reason.RequestIdReused, "the request id was used for another payload; each request needs a new one.");
+
+    public static Reply Unavailable(string detail) => Reply.Rejected(Reason.StoreUnavailable, detail, RetryAfter);
+
+    public static Reply MailboxFull(string detail) => Reply.Rejected(Reason.Overloaded, detail, RetryAfter);
+
+    /// <summary>Returns the method's reply if the commit succeeded, and otherwise a reply that describes the failure.</summary>
+    public static Reply FromCommit(in CommitResult result, in Reply reply) => result.Outcome switch
+    {
+        CommitOutcome.Committed => reply,
+        CommitOutcome.Refused =>
+            Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store does not accept the state.")),
+        CommitOutcome.Unavailable => Unavailable(result.Detail ?? "the store can't be reached."),
+        CommitOutcome.ClaimLost => ClaimLost,
+
+        // The commit is in doubt. The caller's node resends an idempotent request, and the key's owner then finds the stored reply or none.
+        _ => Reply.Unknown(Reason.StoreUnavailable, result.Detail ?? "the connection to the store was lost while the state was stored."),
+    };
+}

@@ -38,7 +38,9 @@ internal readonly struct ParsedRequestId
     /// <summary>Whether a stored service sent the request while it handled another request.</summary>
     public bool IsNestedCall => _runSeparator >= 0;
 
-    /// <summary>The id without the run of a nested call, which is the same each time the calling service runs. Otherwise the whole id.</summary>
+    /// <summary>
+    /// The id without the run of a nested call, which is the same each time the calling service runs. Otherwise the whole id.
+    /// </summary>
     public string CallName => IsNestedCall ? Text[.._runSeparator] : Text;
 
     /// <summary>The id without its run and its origin. The names of the request's own nested calls are derived from this text.</summary>

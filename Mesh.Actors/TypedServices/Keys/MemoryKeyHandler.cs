@@ -5,7 +5,7 @@ using Mesh.Services;
 namespace Mesh.TypedServices;
 
 /// <summary>Runs the requests of one key whose state is in memory.</summary>
-/// <param name="service">Runs them.</param>
+/// <param name="service">Runs the key's methods.</param>
 /// <param name="json">JSON options for the state.</param>
 internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, JsonSerializerOptions json) : IKeyHandler
     where TState : class, new()

@@ -5,9 +5,9 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Runs the requests of one key whose state is in memory, and that sends events: they leave when a request has succeeded.
+/// Runs the requests of one key whose state is in memory, and that publishes events. The events are sent when a request has succeeded.
 /// </summary>
-/// <param name="service">Runs them.</param>
+/// <param name="service">Runs the key's methods.</param>
 /// <param name="store">Has the node's <see cref="MemoryMail"/>.</param>
 /// <param name="key">The key.</param>
 internal sealed class MemoryOutboxHandler<TState>(IKeyRequests service, NodeStore store, DurableKey key) : KeyState, IKeyHandler, IKeyOutbox

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Mesh.Configuration;
 using Mesh.Services;
-using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TypedServices;
@@ -11,7 +10,7 @@ internal static class StatefulKeys
 {
     /// <summary>Returns the key factory of a service.</summary>
     /// <param name="service">The service.</param>
-    /// <param name="provider">Has the typed services of this node, and its store.</param>
+    /// <param name="provider">Provides the node's typed services and its store.</param>
     public static IKeyHandlerFactory Of(ServiceDefinition service, IServiceProvider provider) =>
         (IKeyHandlerFactory)Activator.CreateInstance(
             typeof(Keys<>).MakeGenericType(DurableServices.StateOf(service)!),
@@ -19,19 +18,28 @@ internal static class StatefulKeys
             provider.GetRequiredService<NodeStore>(),
             service.IsDurable)!;
 
-    /// <summary>Makes the handler of a key with state.</summary>
-    /// <param name="requests">Runs its requests with the state.</param>
+    /// <summary>Creates the handler of a key with state.</summary>
+    /// <param name="requests">Runs the key's methods.</param>
     /// <param name="store">The node's store.</param>
-    /// <param name="isDurable">Whether the state belongs there, or into memory.</param>
+    /// <param name="isDurable">Whether the state is stored. Otherwise it is kept in memory.</param>
     /// <param name="activation">The key.</param>
-    /// <param name="served">Says whether the key is still served here.</param>
+    /// <param name="served">Reports whether the key is still served here.</param>
     public static IKeyHandler Create<TState>(
         IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
-        where TState : class, new() =>
-            isDurable ? new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work)
-            : requests is TopicRequests or { Class.TakesEvents: true }
-                ? new MemoryOutboxHandler<TState>(requests, store, new DurableKey(served.Service, activation.Key))
-            : new MemoryKeyHandler<TState>(requests, store.Json);
+        where TState : class, new()
+    {
+        if (isDurable)
+        {
+            return new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work);
+        }
+
+        if (requests is TopicRequests or { Class.TakesEvents: true })
+        {
+            return new MemoryOutboxHandler<TState>(requests, store, new(served.Service, activation.Key));
+        }
+
+        return new MemoryKeyHandler<TState>(requests, store.Json);
+    }
 
     private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyHandlerFactory
         where TState : class, new()

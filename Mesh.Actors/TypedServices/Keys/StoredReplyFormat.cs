@@ -2,8 +2,12 @@ using System.Text;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Converts a reply to and from its stored form: one byte for the <see cref="Reason"/>, then the payload or the error text.</summary>
-/// <remarks>Later versions must read this format. Replies are kept for five minutes, and both versions read them during an upgrade.</remarks>
+/// <summary>
+/// Converts a reply to and from its stored form: one byte for the <see cref="Reason"/>, then the payload or the error text.
+/// </summary>
+/// <remarks>
+/// Later versions must read this format. Replies are kept for five minutes, and both versions read them during an upgrade.
+/// </remarks>
 internal static class StoredReplyFormat
 {
     /// <summary>Whether the reply came from the service itself and is small enough to reach the caller.</summary>

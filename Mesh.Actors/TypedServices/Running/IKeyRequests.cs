@@ -3,16 +3,16 @@ using Mesh.Services;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Runs the requests of keys with the state that it is given.</summary>
+/// <summary>Runs requests against the state that a key handler provides. Implemented for typed services, actors and topics.</summary>
 internal interface IKeyRequests
 {
-    /// <summary>The class that handles them; null for a <see cref="KeyedActor"/> and a topic, which take nothing but state.</summary>
+    /// <summary>The service class; null for a <see cref="KeyedActor"/> and a topic, which take nothing but state.</summary>
     ServiceClass? Class { get; }
 
-    /// <summary>Whether only Mesh's own code runs, which ends no process: then no message is a suspect.</summary>
+    /// <summary>Whether only Mesh's own code runs, which cannot crash the process. Then no message is a suspect.</summary>
     bool IsTrusted => false;
 
-    /// <summary>Whether state in memory may go when the key is idle.</summary>
+    /// <summary>Whether state in memory may be discarded when the key is idle.</summary>
     bool MayForget => false;
 
     /// <summary>Whether <c>expire-after</c> applies to a stored key with this state.</summary>

@@ -15,8 +15,10 @@ namespace Mesh.TypedServices;
 internal sealed class MethodRunner(ServiceContract contract, ServiceInstances instances, int maxReplyBytes, TimeProvider clock, string node)
 {
     // Both arrays are indexed by ContractMethod.Index, and hold null for the methods of the other kind.
-    private readonly ServiceMethod?[] _methods = [.. contract.Methods.Select(method => method.IsStream ? null : ServiceMethod.Create(method))];
-    private readonly StreamMethod?[] _streams = [.. contract.Methods.Select(method => method.IsStream ? StreamMethod.Create(method) : null)];
+    private readonly ServiceMethod?[] _methods =
+        [.. contract.Methods.Select(method => method.IsStream ? null : ServiceMethod.Create(method))];
+    private readonly StreamMethod?[] _streams =
+        [.. contract.Methods.Select(method => method.IsStream ? StreamMethod.Create(method) : null)];
     private readonly OpenStreams _openStreams = new(node, clock);
 
     /// <summary>Opens the logging scope of each request; null only in tests.</summary>
@@ -98,11 +100,14 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
         _ => null,
     };
 
-    /// <summary>The one place where a method is invoked. The result is serialized here, while the services that it may use still exist.</summary>
+    /// <summary>
+    /// Invokes the method. The result is serialized here, before the scoped services that it may refer to are disposed of.
+    /// </summary>
     private ValueTask<ReadOnlyMemory<byte>> InvokeAsync(object service, in MethodCall call, CancellationToken cancellationToken) =>
         _methods[call.Method.Index]!.InvokeAndSerializeAsync(service, call.Arguments, call.Format, cancellationToken);
 
-    private async ValueTask<ReadOnlyMemory<byte>> InvokeAndDisposeAsync(Request request, MethodCall call, CancellationToken cancellationToken)
+    private async ValueTask<ReadOnlyMemory<byte>> InvokeAndDisposeAsync(
+        Request request, MethodCall call, CancellationToken cancellationToken)
     {
         using var logScope = BeginLogScope(call.Method, request.Key);
         var instance = await instances.CreateAsync(request, call.State).ConfigureAwait(false);
@@ -134,7 +139,8 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
     }
 
     /// <summary>Hands the changes of a method that has returned to its key, and returns the reply.</summary>
-    private Reply AcceptChanges(ContractMethod method, RequestState? state, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
+    private Reply AcceptChanges(
+        ContractMethod method, RequestState? state, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
     {
         if (state is not null && result.Length <= maxReplyBytes) // an oversized result fails the request, so its changes are discarded
         {

@@ -113,7 +113,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
     /// <summary>Converts the delivery of an event into a call of the method that handles its topic.</summary>
     private ValueTask<Reply> HandleEventAsync(
-        in Request request, string topic, ContractMethod method, ReadOnlyMemory<byte> delivery, KeyState? state, CancellationToken cancellation)
+        in Request request, string topic, ContractMethod method, ReadOnlyMemory<byte> delivery, KeyState? state,
+        CancellationToken cancellation)
     {
         var arguments = method.On!.ArgumentsOf(method.Parameters[0], delivery);
         if (arguments is null)
@@ -121,7 +122,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             return new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key and value.")));
         }
 
-        return HandleAsync(request with { Kind = RequestKind.Event, Payload = TypedCall.ToPayload(method.Name, arguments) }, state, cancellation);
+        var payload = TypedCall.ToPayload(method.Name, arguments);
+        return HandleAsync(request with { Kind = RequestKind.Event, Payload = payload }, state, cancellation);
     }
 
     /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>

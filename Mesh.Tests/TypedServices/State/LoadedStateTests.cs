@@ -70,7 +70,7 @@ public sealed class LoadedStateTests
     }
 
     private static LoadedState<T> Load<T>(StoredState stored)
-        where T : class, new() => LoadedState<T>.Of(new DurableKey("counter", "a"), new ClaimedKey(1, stored), default, () => true);
+        where T : class, new() => LoadedState<T>.Parse(new DurableKey("counter", "a"), new ClaimedKey(1, stored), default, () => true);
 
     public sealed class Counted
     {

@@ -180,7 +180,7 @@ public sealed class UnknownMemberTests
         where T : class, new()
     {
         var key = new ClaimedKey(1, StoredState.None with { Version = 1, State = Encoding.UTF8.GetBytes(stored) });
-        var loaded = LoadedState<T>.Of(new DurableKey("cart", "a"), key, default, () => hasNewerNodes);
+        var loaded = LoadedState<T>.Parse(new DurableKey("cart", "a"), key, default, () => hasNewerNodes);
         var changes = loaded.BeginChanges(null, null!);
         var request = changes.Begin(isReadOnly: false);
         var state = (IState<T>)request;

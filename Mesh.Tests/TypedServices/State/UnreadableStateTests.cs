@@ -68,7 +68,7 @@ public sealed class UnreadableStateTests
         return (changes, (IState<Job>)changes.Begin(isReadOnly: false));
     }
 
-    private static LoadedState<Job> Load(string json) => LoadedState<Job>.Of(
+    private static LoadedState<Job> Load(string json) => LoadedState<Job>.Parse(
         new DurableKey("job", "a"), new ClaimedKey(1, StoredState.None with { Version = 1, State = Encoding.UTF8.GetBytes(json) }), default, () => true);
 
     public enum Status

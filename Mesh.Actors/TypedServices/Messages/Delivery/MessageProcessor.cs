@@ -123,7 +123,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             }
             else if (step == MailStep.Run) // an interrupted suspect has already been returned
             {
-                await _mailbox.ReturnAsync(message.Name, tries, MailRules.GetImmediateDueTime(Store.Clock.GetUtcNow())).ConfigureAwait(false);
+                var due = MailRules.GetImmediateDueTime(Store.Clock.GetUtcNow());
+                await _mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
             if (step == MailStep.RunAlone || message.Seq <= _commitSeparatelyUpTo || (failure is not null && _mailbox.HasStrictOrder))
@@ -180,7 +181,9 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     private async Task<DeliveryFailure?> DeliverAsync(StoredMessage message, KeyChanges<TState> changes, RunningTurn turn)
     {
         var topic = EventMethod.TopicOf(message.Method);
-        if (topic is not null && context.Service.Class?.Contract.FindOn(topic) is null && !Store.Topics.Subscribers.IsTaken(topic, Key.Service))
+        if (topic is not null
+            && context.Service.Class?.Contract.FindOn(topic) is null
+            && !Store.Topics.Subscribers.IsTaken(topic, Key.Service))
         {
             Store.Log.Of($"{Key.Service} {message.Method}").EventsNotTaken(Key.Service, topic);
             return null; // no version of the service handles the topic, so the event is dropped

@@ -79,7 +79,8 @@ internal sealed class RunningTurn(
     {
         if (reply.Reason != Reason.None)
         {
-            return new(reply.Detail ?? $"{reply.Reason}", NeedsOtherVersion: reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable);
+            var needsOtherVersion = reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable;
+            return new(reply.Detail ?? $"{reply.Reason}", needsOtherVersion);
         }
 
         if (reply.Payload.Length > maxReplyBytes)

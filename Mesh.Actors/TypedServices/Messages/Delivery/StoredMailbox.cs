@@ -17,7 +17,9 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
 
     public bool HasStrictOrder => served.Definition.MessageOrder == MessageOrder.Strict;
 
-    /// <summary>Takes the messages that are ready. Under strict order, takes none while a failed message awaits a retry or is parked.</summary>
+    /// <summary>
+    /// Takes the messages that are ready. Under strict order, takes none while a failed message awaits a retry or is parked.
+    /// </summary>
     public Task<IReadOnlyList<StoredMessage>> TakeAsync(StoreDeadline deadline) =>
         HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped);
 

@@ -3,7 +3,7 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Makes a key check its mailbox, on whichever node it is. Completes when it has, or after a timeout.</summary>
+/// <summary>Makes a key check its mailbox, on whichever node it is. Completes after the check, or after a timeout.</summary>
 internal delegate Task CheckMailbox(DurableKey key);
 
 /// <summary>
@@ -13,7 +13,7 @@ internal delegate Task CheckMailbox(DurableKey key);
 internal sealed class MailNotices(CheckMailbox checkMailbox)
 {
     private const int MaxKeys = 10_000;
-    private const int MaxUnderWay = 1_024;
+    private const int MaxInFlight = 1_024;
 
     private readonly Lock _gate = new();
     private readonly Queue<DurableKey> _waiting = new();
@@ -29,16 +29,16 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
         }
     }
 
-    /// <summary>Notifies a key, unless that is under way; false if too many wait.</summary>
+    /// <summary>Notifies a key, unless a notification is already pending. Returns false if too many keys are queued.</summary>
     /// <param name="key">The key.</param>
-    /// <param name="isNewMessage">Whether it must be notified again if a notification is under way.</param>
+    /// <param name="isNewMessage">Whether the key must be notified again if a notification is already in flight.</param>
     public bool TryAdd(DurableKey key, bool isNewMessage)
     {
         lock (_gate)
         {
             if (_notices.TryGetValue(key, out var notice))
             {
-                _notices[key] = notice == Notice.Waits || !isNewMessage ? notice : Notice.IsLate;
+                _notices[key] = notice == Notice.Queued || !isNewMessage ? notice : Notice.InFlightAndOutdated;
                 return true;
             }
 
@@ -47,9 +47,9 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
                 return false;
             }
 
-            _notices[key] = Notice.Waits;
+            _notices[key] = Notice.Queued;
             _waiting.Enqueue(key);
-            if (_workers == MaxUnderWay)
+            if (_workers == MaxInFlight)
             {
                 return true;
             }
@@ -57,7 +57,7 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
             _workers++;
         }
 
-        // Without the context of the request that has sent the message.
+        // The worker must not inherit the execution context of the request that sent the message.
         WorkPool.Queue(static notices => _ = notices.WorkAsync(), this, preferLocal: true);
         return true;
     }
@@ -69,9 +69,9 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
             await checkMailbox(key).ConfigureAwait(false);
             lock (_gate)
             {
-                if (_notices.Remove(key, out var notice) && notice == Notice.IsLate)
+                if (_notices.Remove(key, out var notice) && notice == Notice.InFlightAndOutdated)
                 {
-                    _notices[key] = Notice.Waits;
+                    _notices[key] = Notice.Queued;
                     _waiting.Enqueue(key);
                 }
             }
@@ -84,7 +84,7 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
         {
             if (_waiting.TryDequeue(out var key))
             {
-                _notices[key] = Notice.IsUnderWay;
+                _notices[key] = Notice.InFlight;
                 return key;
             }
 
@@ -95,10 +95,10 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
 
     private enum Notice
     {
-        Waits,
-        IsUnderWay,
+        Queued,
+        InFlight,
 
         /// <summary>The notification is in flight, and a message was stored after it began.</summary>
-        IsLate,
+        InFlightAndOutdated,
     }
 }

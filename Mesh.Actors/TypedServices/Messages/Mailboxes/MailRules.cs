@@ -1,20 +1,20 @@
 namespace Mesh.TypedServices;
 
-/// <summary>When stored calls run, and when they are tried again. Pure.</summary>
+/// <summary>The limits and retry rules for mail, which is the messages and due reminders of a stored key. Pure.</summary>
 internal static class MailRules
 {
-    /// <summary>How long a method may continue after its key has begun to move: the key is not served until the method ends.</summary>
+    /// <summary>How long a method may continue after its key has started to move: the key is not served until the method ends.</summary>
     public static readonly TimeSpan HandoverTime = TimeSpan.FromSeconds(20);
 
     /// <summary>
-    /// How long a key waits for its state and its mail before it leaves them to the next mailbox turn, since its callers wait, too.
+    /// How long a mailbox turn waits to load the key's state and messages. It is short, because the key's callers wait for the turn.
     /// </summary>
     public static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(5);
 
     /// <summary>How long a key tries to commit the calls that have run.</summary>
     public static readonly TimeSpan StoreTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>After this time no further method begins: the key's callers get their turn first.</summary>
+    /// <summary>After this time a mailbox turn starts no further method, so that the key's callers can run.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
     /// <summary>When messages have sent this many bytes, their changes are committed before the next one begins.</summary>
@@ -35,10 +35,10 @@ internal static class MailRules
     /// </summary>
     public const int MaxReturnedInOrder = 15;
 
-    /// <summary>How often a message is tried. After that it is parked.</summary>
+    /// <summary>The number of failed attempts after which a message is parked.</summary>
     public const int MaxTries = 10;
 
-    /// <summary>How many processes may end while they run the same message or reminder. After that it is parked.</summary>
+    /// <summary>A message or reminder is parked after this many processes have ended while running it.</summary>
     public const int MaxUnknownEnds = 2;
 
     /// <summary>
@@ -47,7 +47,7 @@ internal static class MailRules
     /// </summary>
     public static readonly TimeSpan ParkGracePeriod = HandoverTime + StoreTime;
 
-    /// <summary>How long mail waits for a node with another version of the service, if this one can't run it.</summary>
+    /// <summary>How long mail waits for a node with another version of the service, if this version cannot run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);
 
     /// <summary>
@@ -56,11 +56,11 @@ internal static class MailRules
     /// </summary>
     public static readonly TimeSpan HoldRecheckInterval = TimeSpan.FromMinutes(1);
 
-    /// <summary>By how much the clocks of nodes may differ.</summary>
-    private static readonly TimeSpan ClockDifference = TimeSpan.FromSeconds(3);
+    /// <summary>The largest expected difference between the clocks of nodes.</summary>
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromSeconds(3);
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromHours(1);
 
     /// <summary>Returns the time limit of a whole mailbox turn: a turn that takes longer hangs.</summary>
     /// <param name="backgroundTimeout">The time limit of one method.</param>
@@ -68,53 +68,64 @@ internal static class MailRules
 
     /// <summary>Decides how a message or a reminder may run.</summary>
     /// <remarks>
-    /// When a process ends, it is unknown which of its running calls crashed it, or whether an operator stopped it. So each of them is a
-    /// suspect, and runs alone the next time. If the process ends again, that call is the cause.
+    /// When a process ends, Mesh cannot tell which running call crashed it, or whether an operator stopped it. Each of those calls
+    /// becomes a suspect, and runs alone the next time. If the process ends again, that call is treated as the cause.
     /// </remarks>
     /// <param name="failures">How often its method has failed.</param>
     /// <param name="unknownEnds">How often it was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
-    public static MailStep ChooseStep(int failures, int unknownEnds) =>
-        unknownEnds >= MaxUnknownEnds || failures >= MaxTries ? MailStep.Park
-        : unknownEnds > 0 ? MailStep.RunAlone
-        : MailStep.Run;
+    public static MailStep ChooseStep(int failures, int unknownEnds)
+    {
+        if (unknownEnds >= MaxUnknownEnds || failures >= MaxTries)
+        {
+            return MailStep.Park;
+        }
 
-    /// <summary>Returns how often a message that failed was tried, and when it is tried again; null if it is parked.</summary>
-    /// <param name="tries">How often it was tried before.</param>
-    /// <param name="needsOtherVersion">See <see cref="DeliveryFailure"/>.</param>
-    /// <param name="now">The time.</param>
-    public static (int Tries, DateTimeOffset? Due) GetRetry(int tries, bool needsOtherVersion, DateTimeOffset now) =>
-        needsOtherVersion ? (tries, now + VersionPause)
-        : tries + 1 >= MaxTries ? (tries + 1, null)
-        : (tries + 1, now + Pause(tries));
+        return unknownEnds > 0 ? MailStep.RunAlone : MailStep.Run;
+    }
+
+    /// <summary>Returns a failed message's new count of failures and the time of its retry. A null time parks the message.</summary>
+    /// <param name="tries">How often the message has failed before.</param>
+    /// <param name="needsOtherVersion">See <see cref="DeliveryFailure"/>. Such a failure is not counted.</param>
+    /// <param name="now">The time of the failure.</param>
+    public static (int Tries, DateTimeOffset? Due) GetRetry(int tries, bool needsOtherVersion, DateTimeOffset now)
+    {
+        if (needsOtherVersion)
+        {
+            return (tries, now + VersionPause);
+        }
+
+        return (tries + 1, tries + 1 >= MaxTries ? null : now + GetBackoff(tries));
+    }
 
     /// <summary>
-    /// Returns the due time of a message that keeps its position: early enough for the clock of the key's next owner, too. Otherwise later
-    /// messages would overtake it.
+    /// Returns the due time for a message that must keep its position. The time must also have passed on the clock of the key's next
+    /// owner. Otherwise later messages would overtake the message.
     /// </summary>
-    public static DateTimeOffset GetImmediateDueTime(DateTimeOffset now) => now - ClockDifference;
+    public static DateTimeOffset GetImmediateDueTime(DateTimeOffset now) => now - MaxClockSkew;
 
-    /// <summary>Returns a reminder as it is stored before its method begins: the method may crash the process.</summary>
+    /// <summary>Returns a reminder as it is stored before its method starts, in case the method crashes the process.</summary>
     public static StoredReminder StartAttempt(StoredReminder reminder, DateTimeOffset now) =>
-        reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + Pause(reminder.Tries) };
+        reminder with { Tries = reminder.Tries + 1, UnknownEnds = reminder.UnknownEnds + 1, Next = now + GetBackoff(reminder.Tries) };
 
     /// <summary>Returns a reminder as it is stored after its method has failed. The pause counts from the failure.</summary>
-    /// <param name="begun">The result of <see cref="StartAttempt"/>.</param>
+    /// <param name="started">The result of <see cref="StartAttempt"/>.</param>
     /// <param name="now">The time of the failure.</param>
-    public static StoredReminder FailAttempt(StoredReminder begun, DateTimeOffset now) =>
-        begun with { UnknownEnds = 0, Next = now + Pause(begun.Tries - 1) };
+    public static StoredReminder FailAttempt(StoredReminder started, DateTimeOffset now) =>
+        started with { UnknownEnds = 0, Next = now + GetBackoff(started.Tries - 1) };
 
-    private static TimeSpan Pause(int tries) => FirstPause * Math.Min(1L << Math.Min(tries, 30), LongestPause / FirstPause);
+    private static TimeSpan GetBackoff(int tries) =>
+        InitialBackoff * Math.Min(1L << Math.Min(tries, 30), MaxBackoff / InitialBackoff);
 }
 
 /// <summary>What to do with the next message or reminder.</summary>
 internal enum MailStep
 {
-    /// <summary>It runs.</summary>
+    /// <summary>Run the call normally.</summary>
     Run,
 
-    /// <summary>It may have crashed a process: no other suspect runs on this node meanwhile, and it has a commit of its own.</summary>
+    /// <summary>The call may have crashed a process. Run it with its own commit, while no other suspect runs on this node.</summary>
     RunAlone,
 
-    /// <summary>It is parked until an operator decides.</summary>
+    /// <summary>Park the call until an operator retries or drops it.</summary>
     Park,
 }

@@ -9,30 +9,33 @@ namespace Mesh.TypedServices;
 /// Counting on each send would cost more than the send. So the mailbox is counted for one message in 64; crowded mailboxes are remembered,
 /// and then counted once a second.
 /// </remarks>
-/// <param name="clock">Says when to count again.</param>
+/// <param name="clock">Determines when a count is outdated.</param>
 internal sealed class MailboxLimits(TimeProvider clock)
 {
     private const ulong GoldenRatio = 0x9E3779B97F4A7C15; // of 2^64
-    private const int CountedShare = 64 - 6; // the shift that leaves the top 6 bits, which must be 0
+    private const int SampleShift = 64 - 6; // the shift that leaves the top 6 bits, which must be 0
 
-    private static readonly TimeSpan CountHolds = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CountLifetime = TimeSpan.FromSeconds(1);
 
-    private readonly ConcurrentDictionary<DurableKey, Crowd> _crowds = new(); // each has thousands of rows in the store, so there are few
+    // This stays small, because each entry stands for thousands of rows in the store.
+    private readonly ConcurrentDictionary<DurableKey, MailboxCount> _crowded = new();
     private long _sent;
 
-    /// <summary>Says why messages can't be sent for now, or returns null.</summary>
-    /// <param name="store">Where the mailboxes are.</param>
+    /// <summary>Returns an error if a receiver's mailbox is full; otherwise null.</summary>
+    /// <param name="store">The store that holds the mailboxes.</param>
     /// <param name="sent">The messages.</param>
-    /// <param name="most">How many messages may wait in a mailbox that gets another one.</param>
-    /// <param name="giveUp">Cancels the wait.</param>
-    public async ValueTask<string?> ValidateAsync(StateStore store, IEnumerable<OutgoingMessage> sent, int most, CancellationToken giveUp)
+    /// <param name="limit">The number of waiting messages at which a mailbox is full.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public async ValueTask<string?> ValidateAsync(
+        StateStore store, IEnumerable<OutgoingMessage> sent, int limit, CancellationToken cancellationToken)
     {
         foreach (var message in sent)
         {
-            var isCounted = IsCounted(Interlocked.Increment(ref _sent));
-            if ((isCounted || _crowds.ContainsKey(message.To)) && await CountAsync(store, message.To, giveUp).ConfigureAwait(false) >= most)
+            var isSampled = IsSampled(Interlocked.Increment(ref _sent));
+            if ((isSampled || _crowded.ContainsKey(message.To))
+                && await CountAsync(store, message.To, cancellationToken).ConfigureAwait(false) >= limit)
             {
-                return $"{most} messages wait for {message.To} already, which is the maximum. Retry later, or spread the "
+                return $"{limit} messages wait for {message.To} already, which is the maximum. Retry later, or spread the "
                     + "messages over more keys. Parked messages count too: see \"pbm state parked\".";
             }
         }
@@ -41,43 +44,43 @@ internal sealed class MailboxLimits(TimeProvider clock)
     }
 
     /// <summary>
-    /// Whether a message has its mailbox counted, by its number among all messages. Multiples of the golden ratio are spread evenly, so
-    /// that it is one of 64 also among every second, or every hundredth: requests may send to the same keys in the same order each time.
+    /// Selects one message in 64 by its sequence number. Requests may send to the same keys in the same order each time, so a fixed
+    /// stride could miss a key. Multiples of the golden ratio stay evenly spread among every second or every hundredth message.
     /// </summary>
-    private static bool IsCounted(long number) => unchecked((ulong)number * GoldenRatio) >> CountedShare == 0;
+    private static bool IsSampled(long number) => unchecked((ulong)number * GoldenRatio) >> SampleShift == 0;
 
-    private async ValueTask<int> CountAsync(StateStore store, DurableKey key, CancellationToken giveUp)
+    private async ValueTask<int> CountAsync(StateStore store, DurableKey key, CancellationToken cancellationToken)
     {
         var now = clock.Monotonic();
-        if (_crowds.TryGetValue(key, out var known))
+        if (_crowded.TryGetValue(key, out var known))
         {
-            if (now - known.CountedAt < CountHolds)
+            if (now - known.CountedAt < CountLifetime)
             {
                 return known.Waiting;
             }
 
-            _crowds[key] = known with { CountedAt = now }; // until this count is done, others use the old one
+            _crowded[key] = known with { CountedAt = now }; // until this count is done, others use the old one
         }
 
         try
         {
-            var waiting = await store.CountMailAsync(key, MailRules.MailboxLimitForMail, giveUp).ConfigureAwait(false);
+            var waiting = await store.CountMailAsync(key, MailRules.MailboxLimitForMail, cancellationToken).ConfigureAwait(false);
             if (waiting >= MailRules.MailboxLimit)
             {
-                _crowds[key] = new(waiting, now);
+                _crowded[key] = new(waiting, now);
             }
             else
             {
-                _crowds.TryRemove(key, out _);
+                _crowded.TryRemove(key, out _);
             }
 
             return waiting;
         }
         catch (StoreUnavailableException)
         {
-            return 0; // the commit says what is wrong
+            return 0; // the commit reports the failure
         }
     }
 
-    private readonly record struct Crowd(int Waiting, TimeSpan CountedAt);
+    private readonly record struct MailboxCount(int Waiting, TimeSpan CountedAt);
 }

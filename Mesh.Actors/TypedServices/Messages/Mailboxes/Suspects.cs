@@ -4,35 +4,37 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The messages and reminders on one node that may have ended a process. They run one at a time. Thread-safe.</summary>
+/// <summary>
+/// Lets one suspect at a time run on a node. A suspect is a message or reminder that may have crashed a process. Thread-safe.
+/// </summary>
 /// <remarks>
-/// After a crash hundreds of keys may have one. They wait in a queue: if all asked the store again and again, the one that runs would wait
-/// behind them, and the next crash would still find a suspect at work, and park it.
+/// After a crash, hundreds of keys may have a suspect, so the keys wait in a queue. If they all polled the store, the running suspect
+/// would wait behind their queries. A second crash would then be likely to interrupt it, and would park it.
 /// </remarks>
 internal sealed class Suspects(StateStore store, TimeProvider clock)
 {
     /// <summary>One key loads its suspect while another one commits.</summary>
-    private const int KeysAtOnce = 2;
+    private const int MaxConcurrentTurns = 2;
 
     /// <summary>A key that is busy with its callers lets the next one go after this time.</summary>
-    private static readonly TimeSpan LongestLook = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
-    private static readonly TimeSpan ForgottenAfter = TimeSpan.FromHours(1);
+    private static readonly TimeSpan RetentionTime = TimeSpan.FromHours(1);
 
-    private readonly FifoSemaphore _looking = store.NewSemaphore(KeysAtOnce);
+    private readonly FifoSemaphore _turnSlots = store.NewSemaphore(MaxConcurrentTurns);
     private readonly ConcurrentDictionary<(DurableKey, MessageName), TimeSpan> _firstSeen = new(); // monotonic time
     private TaskCompletionSource? _running;
 
     /// <summary>Lets a suspect run if no other one does; <see cref="End"/> must follow.</summary>
     public bool TryBegin() => Interlocked.CompareExchange(ref _running, new(store.Resumption), null) is null;
 
-    /// <summary>Called when the store knows how it has ended.</summary>
+    /// <summary>Called when the suspect's outcome is stored.</summary>
     public void End() => Interlocked.Exchange(ref _running, null)?.SetResult();
 
-    /// <summary>Lets a key look at its mail again when those before it have, and no suspect runs.</summary>
-    public async Task QueueAsync(Func<Task> look, CancellationToken stopping)
+    /// <summary>Gives a key another mailbox turn, after the keys ahead of it and when no suspect is running.</summary>
+    public async Task QueueAsync(Func<Task> requestTurn, CancellationToken stopping)
     {
-        if (!await _looking.TakeAsync(stopping).ConfigureAwait(false))
+        if (!await _turnSlots.TakeAsync(stopping).ConfigureAwait(false))
         {
             return;
         }
@@ -43,24 +45,24 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
             await end.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!stopping.IsCancellationRequested)
             {
-                await look().WaitAsync(LongestLook, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await requestTurn().WaitAsync(MaxTurnWait, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
         finally
         {
-            _looking.Release();
+            _turnSlots.Release();
         }
     }
 
     /// <summary>
-    /// Whether a message that is due to be parked may still run on the node that had its key before. That node stores its end, even without
-    /// the claim.
+    /// Returns whether a message that is about to be parked may still be running on the key's previous owner. That node records the
+    /// message's outcome even after it has lost its claim.
     /// </summary>
     public bool MayStillRun(in DurableKey key, MessageName message)
     {
         var now = clock.Monotonic();
         var since = _firstSeen.GetOrAdd((key, message), now);
-        foreach (var stale in _firstSeen.Where(seen => now - seen.Value > ForgottenAfter))
+        foreach (var stale in _firstSeen.Where(seen => now - seen.Value > RetentionTime))
         {
             _firstSeen.TryRemove(stale);
         }
@@ -68,7 +70,7 @@ internal sealed class Suspects(StateStore store, TimeProvider clock)
         return now - since < MailRules.ParkGracePeriod;
     }
 
-    /// <summary>Called when a message runs or is parked: the next time it gets the whole wait again.</summary>
+    /// <summary>Called when a message runs or is parked, so that its next grace period starts from the beginning.</summary>
     public void Forget(in DurableKey key, MessageName message)
     {
         if (!_firstSeen.IsEmpty)

@@ -38,7 +38,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
     private async Task<CommitResult?> TakeStepAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
-        if (_lastAttempt is { } last && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
+        if (_lastAttempt is { } last
+            && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
         {
             // This process started the unfinished attempt and is still alive, so a commit failed. That is not a crash.
             reminder = reminder with { UnknownEnds = last.Before.UnknownEnds };

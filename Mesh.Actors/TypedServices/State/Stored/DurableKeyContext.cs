@@ -41,7 +41,9 @@ internal sealed class DurableKeyContext<TState>
 
     public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
 
-    /// <summary>Whether the request that has the key's turn is inside its method. All other steps of a request wait for the store.</summary>
+    /// <summary>
+    /// Whether the request that has the key's turn is inside its method. All other steps of a request wait for the store.
+    /// </summary>
     public bool IsRunningMethod
     {
         get => _isRunningMethod;
@@ -69,7 +71,8 @@ internal sealed class DurableKeyContext<TState>
 
             if (Store.FindMemberWithoutStore(Key.Service) is { } member)
             {
-                return (null, StoreReplies.Unavailable($"the state of '{Key.Service}' is in an SQLite file, which {member} does not have."));
+                var detail = $"the state of '{Key.Service}' is in an SQLite file, which {member} does not have.";
+                return (null, StoreReplies.Unavailable(detail));
             }
 
             var load = isReadOnly ? StoredKey.ReadUnclaimedAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped);

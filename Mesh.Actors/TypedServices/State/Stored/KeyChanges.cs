@@ -3,11 +3,11 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// The changes of successive requests to a key, collected until they are committed together. A request whose method fails leaves nothing
-/// here.
+/// The working copy of a stored key. Collects the changes of one request, or of a batch of messages, until they are committed together.
+/// A method that fails adds nothing.
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
-/// <param name="store">Its node's store.</param>
+/// <param name="store">The node's store.</param>
 /// <param name="version">The key with its committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
 /// <param name="reminders">The committed reminders.</param>
@@ -15,7 +15,7 @@ internal sealed class KeyChanges<T>(
     ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders) : KeyState, IKeyOutbox
     where T : class, new()
 {
-    private List<OutgoingMessage>? _sent; // most requests have neither of the two
+    private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private Action? _afterCommit;
 
@@ -28,10 +28,10 @@ internal sealed class KeyChanges<T>(
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
 
-    /// <summary>The size of these messages.</summary>
+    /// <summary>The total size of the sent messages.</summary>
     public long SentBytes => Sent.Sum(message => (long)message.Body.Length);
 
-    /// <summary>The messages whose methods have run.</summary>
+    /// <summary>The messages whose methods have succeeded. The commit removes them from the mailbox.</summary>
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
@@ -59,14 +59,14 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <summary>Whether there is anything to commit.</summary>
-    /// <param name="before">What was committed last.</param>
+    /// <param name="before">The last committed state.</param>
     public bool DiffersFrom(LoadedState<T> before) =>
         !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null;
 
-    /// <summary>Adds a message that no request has sent.</summary>
+    /// <summary>Adds a message to the commit.</summary>
     public void Send(OutgoingMessage message) => (_sent ??= []).Add(message);
 
-    /// <summary>Adds a message whose method has run.</summary>
+    /// <summary>Marks a message as processed.</summary>
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);
 
     /// <inheritdoc/>
@@ -81,24 +81,27 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public void AfterCommit(Action action) => _afterCommit += action;
 
-    /// <summary>Called when the changes are stored.</summary>
+    /// <summary>Runs the callbacks of <see cref="AfterCommit"/>. Called after a successful commit.</summary>
     public void OnCommitted() => _afterCommit?.Invoke();
 
-    /// <summary>Does what <see cref="IState{T}.DeleteKey"/> does, outside of a request.</summary>
+    /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>
     public void DeleteKey()
     {
         var access = state.Begin(isReadOnly: false);
         ((IState<T>)access).Clear();
         access.Commit();
-        Send(Subscriptions.GetTopicKeys().Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
+        Send(Subscriptions.GetTopicKeys()
+            .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
         Reminders = ReminderSet.Empty;
     }
 
     /// <inheritdoc/>
     public override RequestState Begin(bool isReadOnly) =>
-        service is not null && (service.Sends || HasRemindersOrSubscriptions) ? new RemindingRequest(this, isReadOnly) : state.Begin(isReadOnly);
+        service is not null && (service.Sends || HasRemindersOrSubscriptions)
+            ? new StoredKeyRequest(this, isReadOnly)
+            : state.Begin(isReadOnly);
 
-    private sealed class RemindingRequest(KeyChanges<T> key, bool isReadOnly)
+    private sealed class StoredKeyRequest(KeyChanges<T> key, bool isReadOnly)
         : SendingRequest(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
     {
         private ReminderSet _before = key.Reminders;
@@ -123,7 +126,7 @@ internal sealed class KeyChanges<T>(
         }
     }
 
-    /// <summary>Also true for a service that sends nothing, if an earlier version of it has set them.</summary>
+    /// <summary>Can be true for a service that sends nothing, because an earlier version of the service may have set them.</summary>
     private bool HasRemindersOrSubscriptions => Reminders.All.Count > 0 || !Subscriptions.IsEmpty;
 
     private ServiceClass Service => service!;

@@ -8,14 +8,16 @@ namespace Mesh.TypedServices;
 /// <param name="expireAfter">The setting; zero if keys do not expire.</param>
 internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeSpan expireAfter)
 {
-    /// <summary>Records that a key changes now. Called before every commit.</summary>
+    /// <summary>Restarts the key's expiry period. Called before every commit.</summary>
     public void Renew<T>(LoadedState<T> before, KeyChanges<T> changes)
         where T : class, new()
     {
         var version = before.Version.Version + 1;
-        if ((expireAfter == TimeSpan.Zero && changes.Expiry is null) || changes.Expiry is { } own && own != before.Reminders.Metadata.Expiry)
+        var isDisabled = expireAfter == TimeSpan.Zero && changes.Expiry is null;
+        var wasPostponedByCheck = changes.Expiry is not null && changes.Expiry != before.Reminders.Metadata.Expiry;
+        if (isDisabled || wasPostponedByCheck)
         {
-            return; // there is nothing to record, or the check has just postponed the expiry
+            return;
         }
 
         changes.Expiry = CanExpire(changes) ? KeyExpiry.Renew(changes.Expiry, version, store.Clock.GetUtcNow(), expireAfter) : null;

@@ -3,32 +3,32 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>What is stored of a key, as its owner knows it. Immutable: replaced by each commit.</summary>
+/// <summary>The committed data of a key, as its owner caches it. Immutable: each commit creates a new instance.</summary>
 /// <param name="Version">The key with its claim and its version.</param>
 /// <param name="State">The state.</param>
 /// <param name="Reminders">The reminders.</param>
 /// <param name="Shape">See <see cref="StoredState"/>.</param>
-/// <param name="LastCheck">When it was loaded, or last checked against the store.</param>
+/// <param name="LastCheck">The conditions under which the data was loaded or last checked against the store.</param>
 internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreCheck LastCheck)
     where T : class, new()
 {
     /// <summary>
-    /// Reads what a claim has returned. State that does not fit its type stays as it is, and only a method that reads it fails.
+    /// Parses the result of a claim. State that does not match its type is kept unchanged, and only a method that reads it fails.
     /// </summary>
     /// <param name="key">The key.</param>
-    /// <param name="claimed">What the claim has returned.</param>
+    /// <param name="claimed">The result of the claim.</param>
     /// <param name="check">The conditions at the time of the claim.</param>
     /// <param name="hasNewerNodes">See <see cref="UnknownMembers.Keep"/>.</param>
     /// <param name="json">How the state is stored; null for the default.</param>
     /// <exception cref="IncompatibleStateException">The stored reminders can't be read.</exception>
-    public static LoadedState<T> Of(
+    public static LoadedState<T> Parse(
         in DurableKey key, ClaimedKey claimed, in StoreCheck check, Func<bool> hasNewerNodes, JsonSerializerOptions? json = null)
     {
         var stored = claimed.Stored;
         return new(
             new KeyVersion(key, claimed.Claim, stored.Version),
             StateInMemory<T>.Of(key, stored.State, hasNewerNodes, json),
-            RemindersOf(key, stored.Reminders),
+            ParseReminders(key, stored.Reminders),
             stored.Shape,
             check);
     }
@@ -36,7 +36,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     /// <summary>Whether nothing is stored.</summary>
     public bool IsEmpty => State.IsEmpty && Reminders.IsEmpty;
 
-    /// <summary>Returns an object that takes the changes of requests.</summary>
+    /// <summary>Returns a working copy that collects the changes of requests.</summary>
     public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
 
     /// <summary>Returns the commit that stores changes.</summary>
@@ -53,7 +53,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         Reply = reply,
     };
 
-    /// <summary>Returns what is stored after that commit.</summary>
+    /// <summary>Returns the committed data after the changes have been committed.</summary>
     public LoadedState<T> Apply(KeyChanges<T> changes) => this with
     {
         Version = Version with { Version = Version.Version + 1 },
@@ -61,15 +61,15 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         Reminders = changes.Reminders,
     };
 
-    private static ReminderSet RemindersOf(in DurableKey key, byte[]? json)
+    private static ReminderSet ParseReminders(in DurableKey key, byte[]? json)
     {
         try
         {
             return ReminderSet.Parse(json);
         }
-        catch (Exception fault) when (fault is JsonException or NotSupportedException)
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
-            throw IncompatibleStateException.OfUnreadable($"The stored reminders of {key} can't be read: {fault.Message}", fault);
+            throw IncompatibleStateException.OfUnreadable($"The stored reminders of {key} can't be read: {exception.Message}", exception);
         }
     }
 }

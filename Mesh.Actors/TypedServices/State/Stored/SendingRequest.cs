@@ -1,12 +1,14 @@
 namespace Mesh.TypedServices;
 
-/// <summary>The state of a request that may also send messages and events: they leave with its changes.</summary>
+/// <summary>
+/// A request's view of its key, extended with messages and events. They are sent only if the request's changes are accepted.
+/// </summary>
 /// <param name="state">The key's state, as the request sees it.</param>
-/// <param name="isReadOnly">Whether its method only reads.</param>
-/// <param name="outbox">Takes what it has sent.</param>
+/// <param name="isReadOnly">Whether the method is read-only.</param>
+/// <param name="outbox">Receives the messages and events.</param>
 /// <param name="store">The node's store.</param>
-/// <param name="contract">The contract of its service.</param>
-/// <param name="key">Its key.</param>
+/// <param name="contract">The service's contract.</param>
+/// <param name="key">The key.</param>
 internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox outbox, NodeStore store, ServiceContract contract, string key)
     : RequestState
 {
@@ -32,7 +34,7 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
     /// <inheritdoc/>
     public override void Commit()
     {
-        Access.End(); // before the changes are collected: later ones must throw, not vanish
+        Access.End(); // first, so that a later change throws instead of being lost
         state.Commit();
         if (_messages?.TakeAll() is { Length: > 0 } sent)
         {

@@ -4,35 +4,35 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>A key that this node owns: its state as last committed, and the way to the next commit. Thread-safe.</summary>
+/// <summary>Claims, loads and commits one key that this node owns, and caches its last committed state. Thread-safe.</summary>
 internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey served)
     where T : class, new()
 {
-    /// <summary>A key that is read twice within this time is claimed, so that it need not be read again.</summary>
+    /// <summary>A key that is read twice within this time is claimed, so that further reads come from memory.</summary>
     private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
-    private readonly FifoSemaphore _turn = store.Store.NewSemaphore(1); // one claim or commit at a time
+    private readonly FifoSemaphore _storeLock = store.Store.NewSemaphore(1); // allows one claim or commit at a time
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
-    private ClaimedKey? _unreadable; // the last claim, if it could not be read; guarded by _turn
+    private ClaimedKey? _unreadableClaim; // the last claim, if it could not be read; guarded by _storeLock
     private volatile bool _hasCommitted;
     private volatile bool _isInDoubt; // the last commit may still be stored, until a claim prevents that
-    private volatile KeyCommit? _underWay; // the commit in progress, if read-only methods must take it into account
-    private long _began; // its start, in monotonic time
+    private volatile KeyCommit? _commitInProgress; // the commit in progress, if read-only methods must take it into account
+    private long _commitStartedAt; // monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
-    private long _checks; // number of checks against the store; written under _turn
+    private long _checkCount; // number of checks against the store; written under _storeLock
     private long _lastMatchingCheck; // the number of the last check that found memory and store equal
 
-    /// <summary>The last committed state; null if <see cref="LoadAsync"/> has to find it out.</summary>
+    /// <summary>The last committed state; null if <see cref="LoadAsync"/> must get or verify it first.</summary>
     public LoadedState<T>? Loaded =>
-        // In this order: a commit sets the state before it ends.
-        IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(Now) ? loaded : null;
+        // Read in this order, because a commit sets the state before it clears _commitInProgress.
+        IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(CurrentCheck) ? loaded : null;
 
-    /// <summary>Whether no commit is under way that others may have seen.</summary>
-    private bool IsSettled => _underWay is not { } commit
+    /// <summary>Whether no commit is in progress whose effects other keys or callers may already have seen.</summary>
+    private bool IsSettled => _commitInProgress is not { } commit
         || ReadRules.MaySeeStateBefore(
-            commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _began)));
+            commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
 
-    private StoreCheck Now
+    private StoreCheck CurrentCheck
     {
         get
         {
@@ -42,19 +42,21 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     }
 
     /// <summary>
-    /// Whether a state in memory was the last committed one at some moment since this call. A node whose clock was paused can't know that
-    /// by itself.
+    /// Returns whether a state in memory was the last committed state at some moment after this call. This may need a confirmation from
+    /// other nodes, because a node cannot detect that its own clock was paused.
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded) =>
-        served.NeedsConfirmation && loaded.LastCheck.HoldsAt(Now) ? ConfirmAsync(loaded) : new(loaded.LastCheck.HoldsAt(Now));
+        served.NeedsConfirmation && loaded.LastCheck.HoldsAt(CurrentCheck)
+            ? ConfirmAsync(loaded)
+            : new(loaded.LastCheck.HoldsAt(CurrentCheck));
 
-    /// <summary>Returns the last committed state, which may need a claim; null if the key is not served here any more.</summary>
+    /// <summary>Returns the last committed state, and claims the key if necessary; null if this node has lost the key.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    /// <exception cref="StoreRefusedException">The store can't have such a key.</exception>
+    /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken)
     {
-        var checksBefore = Volatile.Read(ref _checks);
-        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
+        var checksBefore = Volatile.Read(ref _checkCount);
+        await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_loaded is { } known && _lastMatchingCheck > checksBefore)
@@ -62,15 +64,15 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 return known; // it was checked against the store after this request arrived
             }
 
-            var check = _checks + 1;
-            Volatile.Write(ref _checks, check);
+            var check = _checkCount + 1;
+            Volatile.Write(ref _checkCount, check);
             if (_loaded is { } newest && await IsNewestAsync(newest).ConfigureAwait(false))
             {
                 _lastMatchingCheck = check;
                 return newest;
             }
 
-            var now = Now; // before the store is asked: the numbers may change meanwhile
+            var now = CurrentCheck; // read before the store is asked, because the conditions may change meanwhile
             if (_loaded is { } loaded)
             {
                 if (await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
@@ -92,46 +94,46 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             _isInDoubt = false;
             store.OnReached();
 
-            // Another node may answer for the key from memory until it is sure that it has lost it. Nothing may be stored or answered
-            // before.
+            // The previous owner may answer from memory until it knows that it has lost the key. Until then, this node must not commit
+            // or answer.
             if (await served.IsTakenAsync(cancellationToken).ConfigureAwait(false))
             {
                 _lastMatchingCheck = check;
-                _unreadable = claimed;
+                _unreadableClaim = claimed;
                 _loaded = Read(claimed, now);
-                _unreadable = null;
+                _unreadableClaim = null;
             }
 
             return _loaded;
         }
         finally
         {
-            _turn.Release();
+            _storeLock.Release();
         }
     }
 
     /// <summary>
-    /// Returns the last committed state for a read-only method. The first read for a while takes no claim: nothing is written or cached.
+    /// Returns the last committed state for a read-only method. An occasional read takes no claim, so nothing is written or cached.
     /// </summary>
     /// <inheritdoc cref="LoadAsync"/>
     public async Task<LoadedState<T>?> ReadUnclaimedAsync(CancellationToken cancellationToken)
     {
-        if (_underWay is not null)
+        if (_commitInProgress is not null)
         {
-            return await LoadBesideAsync(cancellationToken).ConfigureAwait(false);
+            return await LoadDuringCommitAsync(cancellationToken).ConfigureAwait(false);
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
         if (store.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
         {
-            return await ReadAsync(Now, cancellationToken).ConfigureAwait(false);
+            return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
 
         var now = store.Clock.Monotonic();
         var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
-        var check = Now;
+        var check = CurrentCheck;
 
-        // Without an epoch others may answer from memory, or commit.
+        // Without an epoch, other nodes may answer from memory or commit.
         if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
             || !store.TryBeginUnclaimedRead())
         {
@@ -148,33 +150,33 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
-    /// <summary>Stores what requests have changed, and the reply, together.</summary>
-    /// <param name="before">What they began with.</param>
-    /// <param name="changes">What they have changed.</param>
-    /// <param name="commit">These changes as they are stored.</param>
+    /// <summary>Commits changes to the store, and updates the cached state.</summary>
+    /// <param name="before">The state from which the changes began.</param>
+    /// <param name="changes">The changes.</param>
+    /// <param name="commit">The changes in their stored form.</param>
     /// <param name="isBrief">See <see cref="StateStore.CommitAsync"/>.</param>
-    /// <param name="cancellationToken">Ends the wait for a store that can't be reached, but no commit that has begun.</param>
+    /// <param name="cancellationToken">Cancels the wait for an unreachable store. It does not cancel a commit that has started.</param>
     public async Task<CommitResult> CommitAsync(
         LoadedState<T> before, KeyChanges<T> changes, KeyCommit commit, bool isBrief, CancellationToken cancellationToken)
     {
         _hasCommitted = true;
         try
         {
-            await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
+            await LockAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (StoreUnavailableException failure)
+        catch (StoreUnavailableException exception)
         {
-            return new(CommitOutcome.Unavailable, failure.Message);
+            return new(CommitOutcome.Unavailable, exception.Message);
         }
 
-        var (began, outcome) = (store.Clock.Monotonic(), CommitOutcome.InDoubt);
-        Volatile.Write(ref _began, began.Ticks);
-        _underWay = store.ReadsAwaitCommits ? commit : null;
+        var (startedAt, outcome) = (store.Clock.Monotonic(), CommitOutcome.InDoubt);
+        Volatile.Write(ref _commitStartedAt, startedAt.Ticks);
+        _commitInProgress = store.ReadsAwaitCommits ? commit : null;
         try
         {
             var result = await store.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
-            store.OnCommitted(key.Service, result, store.Clock.Monotonic() - began, commit.Bytes);
+            store.OnCommitted(key.Service, result, store.Clock.Monotonic() - startedAt, commit.Bytes);
             store.Warnings?.OnCommitted(commit, result);
             return result;
         }
@@ -187,20 +189,21 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _ => null,
             };
             _isInDoubt |= outcome == CommitOutcome.InDoubt;
-            _underWay = null;
-            _turn.Release();
+            _commitInProgress = null;
+            _storeLock.Release();
         }
     }
 
-    /// <summary>Whether a state is the last committed one in the store.</summary>
+    /// <summary>Asks the store whether a state is still the last committed state.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken cancellationToken) => store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
+    public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken cancellationToken) =>
+        store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
 
     /// <summary>Checks whether another writer has changed the key. If so, the next request loads it again.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task RefreshAsync(CancellationToken cancellationToken)
     {
-        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
+        await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             if (_loaded is { } loaded && !await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
@@ -210,7 +213,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         finally
         {
-            _turn.Release();
+            _storeLock.Release();
         }
     }
 
@@ -218,12 +221,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public async Task PauseUnreadableAsync(DateTimeOffset now, CancellationToken cancellationToken)
     {
-        await TakeTurnAsync(cancellationToken).ConfigureAwait(false);
+        await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (_unreadable is { Stored: { } stored, Claim: var claim } && stored.Wake <= now)
+            if (_unreadableClaim is { Stored: { } stored, Claim: var claim } && stored.Wake <= now)
             {
-                _unreadable = null; // the next mailbox turn claims it again
+                _unreadableClaim = null; // the next mailbox turn claims it again
                 var commit = new KeyCommit
                 {
                     Before = new(key, claim, stored.Version),
@@ -238,11 +241,11 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         finally
         {
-            _turn.Release();
+            _storeLock.Release();
         }
     }
 
-    /// <summary>Removes what the store has of a key that holds nothing.</summary>
+    /// <summary>Removes the key's row from the store if the key is empty.</summary>
     public async Task ReleaseAsync(CancellationToken cancellationToken)
     {
         if (_loaded is not { IsEmpty: true } loaded)
@@ -261,24 +264,24 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     }
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
-        await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(Now);
+        await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
 
     /// <summary>
-    /// Returns the last committed state while a commit is under way: it waits for that, but not for long, and then asks the store.
+    /// Returns the last committed state during a commit. Waits briefly for the commit to end, and otherwise reads from the store.
     /// </summary>
-    private async Task<LoadedState<T>?> LoadBesideAsync(CancellationToken cancellationToken)
+    private async Task<LoadedState<T>?> LoadDuringCommitAsync(CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(ReadRules.LongCommit, store.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await LoadAsync(either.Token).ConfigureAwait(false);
+            return await LoadAsync(linked.Token).ConfigureAwait(false);
         }
         catch (StoreUnavailableException) when (!cancellationToken.IsCancellationRequested)
         {
-            var check = Now;
+            var check = CurrentCheck;
 
-            // Without an epoch others may commit.
+            // Without an epoch, other nodes may commit.
             return await (check.Epoch is null ? LoadAsync(cancellationToken) : ReadAsync(check, cancellationToken)).ConfigureAwait(false);
         }
     }
@@ -293,10 +296,10 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     private LoadedState<T> Read(ClaimedKey claimed, in StoreCheck check)
     {
-        var read = LoadedState<T>.Of(key, claimed, check, () => store.HasNewerVersionOf(key.Service), store.Json);
-        if (read.State.Misfit is { } why)
+        var read = LoadedState<T>.Parse(key, claimed, check, () => store.HasNewerVersionOf(key.Service), store.Json);
+        if (read.State.Misfit is { } error)
         {
-            store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, why);
+            store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, error);
         }
 
         if (read.State.JsonWithUnknownMembers is { } json)
@@ -307,9 +310,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         return read;
     }
 
-    private async Task TakeTurnAsync(CancellationToken cancellationToken)
+    private async Task LockAsync(CancellationToken cancellationToken)
     {
-        if (!await _turn.TakeAsync(cancellationToken).ConfigureAwait(false))
+        if (!await _storeLock.TakeAsync(cancellationToken).ConfigureAwait(false))
         {
             throw new StoreUnavailableException($"{key} waits for the store, which does not answer.");
         }

@@ -6,6 +6,7 @@ using Mesh.Tests.Support;
 namespace Mesh.Tests.Fuzz;
 
 /// <summary>The fuzzer's corpus, without instrumentation: every parser still meets its guarantees.</summary>
+[Slow]
 public sealed class CorpusTests
 {
     private const int Spoilings = 400;

@@ -9,6 +9,7 @@ using Xunit.Abstractions;
 namespace Mesh.Tests.Membership;
 
 /// <summary>The voters change, and there are never two majorities: <c>docs/decisions/0027-voters-that-change.md</c>.</summary>
+[Slow]
 public sealed class VoterChangeTests(ITestOutputHelper output)
 {
     private const int MostTries = 20_000;
@@ -17,7 +18,7 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
     [Fact]
     public void ThereAreNeverTwoMajoritiesWhateverIsCutKilledOrDelayed()
     {
-        var seeds = SeedRange.FromEnvironment(usually: 200);
+        var seeds = SeedRange.SlowTier(lastSeed: 200);
         var (changes, fenced) = (0, 0);
         var watch = System.Diagnostics.Stopwatch.StartNew();
         Parallel.ForEach(seeds.All, new ParallelOptions { MaxDegreeOfParallelism = seeds.AtOnce }, seed =>

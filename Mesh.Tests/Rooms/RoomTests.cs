@@ -1,11 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Xml.Linq;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Rooms;
 
 /// <summary>
 /// The projects of the product are layers, and so are the folders of Mesh.Actors: each may use only those before it in its list.
 /// </summary>
+[Slow]
 public sealed class RoomTests
 {
     /// <summary>From the lowest layer up, as <c>docs/ARCHITECTURE.md</c> describes them.</summary>

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;
@@ -7,6 +8,7 @@ namespace Mesh.Tests.Routing;
 /// <summary>
 /// Random sequences of answers, faults and pauses: whatever happens, no request ends with an outcome that claims too much.
 /// </summary>
+[Slow]
 public sealed class DeliveryPropertyTests
 {
     private const int Seeds = 150;

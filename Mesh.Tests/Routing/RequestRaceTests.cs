@@ -1,8 +1,10 @@
 using Mesh.Contracts;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Routing;
 
 /// <summary>Replies, deadlines, cancellations and lost connections compete for the same requests.</summary>
+[Slow]
 public sealed class RequestRaceTests
 {
     private const int Callers = 8;

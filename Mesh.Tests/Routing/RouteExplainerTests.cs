@@ -3,10 +3,12 @@ using Mesh.Contracts;
 using Mesh.FailureDetection;
 using Mesh.Primitives;
 using Mesh.Routing;
+using Mesh.Tests.Support;
 using Mesh.Transport;
 
 namespace Mesh.Tests.Routing;
 
+[Slow]
 public sealed class RouteExplainerTests
 {
     private const int Keys = 100_000;

@@ -1,8 +1,10 @@
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Proves that simulations can fail: without each safeguard, a promise is soon broken.</summary>
+[Slow]
 public sealed class MechanismTests
 {
     private const ulong Enough = 300;

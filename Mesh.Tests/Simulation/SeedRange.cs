@@ -12,6 +12,9 @@ internal sealed record SeedRange(ulong From, ulong To, int AtOnce = 1)
 {
     private const int MostBroken = 10; // enough to see a pattern
 
+    /// <summary>The seeds of each simulation that the fast tier runs.</summary>
+    public static SeedRange FastTier { get; } = new(1, 3);
+
     public override string ToString() => $"seeds {From} to {To}";
 
     /// <summary>All seeds of the range.</summary>
@@ -26,13 +29,16 @@ internal sealed record SeedRange(ulong From, ulong To, int AtOnce = 1)
         }
     }
 
+    /// <summary>Returns the seeds that follow those of the fast tier, unless <c>MESH_SIMULATION_SEEDS</c> names others.</summary>
+    public static SeedRange SlowTier(ulong lastSeed) => FromEnvironment(new SeedRange(FastTier.To + 1, lastSeed));
+
     /// <summary>Reads <c>MESH_SIMULATION_SEEDS=1..10000</c>.</summary>
-    /// <param name="usually">How many seeds a normal test run has time for.</param>
-    public static SeedRange FromEnvironment(ulong usually)
+    /// <param name="defaultSeeds">The seeds to run if the variable is not set.</param>
+    public static SeedRange FromEnvironment(SeedRange defaultSeeds)
     {
         if (Environment.GetEnvironmentVariable("MESH_SIMULATION_SEEDS") is not { Length: > 0 } text)
         {
-            return new SeedRange(1, usually); // one at a time: other tests run beside it
+            return defaultSeeds;
         }
 
         var parts = text.Split("..");

@@ -1,12 +1,14 @@
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation;
 
 /// <summary>Simulates whole clusters in virtual time, each with the faults that its seed draws.</summary>
+[Slow]
 public sealed class SimulationTests(ITestOutputHelper output)
 {
     [Fact]
-    public void NoSeedBreaksAPromise() => SeedRange.FromEnvironment(usually: 30).Check(seed => SimulatedRun.Run(seed), output);
+    public void NoSeedBreaksAPromise() => SeedRange.SlowTier(lastSeed: 30).Check(seed => SimulatedRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => SimulatedRun.Run(seed, traced: true), output);

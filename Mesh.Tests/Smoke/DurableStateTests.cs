@@ -2,7 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json;
 using Mesh.Tests.Support;
 
-namespace Mesh.FunctionalTests.Processes;
+namespace Mesh.Tests.Smoke;
 
 /// <summary>Nodes that are killed by SIGKILL while their services store state.</summary>
 public sealed class DurableStateTests(PostgresServer postgres) : IClassFixture<PostgresServer>, IDisposable

@@ -3,7 +3,7 @@ using System.Runtime.CompilerServices;
 namespace Mesh.Tests.Support;
 
 /// <summary>Compares output with files that people can review.</summary>
-/// <remarks>After an intended change, <c>MESH_GOLDEN=write dotnet test</c> updates the files. Review what has changed.</remarks>
+/// <remarks>After an intended change, <c>MESH_GOLDEN=write dotnet test PROJECT</c> updates the files. Review what has changed.</remarks>
 internal static class Golden
 {
     private static readonly string Version = typeof(IMeshState).Assembly.GetName().Version!.ToString(3);

@@ -5,9 +5,8 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using System.Text;
 using System.Text.Json;
-using Mesh.Tests.Support;
 
-namespace Mesh.FunctionalTests.Processes;
+namespace Mesh.Tests.Support;
 
 /// <summary>One real node in a process of its own, configured by its environment as a container would be.</summary>
 /// <remarks>Starting and killing work on every system. Tests that send other signals need <see cref="LinuxFactAttribute"/>.</remarks>

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net.Http.Json;
 
-namespace Mesh.FunctionalTests.Processes;
+namespace Mesh.Tests.Support;
 
 /// <summary>Adds numbers to the vaults of the fault suite through a gateway, and knows which additions were acknowledged.</summary>
 internal sealed class VaultLoad(HttpClient http, Uri gateway, int keys) : IAsyncDisposable

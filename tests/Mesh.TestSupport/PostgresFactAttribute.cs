@@ -1,6 +1,4 @@
-using Mesh.Tests.Support;
-
-namespace Mesh.FunctionalTests.Processes;
+namespace Mesh.Tests.Support;
 
 /// <summary>A test that is skipped if PostgreSQL is not installed.</summary>
 [AttributeUsage(AttributeTargets.Method)]

@@ -1,10 +1,12 @@
 using System.Globalization;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Membership;
 
+[Slow]
 public sealed class HandoverModelTests
 {
-    private const int Steps = 400;
+    internal const int Steps = 400;
 
     /// <summary><c>MESH_HANDOVER_SEEDS=100000</c> runs more seeds; <c>MESH_HANDOVER_SEED=4711</c> repeats one.</summary>
     [Fact]

@@ -1,16 +1,18 @@
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>Simulates banks in virtual time, each with the faults that its seed draws.</summary>
+[Slow]
 public sealed class BankTests(ITestOutputHelper output)
 {
     private const ulong Enough = 1_000; // the first one that breaks ends the search
 
     [Fact]
-    public void NoSeedLosesACentOrARequest() => SeedRange.FromEnvironment(usually: 100).Check(seed => BankRun.Run(seed), output);
+    public void NoSeedLosesACentOrARequest() => SeedRange.SlowTier(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);

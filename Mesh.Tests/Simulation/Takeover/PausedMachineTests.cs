@@ -1,16 +1,18 @@
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
 /// <summary>Simulates clusters with a shared store whose machines are paused: their monotonic clocks stand still, and they don't know it.</summary>
+[Slow]
 public sealed class PausedMachineTests(ITestOutputHelper output)
 {
     private const ulong Enough = 100;
 
     [Fact]
     public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
-        SeedRange.FromEnvironment(usually: 20).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+        SeedRange.SlowTier(lastSeed: 20).Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() =>

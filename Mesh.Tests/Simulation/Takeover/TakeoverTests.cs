@@ -1,16 +1,18 @@
 using Mesh.Primitives;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
 /// <summary>Simulates clusters with a shared store in virtual time, each with the faults that its seed draws.</summary>
+[Slow]
 public sealed class TakeoverTests(ITestOutputHelper output)
 {
     private const ulong Enough = 300;
 
     [Fact]
     public void NoSeedGivesAStaleAnswerOrLosesADeposit() =>
-        SeedRange.FromEnvironment(usually: 20).Check(seed => TakeoverRun.Run(seed), output);
+        SeedRange.SlowTier(lastSeed: 20).Check(seed => TakeoverRun.Run(seed), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => TakeoverRun.Run(seed, traced: true), output);

@@ -1,22 +1,24 @@
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Topics;
 
 /// <summary>Simulates topics in virtual time, each with the faults that its seed draws.</summary>
+[Slow]
 public sealed class TopicTests(ITestOutputHelper output)
 {
     private const int Many = 1_000;
-    private const int Few = 10;
+    internal const int Few = 10;
     private const ulong Enough = 300; // the first one that breaks ends the search
 
     [Fact]
     public void AThousandSubscribersGetEachEventOnceAndInOrder() =>
-        SeedRange.FromEnvironment(usually: 1).Check(seed => NewsRun.Run(seed, Many), output);
+        SeedRange.FromEnvironment(new SeedRange(1, 1)).Check(seed => NewsRun.Run(seed, Many), output);
 
     [Fact]
-    public void SoDoAFewWhateverTheSeed() => SeedRange.FromEnvironment(usually: 40).Check(seed => NewsRun.Run(seed, Few), output);
+    public void SoDoAFewWhateverTheSeed() => SeedRange.SlowTier(lastSeed: 40).Check(seed => NewsRun.Run(seed, Few), output);
 
     /// <summary>With few subscribers, or with many if <c>MESH_SIMULATION_MANY</c> is set.</summary>
     [Fact]

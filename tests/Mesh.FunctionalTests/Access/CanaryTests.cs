@@ -3,7 +3,6 @@ using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
 using Mesh.FunctionalTests.Forwarding;
-using Mesh.FunctionalTests.Processes;
 using Mesh.Identity;
 using Mesh.Tests.Support;
 using Microsoft.AspNetCore.Http;

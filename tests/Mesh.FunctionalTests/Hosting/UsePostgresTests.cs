@@ -1,5 +1,4 @@
 using Mesh.FunctionalTests.Nodes;
-using Mesh.FunctionalTests.Processes;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Cluster;
-using Mesh.FunctionalTests.Processes;
 using Mesh.Node.Startup;
 using Mesh.Tests.Support;
 

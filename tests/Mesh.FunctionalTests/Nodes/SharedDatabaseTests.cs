@@ -1,4 +1,3 @@
-using Mesh.FunctionalTests.Processes;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.FunctionalTests.Nodes.DurableServiceTests;

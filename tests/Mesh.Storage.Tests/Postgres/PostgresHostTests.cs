@@ -7,6 +7,7 @@ namespace Mesh.Storage.Tests.Postgres;
 
 /// <summary>Several servers in one connection string, and servers that say nothing.</summary>
 [Collection(PostgresTests.Name)]
+[Slow]
 public sealed class PostgresHostTests(PostgresServer server)
 {
     private static readonly DurableKey Anna = new("account", "anna");

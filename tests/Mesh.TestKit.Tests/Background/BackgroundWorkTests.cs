@@ -1,8 +1,10 @@
 using Mesh.Configuration;
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Background;
 
+[Slow]
 public sealed class BackgroundWorkTests(ITestOutputHelper output) : ClusterTest(output)
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

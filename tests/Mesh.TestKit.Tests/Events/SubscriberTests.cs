@@ -1,7 +1,9 @@
+using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Events;
 
+[Slow]
 public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(output)
 {
     [Theory]

@@ -1,0 +1,40 @@
+using Mesh.Primitives;
+using Mesh.Tests.Membership;
+using Mesh.Tests.Simulation.Bank;
+using Mesh.Tests.Simulation.Takeover;
+using Mesh.Tests.Simulation.Topics;
+using Xunit.Abstractions;
+
+namespace Mesh.Tests.Simulation;
+
+/// <summary>Runs the first seeds of each simulation in the fast tier. The simulation's own test class runs more seeds in the slow tier.</summary>
+public sealed class FirstSeedsTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Cluster_FirstSeeds_KeepsItsGuarantees() => SeedRange.FastTier.Check(seed => SimulatedRun.Run(seed), output);
+
+    [Fact]
+    public void Bank_FirstSeeds_LosesNoMoneyOrRequest() => SeedRange.FastTier.Check(seed => BankRun.Run(seed), output);
+
+    [Fact]
+    public void Topics_FirstSeeds_DeliverEachEventOnceAndInOrder() => SeedRange.FastTier.Check(seed => NewsRun.Run(seed, TopicTests.Few), output);
+
+    [Fact]
+    public void Takeover_FirstSeeds_GivesNoStaleAnswer() => SeedRange.FastTier.Check(seed => TakeoverRun.Run(seed), output);
+
+    [Fact]
+    public void PausedMachines_FirstSeeds_GiveNoStaleAnswer() =>
+        SeedRange.FastTier.Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+
+    [Fact]
+    public void VoterChanges_FirstSeeds_NeverHaveTwoQuorums() =>
+        Assert.All(SeedRange.FastTier.All, seed => Assert.Null(new VoterChangeSimulation((int)seed).Run()));
+
+    [Fact]
+    public void Handover_FirstSeeds_NeverHasTwoActiveNodes() => Assert.All(SeedRange.FastTier.All, seed =>
+    {
+        var model = new HandoverModel((int)seed);
+        model.Run(HandoverModelTests.Steps);
+        Assert.Null(model.Violation);
+    });
+}

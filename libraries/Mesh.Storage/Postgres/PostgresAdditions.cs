@@ -11,7 +11,10 @@ internal static class PostgresAdditions
 
     private static readonly Addition[] All =
     [
-        new("to_regclass('mesh_node') is null", "has_schema_privilege(current_schema(), 'create')", PostgresNodes.Create),
+        new(
+            $"not exists (select from pg_class where relname = 'mesh_node' and relnamespace = {PostgresNodes.Schema})",
+            $"has_schema_privilege({PostgresNodes.Schema}, 'create')",
+            PostgresNodes.Create),
         .. TablesWithoutPrimaryKey.Select(table => new Addition(
             $"(select relreplident in ('d', 'n') from pg_class where oid = '{table}'::regclass)",
             $"(select pg_has_role(relowner, 'usage') from pg_class where oid = '{table}'::regclass)",

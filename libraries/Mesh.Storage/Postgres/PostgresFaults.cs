@@ -29,7 +29,8 @@ internal static class PostgresFaults
             return new(DatabaseFault.InDoubt, $"the connection to PostgreSQL was lost: {Words(failure)}", failure);
         }
 
-        var fault = isConnectionOpen ? Judge(error.SqlState) : DatabaseFault.InDoubt;
+        // Npgsql closes the connection after "disk full". Only the server sends that error, and it has rolled the transaction back.
+        var fault = isConnectionOpen || error.SqlState == PostgresErrorCodes.DiskFull ? Judge(error.SqlState) : DatabaseFault.InDoubt;
         return new(fault, $"PostgreSQL says: {Words(error)}{Advice(error.SqlState)}", error);
     }
 
@@ -104,7 +105,7 @@ internal static class PostgresFaults
     public static DatabaseException Unconfirmed() =>
         new(DatabaseFault.InDoubt, "PostgreSQL has ended the wait for a standby, so that a failover may lose what was stored");
 
-    /// <summary>Classifies an error that has left the connection open.</summary>
+    /// <summary>Classifies an error that did not come with a lost connection.</summary>
     private static DatabaseFault Judge(string state) => state switch
     {
         PostgresErrorCodes.LockNotAvailable or PostgresErrorCodes.QueryCanceled or PostgresErrorCodes.DeadlockDetected

@@ -5,9 +5,12 @@ namespace Mesh.Storage.Postgres;
 /// <summary>The table <c>mesh_node</c> in PostgreSQL.</summary>
 internal sealed class PostgresNodes(PostgresConnections connections) : INodeTable
 {
+    /// <summary>The oid of the schema that has the other tables. The search path may also contain the tables of another cluster.</summary>
+    public const string Schema = "(select relnamespace from pg_class where oid = 'mesh_message'::regclass)";
+
     /// <summary>PL/pgSQL that creates the table. Roles get the same access to it as to <c>mesh_message</c>.</summary>
-    public const string Create = """
-        create table if not exists mesh_node (    -- the nodes that use these tables
+    public const string Create = $$"""
+        execute format($table$ create table if not exists %s.mesh_node ( -- the nodes that use these tables
           id          text primary key,           -- name#incarnation
           address     text not null,
           certificate bytea,                      -- reserved
@@ -16,7 +19,7 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
           services    text[] not null default '{}', -- the services whose state the node stores
           born        timestamptz not null default clock_timestamp(),
           seen        timestamptz not null default clock_timestamp()
-        );
+        ) $table$, {{Schema}}::regnamespace);
         declare who text; what text; begin
           for who, what in select case grantee when 0 then 'public' else grantee::regrole::text end,
                                   case privilege_type when 'INSERT' then 'select, insert, update, delete' else 'select' end

@@ -13,7 +13,7 @@ public sealed class PostgresCommitErrorTests(PostgresServer server) : StoreTest(
     public Task Commit_ErrorThatClosesTheConnection_IsInDoubt() => AssertFaultAsync(DatabaseFault.InDoubt, "08P01", "57P01", "58030", "XX000");
 
     [StoreFact]
-    public Task Commit_ErrorThatOnlyEndsTheTransaction_IsNotInDoubt() => AssertFaultAsync(DatabaseFault.NotReached, "42501", "P0001");
+    public Task Commit_ErrorThatOnlyEndsTheTransaction_IsNotInDoubt() => AssertFaultAsync(DatabaseFault.NotReached, "42501", "53100", "P0001");
 
     private async Task AssertFaultAsync(DatabaseFault expected, params string[] codes)
     {

@@ -16,6 +16,26 @@ public sealed class PostgresNodeTableTests(PostgresServer server) : NodeTableCon
     }
 
     [StoreFact]
+    public async Task Open_SearchPathAlsoHasAnotherClustersTables_CreatesItsOwnTable()
+    {
+        var own = $"own_{Guid.NewGuid():N}";
+        var other = await Beside.QueryAsync("select current_schema()::text");
+        var connection = ((PostgresTestDatabase)Beside).ConnectionString;
+        await Beside.QueryAsync($"create schema {own}");
+        await using (var first = new PostgresDatabase($"{connection};Search Path={own}"))
+        {
+            await first.OpenAsync(default);
+        }
+
+        await Beside.QueryAsync($"drop table {own}.mesh_node"); // as in release 1.2.2
+        await Table.WriteAsync(new NodeRow("a#1", "a:4053", "other", ["cart"]));
+        await using var database = new PostgresDatabase($"{connection};Search Path={own},{other}");
+        await database.OpenAsync(default);
+
+        Assert.Empty(await database.Nodes.ListAsync());
+    }
+
+    [StoreFact]
     public async Task Write_RoleCannotCreateTheTable_WorksAfterTheOwnerHasRunTheScript()
     {
         var role = $"node_{Guid.NewGuid():N}";

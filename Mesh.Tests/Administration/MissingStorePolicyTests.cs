@@ -47,6 +47,17 @@ public sealed class MissingStorePolicyTests
         Assert.Equal(expected, MissingStorePolicy.Decide(view, Voters, Service, storing).ToString());
     }
 
+    [Theory]
+    [InlineData(MemberStatus.Up, null, true)]
+    [InlineData(MemberStatus.Up, "postgres", false)]
+    [InlineData(MemberStatus.Down, "postgres", false)]
+    public void HasReturnedWithoutStore_MemberHadTheStore_IsTrueOnlyWhileItRunsWithoutOne(MemberStatus status, string? store, bool expected)
+    {
+        var view = CreateView(CreateMember("a", null), CreateMember("b", store) with { Status = status });
+
+        Assert.Equal(expected, MissingStorePolicy.HasReturnedWithoutStore(view, Service, "b"));
+    }
+
     [Fact]
     public void FindMembersInMemory_OneVersionOfTheServiceIsStateless_IgnoresThatVersion()
     {

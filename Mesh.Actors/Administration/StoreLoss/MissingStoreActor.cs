@@ -20,6 +20,9 @@ internal sealed class MissingStoreActor : ReceiveActor
     private readonly Action<int, string> _exit;
     private readonly Action<int, string> _leave;
 
+    /// <summary>For each service whose requests are rejected, the name of the last member that had the store.</summary>
+    private readonly Dictionary<string, string> _storingMembers = [];
+
     /// <param name="node">The node's name, log and alarms.</param>
     /// <param name="hosts">The services of this node that have state.</param>
     /// <param name="voters">The voters.</param>
@@ -39,7 +42,7 @@ internal sealed class MissingStoreActor : ReceiveActor
                     RequireStore(view, host);
                 }
 
-                UpdateAlarm(view, host.Definition.Name);
+                UpdateAlarm(view, host);
             }
         });
     }
@@ -49,10 +52,16 @@ internal sealed class MissingStoreActor : ReceiveActor
         var service = host.Definition.Name;
         if (MissingStorePolicy.FindStoringMember(view, service) is not { } storing)
         {
-            host.MissingStore = null;
+            if (_storingMembers.TryGetValue(service, out var former) && MissingStorePolicy.HasReturnedWithoutStore(view, service, former))
+            {
+                _storingMembers.Remove(service);
+                host.MissingStore = null;
+            }
+
             return;
         }
 
+        _storingMembers[service] = storing.Name;
         var setting = storing.Store == NodeStore.PostgresId ? "mesh.state.postgres" : "mesh.state.directory";
         var reason = $"Missing store: {storing.Name} stores the state of '{service}', but {_node.Name} does not have that store. "
             + $"Give {_node.Name} the same {setting} as {storing.Name}. To change the store of a cluster, stop all nodes first.";
@@ -72,12 +81,17 @@ internal sealed class MissingStoreActor : ReceiveActor
         }
     }
 
-    private void UpdateAlarm(MeshView view, string service)
+    private void UpdateAlarm(MeshView view, KeyedHost host)
     {
+        var service = host.Definition.Name;
         var members = MissingStorePolicy.FindMembersInMemory(view, service);
         if (members.Length == 0)
         {
-            _node.Alarms.Clear(AlarmKind, service);
+            if (host.MissingStore is null)
+            {
+                _node.Alarms.Clear(AlarmKind, service);
+            }
+
             return;
         }
 

@@ -21,6 +21,11 @@ internal static class MissingStorePolicy
         return GetActiveMembers(view).FirstOrDefault(member => member.StoresStateOf(service) && LacksStore(self, member, service));
     }
 
+    /// <summary>Whether a member that had the store is running without it, so that the other nodes may serve keys from memory again.</summary>
+    /// <remarks>The absence of that member is not enough: it may be restarting, and changes in memory would be lost when it returns.</remarks>
+    public static bool HasReturnedWithoutStore(MeshView view, string service, string name) =>
+        GetActiveMembers(view).Any(member => member.Name == name) && FindStoringMember(view, service) is null;
+
     /// <summary>Returns the members that keep the service's state in memory while other members store it.</summary>
     public static string[] FindMembersInMemory(MeshView view, string service)
     {

@@ -15,6 +15,9 @@ internal sealed class StartupRequest(ServiceClass service) : IRequestServices
     public bool IsPlaceholderUsed { get; private set; }
 
     /// <inheritdoc/>
+    public bool Declares(Type type) => service.RequestTypes.Contains(type);
+
+    /// <inheritdoc/>
     public object? Find(Type type)
     {
         if (type == typeof(IMesh))

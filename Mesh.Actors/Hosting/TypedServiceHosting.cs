@@ -56,8 +56,20 @@ internal static class TypedServiceHosting
         var reminders = classes.Select(service => typeof(IReminders<>).MakeGenericType(service.Contract.Type));
         foreach (var type in states.Concat(reminders).Concat([typeof(IMessages), typeof(IEvents)]))
         {
-            services.TryAddScoped(type, provider => provider.GetRequiredService<RequestScope>().Resolve(type));
+            services.TryAddScoped(type, provider => ResolveRequestType(provider, type)!);
         }
+    }
+
+    /// <summary>Returns null for a class that takes the type optionally, where the scope's request has no such object.</summary>
+    private static object? ResolveRequestType(IServiceProvider provider, Type type)
+    {
+        var scope = provider.GetRequiredService<RequestScope>();
+        if (scope.Request?.Declares(type) != true && provider.GetRequiredService<ServiceRegistrations>().IsTakenOptionally(type))
+        {
+            return null;
+        }
+
+        return scope.Resolve(type);
     }
 
     /// <summary>Chooses the request's <see cref="IMesh"/> in the scope of a request, and the node's everywhere else.</summary>

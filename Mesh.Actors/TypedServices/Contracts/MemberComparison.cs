@@ -15,16 +15,20 @@ internal sealed class MemberComparison
     private readonly List<string> _missing = [];
     private readonly List<string> _unknown = [];
 
-    private MemberComparison()
-    {
-    }
+    /// <summary>A subscriber may declare its own copy of an event, with nullable members that the publisher never sends.</summary>
+    private readonly bool _isEvent;
+
+    private MemberComparison(bool isEvent) => _isEvent = isEvent;
 
     private enum Need
     {
         /// <summary>The declaration says which value to use if the JSON has none.</summary>
         HasDefault,
 
-        /// <summary>The member is nullable, or a property that keeps its initial value.</summary>
+        /// <summary>The member is declared as nullable.</summary>
+        Nullable,
+
+        /// <summary>The member is a property that keeps its initial value.</summary>
         MayBeAbsent,
 
         /// <summary>The member can't have a meaningful value unless the JSON has one.</summary>
@@ -43,7 +47,7 @@ internal sealed class MemberComparison
     /// <summary>Compares the arguments of a call with the parameters of a method. JSON that is not an object has no differences.</summary>
     public static MemberComparison CompareArguments(ContractMethod method, ReadOnlyMemory<byte> json)
     {
-        var comparison = new MemberComparison();
+        var comparison = new MemberComparison(isEvent: method.On is not null);
         using var document = TryParse(json, method.Json);
         if (document?.RootElement.ValueKind == JsonValueKind.Object)
         {
@@ -54,10 +58,10 @@ internal sealed class MemberComparison
         return comparison;
     }
 
-    /// <summary>Compares a value with a type.</summary>
-    public static MemberComparison CompareValue(JsonTypeInfo type, ReadOnlyMemory<byte> json)
+    /// <summary>Compares an event with a subscriber's type.</summary>
+    public static MemberComparison CompareEvent(JsonTypeInfo type, ReadOnlyMemory<byte> json)
     {
-        var comparison = new MemberComparison();
+        var comparison = new MemberComparison(isEvent: true);
         using var document = TryParse(json, type.Options);
         if (document is not null)
         {
@@ -93,7 +97,7 @@ internal sealed class MemberComparison
         }
 
         var hasDefault = method.Info.GetParameters()[parameter.Position].HasDefaultValue;
-        return new(parameter.Name, type, hasDefault ? Need.HasDefault : Need.MayBeAbsent);
+        return new(parameter.Name, type, hasDefault ? Need.HasDefault : Need.Nullable);
     }
 
     private static Member ToMember(JsonPropertyInfo property)
@@ -120,7 +124,12 @@ internal sealed class MemberComparison
             return Need.HasDefault;
         }
 
-        return property.AssociatedParameter is { IsNullable: false } ? Need.Required : Need.MayBeAbsent;
+        if (property.AssociatedParameter is { } parameter)
+        {
+            return parameter.IsNullable ? Need.Nullable : Need.Required;
+        }
+
+        return property.IsSetNullable ? Need.Nullable : Need.MayBeAbsent;
     }
 
     private static bool CanRead(JsonElement value, JsonTypeInfo? type)
@@ -222,8 +231,10 @@ internal sealed class MemberComparison
         unknown.ForEach(property => AddName(_unknown, path, property.Name));
     }
 
-    private static bool MatchesByType(List<Member> missing, List<JsonProperty> unknown) =>
-        missing.Exists(member => member.Need == Need.MayBeAbsent && unknown.Exists(property => CanRead(property.Value, member.Type)));
+    private bool MatchesByType(List<Member> missing, List<JsonProperty> unknown) =>
+        missing.Exists(member => MayBeRenamed(member) && unknown.Exists(property => CanRead(property.Value, member.Type)));
+
+    private bool MayBeRenamed(Member member) => member.Need == Need.MayBeAbsent || (member.Need == Need.Nullable && !_isEvent);
 
     /// <param name="Name">The name in JSON.</param>
     /// <param name="Type">Null if the member has its own converter, or is not read.</param>

@@ -65,6 +65,8 @@ internal sealed class RegisteredActorProducer(
 
     private sealed class ActorServices(IActorState? state) : IRequestServices
     {
-        public object? Find(Type type) => type.IsInstanceOfType(state) ? state : null;
+        public bool Declares(Type type) => type.IsInstanceOfType(state);
+
+        public object? Find(Type type) => Declares(type) ? state : null;
     }
 }

@@ -23,7 +23,8 @@ internal static class DependencyGraph
         var pending = new Queue<ConstructorInfo>([constructor]);
         while (visited.Count < MaxTypes && pending.TryDequeue(out var current))
         {
-            foreach (var type in current.GetParameters().Where(IsRequired).Select(parameter => parameter.ParameterType).Where(visited.Add))
+            var required = current.GetParameters().Where(parameter => IsRequired(parameter) && (current == constructor || !IsNullable(parameter)));
+            foreach (var type in required.Select(parameter => parameter.ParameterType).Where(visited.Add))
             {
                 if (ServiceClass.IsOfRequest(type))
                 {
@@ -42,10 +43,16 @@ internal static class DependencyGraph
     private static bool IsRequired(ParameterInfo parameter) =>
         !parameter.HasDefaultValue && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false);
 
+    /// <summary>A factory that is registered after <c>AddMesh</c> may pass null for such a parameter.</summary>
+    private static bool IsNullable(ParameterInfo parameter) => new NullabilityInfoContext().Create(parameter).WriteState == NullabilityState.Nullable;
+
     private static ConstructorInfo? FindConstructor(Type type, ServiceDescriptor? registration)
     {
-        var implementation = registration?.ImplementationType ?? type;
-        if (registration?.Lifetime == ServiceLifetime.Singleton || implementation.IsAbstract || JsonMembers.IsOfFramework(implementation))
+        var implementation = registration is null ? type : registration.ImplementationType;
+        if (implementation is null
+            || registration?.Lifetime == ServiceLifetime.Singleton
+            || implementation.IsAbstract
+            || JsonMembers.IsOfFramework(implementation))
         {
             return null;
         }

@@ -15,6 +15,9 @@ internal sealed class RequestScope
 /// <summary>Supplies the objects that belong to one request.</summary>
 internal interface IRequestServices
 {
+    /// <summary>Whether the service was set up for this state, or for messages, reminders or events.</summary>
+    bool Declares(Type type);
+
     /// <summary>Returns the request's object of a type; null if the request has none.</summary>
     /// <exception cref="InvalidOperationException">The service was not set up for that type.</exception>
     object? Find(Type type);

@@ -11,6 +11,9 @@ internal sealed class ScopedRequest(ServiceClass service, string? key, RequestSt
     private RequestMesh? _scopedMesh;
 
     /// <inheritdoc/>
+    public bool Declares(Type type) => service.RequestTypes.Contains(type);
+
+    /// <inheritdoc/>
     public object? Find(Type type)
     {
         if (type == typeof(MeshKey))

@@ -8,6 +8,7 @@ namespace Mesh.TypedServices;
 internal sealed class ServiceRegistrations(IServiceCollection services)
 {
     private readonly ConcurrentDictionary<Type, bool> _resolvedActors = new();
+    private readonly ConcurrentDictionary<Type, bool> _optionalTypes = new();
 
     /// <summary>Returns the registration that the container uses for a type; null if there is none.</summary>
     public ServiceDescriptor? Find(Type type) => services.LastOrDefault(service => service.ServiceType == type && !service.IsKeyedService);
@@ -19,8 +20,21 @@ internal sealed class ServiceRegistrations(IServiceCollection services)
         return registration?.Lifetime == ServiceLifetime.Singleton;
     }
 
+    /// <summary>Whether a registered class has a parameter of this type that it can do without.</summary>
+    public bool IsTakenOptionally(Type type) => _optionalTypes.GetOrAdd(
+        type,
+        _ => services.Any(service => !service.IsKeyedService && service.ImplementationType is { } implementation && TakesOptionally(implementation, type)));
+
     /// <summary>Whether the keyed actors of a class come from the container. Decided at startup.</summary>
     public bool ResolvesActor(Type actor) => _resolvedActors.GetValueOrDefault(actor);
 
     public void SetResolvesActor(Type actor, bool isResolved) => _resolvedActors[actor] = isResolved;
+
+    private static bool TakesOptionally(Type implementation, Type type)
+    {
+        var uses = implementation.GetConstructors()
+            .Select(constructor => Array.Find(constructor.GetParameters(), parameter => parameter.ParameterType == type))
+            .ToArray();
+        return uses.Any(parameter => parameter is not null) && uses.Any(parameter => parameter is null or { HasDefaultValue: true });
+    }
 }

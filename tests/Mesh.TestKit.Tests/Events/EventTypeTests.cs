@@ -70,7 +70,10 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
 
     public static class Order
     {
-        public sealed record Cancelled(string Id, decimal Refund) : IDomainEvent;
+        public sealed record Cancelled(string Id, decimal Refund) : IDomainEvent
+        {
+            public string? Coupon { get; init; } // a copy that has Reason instead is still compatible
+        }
     }
 
     public static class Unrelated

@@ -1,4 +1,5 @@
 using Mesh.Tests.Support;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
@@ -54,6 +55,25 @@ public sealed class RequestScopeTests(ITestOutputHelper output) : IAsyncLifetime
 
         Assert.Same(provider.GetRequiredService<IMesh>(), singleton.Mesh);
         Assert.Same(scope.ServiceProvider.GetRequiredService<IMesh>(), singleton.Mesh);
+    }
+
+    [Fact]
+    public async Task ScopedHelper_TakesEventsOptionallyAndServiceHasNone_GetsNull()
+    {
+        await _test.StartAsync(mesh => mesh.AddService<IRunner, Runner<OptionalHelper>>(), services => services.AddScoped<OptionalHelper>());
+
+        Assert.Equal("no events", await _test.Cluster.Get<IRunner>("anna").Run());
+    }
+
+    [Fact]
+    public async Task ScopedHelper_FactoryPassesNullForMessages_ServiceNeedsNoStore()
+    {
+        await _test.StartAsync(
+            mesh => mesh.AddService<IRunner, Runner<NullableHelper>>(),
+            services => services.AddScoped(_ => new NullableHelper(messages: null)));
+
+        Assert.Equal("no messages", await _test.Cluster.Get<IRunner>("anna").Run());
+        Assert.Empty(DependencyGraph.FindRequestTypes(typeof(Runner<NullableHelper>).GetConstructors()[0], registrations: null));
     }
 
     [Fact]
@@ -200,6 +220,16 @@ public sealed class RequestScopeTests(ITestOutputHelper output) : IAsyncLifetime
     internal sealed class Helper(string text) : IHelper
     {
         public string Run() => text;
+    }
+
+    internal sealed class OptionalHelper(IEvents? events = null) : IHelper
+    {
+        public string Run() => events is null ? "no events" : "events";
+    }
+
+    internal sealed class NullableHelper(IMessages? messages) : IHelper
+    {
+        public string Run() => messages is null ? "no messages" : "messages";
     }
 
     internal sealed class FullHelper(MeshKey key, IState<Counter> state, IMessages messages, IReminders<IRunner> reminders, IEvents events)

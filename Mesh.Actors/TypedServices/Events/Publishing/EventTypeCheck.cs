@@ -36,7 +36,7 @@ internal sealed class EventTypeCheck(IEnumerable<ServiceContract> contracts, Jso
                 continue;
             }
 
-            var comparison = MemberComparison.CompareValue(json.GetTypeInfo(subscribed), value);
+            var comparison = MemberComparison.CompareEvent(json.GetTypeInfo(subscribed), value);
             if (comparison.HasRenamedMembers || comparison.LacksRequiredMembers)
             {
                 throw new ArgumentException(

@@ -70,7 +70,7 @@ internal sealed class NodeFactory(
         {
             var nodeLog = new NodeLog(name, life, log, clocks.Services);
             var config = ConfigOf(name, PortOf(number), mesh); // callers, too, have settings of services
-            mesh.State = NamesStore(config) ? null : StateOptions.Of(database);
+            mesh.State = NamesStore(config) ? null : StateOptions.ForTest(database);
             var progress = new StartProgress();
             var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().WithJsonOf(mesh), progress);
             return new MeshTestNode(name, PortOf(number), host, parts, progress);

@@ -44,8 +44,7 @@ internal sealed class ActorSystemSettings(
         var store = provider.GetRequiredService<NodeStore>();
         try
         {
-            store.Enter();
-            return store.Id;
+            return store.Connection.Identify();
         }
         catch (StoreRefusedException refusal)
         {

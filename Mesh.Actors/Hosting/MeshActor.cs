@@ -146,7 +146,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 Voters.AddressOf(node),
                 _runtime.State.Identity.Incarnation)
             {
-                Database = _runtime.Store is { IsOpen: true } store ? store.Store.Id : null,
+                Database = _runtime.Store is { Connection.IsOpen: true } store ? store.Store.Id : null,
             };
             var usesTls = _runtime.Plane.Identity is not null;
             Context.ActorOf(

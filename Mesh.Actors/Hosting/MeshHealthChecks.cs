@@ -49,7 +49,8 @@ public static class MeshHealthChecks
         ? HealthCheckResult.Unhealthy($"{runtime.Node.Name} has ended{(runtime.Lifecycle.Ending is { } end ? $": {end.Why}" : ".")}")
         : HealthCheckResult.Healthy();
 
-    private static HealthCheckResult StateOf(NodeStore store) => (store.Awaited ?? store.Lost ?? store.Trouble) is { } trouble
+    private static HealthCheckResult StateOf(NodeStore store) =>
+        (store.Connection.WaitReason ?? store.Health.CheckError ?? store.Health.RequestError) is { } trouble
         ? HealthCheckResult.Degraded($"The state of typed services can't be loaded or stored: {trouble}")
         : HealthCheckResult.Healthy();
 

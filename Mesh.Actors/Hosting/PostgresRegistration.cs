@@ -20,13 +20,13 @@ internal sealed record PostgresRegistration
     /// <exception cref="MeshConfigurationException">There is no data source.</exception>
     public StateOptions ApplyTo(StateOptions state, IServiceProvider services)
     {
-        if (state.Kind != StateStoreKind.Postgres)
+        if (state.Provider is not PostgresStoreProvider postgres)
         {
             return state;
         }
 
         var access = new PostgresAccess { PasswordProvider = PasswordProvider };
-        if (GetDataSource is not null && state.Location == DataSourcePlaceholder)
+        if (GetDataSource is not null && postgres.ConnectionString == DataSourcePlaceholder)
         {
             access = new PostgresAccess
             {
@@ -35,6 +35,6 @@ internal sealed record PostgresRegistration
             };
         }
 
-        return new(state.Kind, state.Location) { Access = access };
+        return new(new PostgresStoreProvider(postgres.ConnectionString, access));
     }
 }

@@ -64,14 +64,14 @@ internal static class ProgramUnderTest
         if (program.IsBuildTool)
         {
             hocon = ConfigurationFactory.ParseString(WithoutStorage).WithFallback(hocon);
-            mesh.State = StateOptions.Of(new MemoryDatabase());
+            mesh.State = StateOptions.ForTest(new MemoryDatabase());
         }
         else
         {
             ThrownText.IsWhole = true;
         }
 
-        mesh.State ??= NamesStore(hocon) ? null : StateOptions.Of(new MemoryDatabase());
+        mesh.State ??= NamesStore(hocon) ? null : StateOptions.ForTest(new MemoryDatabase());
         return services.AddMesh(new Deployment(hocon) { Unread = deployment.Unread }, mesh, Safeguards.All)
             .AddSingleton(_ => ports) // by a factory, so that the container disposes of it
             .AddSingleton(new NodeSubstitutes(TimeProvider.System, TimeProvider.System, Connect: null, Hocon: "")) // the test's clock may stand still

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Mesh.Services;
+using Mesh.Storage;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -96,20 +97,34 @@ internal sealed class ServiceStartup(
 
     private async Task OpenStoreAsync(Action onAwaited, CancellationToken cancellation)
     {
-        var fault = await store.OpenAsync(
-            () =>
-            {
-                var why = $"the start waits for the store of typed services: {store.Awaited}.";
-                runtime.WaitsFor = why.TrimEnd('.');
-                runtime.State.StoreFault = new(why, OthersDoBetter: true);
-                onAwaited();
-            },
-            cancellation).ConfigureAwait(false);
-        runtime.WaitsFor = null;
-        runtime.State.StoreFault = null;
-        if (fault is not null)
+        try
         {
-            throw new MeshConfigurationException([fault]);
+            await store.Connection.OpenAsync(ReportWaiting, cancellation).ConfigureAwait(false);
+        }
+        catch (StoreRefusedException refusal)
+        {
+            ClearWaiting();
+            throw new MeshConfigurationException([refusal.Message]);
+        }
+
+        ClearWaiting();
+        if (store.HoldsReminders && store.Connection.IsOpen)
+        {
+            runtime.Node.Log.RemindersHeld();
+        }
+
+        void ReportWaiting(string reason)
+        {
+            var why = $"the start waits for the store of typed services: {reason}.";
+            runtime.WaitsFor = why.TrimEnd('.');
+            runtime.State.StoreFault = new(why, OthersDoBetter: true);
+            onAwaited();
+        }
+
+        void ClearWaiting()
+        {
+            runtime.WaitsFor = null;
+            runtime.State.StoreFault = null;
         }
     }
 

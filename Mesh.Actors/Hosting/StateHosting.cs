@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Routing;
+using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -21,14 +22,15 @@ internal static class StateHosting
         }
 
         options = options with { State = options.State.OrMemory() };
-        return options.State.Kind == StateStoreKind.Memory
+        return options.State.Provider is null
             ? options
             : options with { Services = [.. options.Services.Select(DurableServices.Store)] };
     }
 
     /// <summary>Returns a store that nobody has named only if it can be used.</summary>
     private static StateOptions OrMemory(this StateOptions state) =>
-        state is { IsDefault: true, Location: var directory } && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } fault
+        state is { IsDefault: true, Provider: SqliteStoreProvider { Directory: var directory } }
+        && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } fault
             ? StateOptions.Without($"{directory} can't be used: {fault}")
             : state;
 
@@ -58,10 +60,15 @@ internal static class StateHosting
             var runtime = provider.GetRequiredService<MeshRuntime>();
             var options = runtime.Options;
             var state = postgres?.ApplyTo(options.State, provider) ?? options.State;
-            return new NodeStore(state, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
+            var connection = new StoreConnection(state, runtime.Node, () => runtime.State.View)
+            {
+                GetClusterId = () => runtime.ClusterId,
+                Decorator = provider.GetService<DatabaseDecorator>(),
+            };
+            runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
+            return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
-                GetClusterId = () => runtime.ClusterId,
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),

@@ -42,6 +42,6 @@ internal sealed record Safeguards
     /// <summary>Methods that only read don't see a key as it was before a commit that others may have seen.</summary>
     public bool ReadsAwaitCommits { get; init; } = true;
 
-    /// <summary>The safeguards of the store of typed services.</summary>
+    /// <summary>The safeguards of the store. Only the databases of simulations and of the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 }

@@ -32,12 +32,8 @@ internal static class ConfigReport
         yield return $"  pbm       {plan.Options.Pbm.Host}:{plan.Options.Pbm.Port}";
     }
 
-    private static string OfState(StateOptions state) => state.Kind switch
-    {
-        StateStoreKind.Sqlite => state.Location,
-        StateStoreKind.Postgres => "PostgreSQL", // its connection string may have a password
-        _ => state.WhyInMemory is { } why ? $"in memory: {why}" : "in memory",
-    };
+    private static string OfState(StateOptions state) =>
+        state.Provider?.DisplayName ?? (state.WhyInMemory is { } why ? $"in memory: {why}" : "in memory");
 
     private static string OfService(ServiceDefinition service) =>
         $"{service.Name} ({service.Type?.FullName ?? "offered elsewhere"})";

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text;
 using Mesh.Administration;
 using Mesh.Storage;
-using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 
 namespace Mesh.Node.Cli;
@@ -20,7 +19,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
     private DatabaseId? _database; // once it is open
 
-    private string Name => store.Kind == StateStoreKind.Sqlite ? store.Location : $"PostgreSQL{(_database is null ? "" : $" ({_database.Name})")}";
+    private string Name => $"{store.Provider?.DisplayName}{(_database is null ? "" : $" ({_database.Name})")}";
 
     /// <summary>Returns 0; or prints why nothing was done, and returns 1.</summary>
     public async Task<int> RunAsync(StateTransferArguments arguments)
@@ -114,18 +113,18 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
     private async Task UseAsync(bool mustExist, Func<IStateArchive, Task> use)
     {
-        if (store.Kind == StateStoreKind.Memory)
+        if (store.Provider is not { } provider)
         {
             throw new StoreRefusedException("mesh.state names no store.");
         }
 
-        if (store.Kind == StateStoreKind.Sqlite && DirectoryLock.IsUsed(store.Location))
+        if (provider.IsInUse)
         {
-            throw new StoreRefusedException($"nodes use {store.Location}. Stop them first, or changes would be lost.");
+            throw new StoreRefusedException($"nodes use {provider.DisplayName}. Stop them first, or changes would be lost.");
         }
 
         using var timeout = new CancellationTokenSource(JoinTimeout);
-        var shared = await SharedStore.JoinAsync(store, StoreSafeguards.All, mustExist, timeout.Token).ConfigureAwait(false);
+        var shared = await SharedStore.JoinAsync(provider, mustExist, decorator: null, timeout.Token).ConfigureAwait(false);
         try
         {
             _database = shared.Store.Id;

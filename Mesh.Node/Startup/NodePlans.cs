@@ -7,6 +7,7 @@ using Mesh.Hosting;
 using Mesh.Node.Telemetry;
 using Mesh.Primitives;
 using Mesh.Transport;
+using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 
 namespace Mesh.Node.Startup;
@@ -103,8 +104,8 @@ internal static class NodePlans
 
     /// <summary>All nodes of this process share one SQLite file: their keys move between them. By default they do so anyway.</summary>
     private static string StoreOf(StateOptions state) =>
-        state is { Kind: StateStoreKind.Sqlite, IsDefault: false }
-            ? $"state.directory = {SettingsTree.Quote(state.Location)}"
+        state is { Provider: SqliteStoreProvider sqlite, IsDefault: false }
+            ? $"state.directory = {SettingsTree.Quote(sqlite.Directory)}"
             : string.Empty;
 
     private static int PortOf(int first, int number) => first + (PortStep * (number - 1));

@@ -23,7 +23,7 @@ public sealed class StateHostingTests : IDisposable
             .AddMesh(config, mesh => mesh.AddService<ICounter, Counter<Total>>())
             .BuildServiceProvider();
 
-        Assert.Null(await provider.GetRequiredService<NodeStore>().OpenAsync(() => { }, default));
+        await provider.GetRequiredService<NodeStore>().Connection.OpenAsync(_ => { }, default);
 
         Assert.Equal(opens, _directory.EnumerateFiles().Any());
     }

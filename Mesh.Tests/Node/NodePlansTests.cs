@@ -38,7 +38,7 @@ public sealed class NodePlansTests
     [InlineData("mesh.state.store = sqlite")]
     [InlineData("mesh.state.directory = /data")]
     public void SeveralNodesShareOneFileForStoredState(string hocon) =>
-        Assert.Single(TestPlans.Of(3, hocon).Select(plan => plan.Options.State.Location).Distinct());
+        Assert.Single(TestPlans.Of(3, hocon).Select(plan => plan.Options.State.Provider?.DisplayName).Distinct());
 
     [Fact]
     public void SeveralNodesHaveTheFirstThreeAsSeeds() => Assert.All(TestPlans.Of(4, string.Empty), plan => Assert.Equal(

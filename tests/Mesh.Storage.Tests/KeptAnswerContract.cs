@@ -94,11 +94,11 @@ public abstract class KeptAnswerContract : StoreTest
     }
 
     [StoreFact]
-    public async Task WithoutTheGuardItIsKeptNoLongerThanAnyReply()
+    public async Task Reply_WithoutOriginOrSafeguard_IsKeptForTwoPeriods()
     {
-        await ReopenAsync(safeguards: StoreSafeguards.All with { KeptAnswers = false });
+        var isUnsafe = await TryReopenUnsafeAsync(StoreSafeguards.All with { KeptAnswers = false });
         var message = await SendAsync();
-        await AnswerAsync(new CallOrigin(message.Seq, message.Id));
+        await AnswerAsync(isUnsafe ? new CallOrigin(message.Seq, message.Id) : null);
         Assert.Equal("-7 ok", await FindAsync());
 
         await PassAsync(periods: 2);

@@ -24,8 +24,10 @@ public abstract class MailboxContract : StoreTest
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Take(15).Select(one => one.Name)] }, default);
         Assert.Equal(["15", "16", "17", "18", "19"], await TakeAsync("ben"));
 
-        await ReopenAsync(safeguards: StoreSafeguards.All with { Order = false });
-        Assert.Equal(["19", "18", "17", "16", "15"], await TakeAsync("ben"));
+        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Order = false }))
+        {
+            Assert.Equal(["19", "18", "17", "16", "15"], await TakeAsync("ben"));
+        }
     }
 
     [StoreFact]
@@ -78,9 +80,11 @@ public abstract class MailboxContract : StoreTest
 
         Assert.Equal("1 2", string.Join(' ', [.. await TakeAsync("ben"), .. await TakeAsync("carl")]));
 
-        await ReopenAsync(safeguards: StoreSafeguards.All with { MessageIds = false });
-        Assert.Equal(CommitOutcome.Committed, await ConsumeAsync(carls.Name));
-        Assert.Empty(await TakeAsync("carl"));
+        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { MessageIds = false }))
+        {
+            Assert.Equal(CommitOutcome.Committed, await ConsumeAsync(carls.Name));
+            Assert.Empty(await TakeAsync("carl"));
+        }
 
         async Task<CommitOutcome> ConsumeAsync(MessageName message) =>
             (await Store.CommitAsync(new KeyCommit { Before = ben, State = Json("1"), Consumed = [message] }, default)).Outcome;

@@ -2,7 +2,7 @@ using Mesh.Storage.Tests.Support;
 
 namespace Mesh.Storage.Tests;
 
-/// <summary>Commits that a test has split, to see what comes of it.</summary>
+/// <summary>A commit whose last statement fails in an SQL database.</summary>
 public abstract class SplitCommitContract : StoreTest
 {
     private protected SplitCommitContract(TestDatabase database)
@@ -11,15 +11,14 @@ public abstract class SplitCommitContract : StoreTest
     }
 
     [StoreFact]
-    public async Task WithoutOneTransactionACommitMayBeStoredByHalf()
+    public async Task Commit_DatabaseRefusesItsMessage_StoresNoState()
     {
-        await ReopenAsync(safeguards: StoreSafeguards.All with { OneTransaction = false });
         Assert.Equal(CommitOutcome.Committed, await SendAsync("anna", "1"));
         Assert.Equal(1L, await Beside.QueryAsync("select count(*) from mesh_message"));
 
-        await SendAsync("ben", "{not json");
+        Assert.NotEqual(CommitOutcome.Committed, await SendAsync("ben", "{not json"));
 
-        Assert.Equal("1", await ReadAsync("ben"));
+        Assert.Null(await ReadAsync("ben"));
         Assert.Equal(1L, await Beside.QueryAsync("select count(*) from mesh_message"));
     }
 

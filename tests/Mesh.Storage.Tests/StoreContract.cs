@@ -53,8 +53,10 @@ public abstract class StoreContract : StoreTest
         Assert.Equal(CommitOutcome.ClaimLost, await CommitOfAFrozenOwnerAsync());
         Assert.Null(await ReadAsync("anna"));
 
-        await ReopenAsync(safeguards: StoreSafeguards.All with { Claim = false });
-        Assert.Equal(CommitOutcome.Committed, await CommitOfAFrozenOwnerAsync());
+        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Claim = false }))
+        {
+            Assert.Equal(CommitOutcome.Committed, await CommitOfAFrozenOwnerAsync());
+        }
     }
 
     [StoreFact]
@@ -65,8 +67,10 @@ public abstract class StoreContract : StoreTest
         Assert.Equal(CommitOutcome.ClaimLost, await CommitAsync(anna, "2"));
         Assert.Equal("1", await ReadAsync("anna"));
 
-        await ReopenAsync(safeguards: StoreSafeguards.All with { Version = false });
-        Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, "2"));
+        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Version = false }))
+        {
+            Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, "2"));
+        }
     }
 
     [StoreFact]
@@ -78,8 +82,10 @@ public abstract class StoreContract : StoreTest
         Assert.True(await Store.IsCurrentAsync(anna with { Version = 1 }, default));
         Assert.Equal(1L, await Beside.QueryAsync("select count(*) from mesh_message"));
 
-        await ReopenAsync(safeguards: StoreSafeguards.All with { Replies = false });
-        Assert.Equal(CommitOutcome.Committed, await TransferAsync(anna with { Version = 1 }, id));
+        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Replies = false }))
+        {
+            Assert.Equal(CommitOutcome.Committed, await TransferAsync(anna with { Version = 1 }, id));
+        }
     }
 
     [StoreFact]

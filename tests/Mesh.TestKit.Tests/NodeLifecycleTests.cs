@@ -46,7 +46,9 @@ public sealed class NodeLifecycleTests(ITestOutputHelper output)
     [Fact]
     public async Task Cluster_AllNodesPausedForLongerThanExitAfter_KeepsRunning()
     {
-        await using var cluster = await _test.StartAsync(3);
+        // After the pause, members may be unreachable until the next heartbeat. A real cluster waits for seconds before it removes them,
+        // but the test kit does not wait at all.
+        await using var cluster = await _test.StartAsync(3, "akka.cluster.failure-detector.acceptable-heartbeat-pause = 2m");
         await TestServices.SendAsync(cluster, "note", "hello");
 
         cluster.ClusterTime.Skip(TimeSpan.FromSeconds(45));

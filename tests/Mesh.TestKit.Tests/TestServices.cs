@@ -12,14 +12,14 @@ internal sealed class TestServices(ITestOutputHelper output)
 
     public Store Store { get; } = new();
 
-    public Task<MeshTestCluster> StartAsync(int nodes) => MeshTestCluster.StartAsync(
+    public Task<MeshTestCluster> StartAsync(int nodes, string hocon = "") => MeshTestCluster.StartAsync(
         nodes,
         Clock,
         mesh => mesh.AddService<Counter>("counter").AddService<Note>("note").AddService<Slow>("slow"),
         new()
         {
             Services = services => services.AddSingleton(Store),
-            Hocon = "mesh.services.counter.passivate-after = 30m",
+            Hocon = $"mesh.services.counter.passivate-after = 30m\n{hocon}",
             Log = output.WriteLine,
         });
 

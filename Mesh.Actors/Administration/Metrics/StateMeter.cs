@@ -12,12 +12,12 @@ internal static class StateMeter
     {
         meter.CreateObservableCounter(
             "mesh.state.commits",
-            () => store.Commits.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+            () => store.Health.Commits.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{commit}",
             "Requests whose changes were to be stored here, by what became of that.");
-        store.Commits.Durations = meter.CreateHistogram(
+        store.Health.Commits.Durations = meter.CreateHistogram(
             "mesh.state.commit.duration", "s", "How long it took to store a request's changes and its reply.", null, HistogramBuckets.Requests);
-        store.Commits.Sizes = meter.CreateHistogram(
+        store.Health.Commits.Sizes = meter.CreateHistogram(
             "mesh.state.commit.size", "By", "Size of what was to be stored of a request: state, reminders, messages, reply.", null, HistogramBuckets.Sizes);
         meter.CreateObservableUpDownCounter(
             "mesh.state.messages",
@@ -37,7 +37,7 @@ internal static class StateMeter
     }
 
     private static IEnumerable<Measurement<int>> UpOf(NodeStore store) =>
-        store.IsOpen ? [new(store.Lost is null && store.Trouble is null ? 1 : 0)]
-        : store.Awaited is not null ? [new(0)]
+        store.Connection.IsOpen ? [new(store.Health.CheckError is null && store.Health.RequestError is null ? 1 : 0)]
+        : store.Connection.WaitReason is not null ? [new(0)]
         : [];
 }

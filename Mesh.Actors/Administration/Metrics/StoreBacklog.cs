@@ -30,7 +30,7 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
             }
 
             var (now, askedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _askedAt));
-            if (store.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
+            if (store.Connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
                 && Interlocked.CompareExchange(ref _askedAt, now.Ticks, askedAt) == askedAt)
             {
                 _ = CountAsync(now);
@@ -47,7 +47,7 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
     private IEnumerable<string> Services()
     {
         var members = view();
-        return members.Self?.Services.Where(service => SweepRules.IsFirst(service, node.Name, members) || store.SweepsFor(service)) ?? [];
+        return members.Self?.Services.Where(service => SweepRules.IsFirst(service, node.Name, members) || store.SweepTakeovers.IsActive(service)) ?? [];
     }
 
     private async Task CountAsync(TimeSpan now)

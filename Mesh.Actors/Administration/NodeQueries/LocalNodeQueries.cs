@@ -32,7 +32,7 @@ internal static class LocalNodeQueries
         [.. router.Routes.Services.Keys.Order(StringComparer.Ordinal).Take(ServicesAnswer.MaxNames)]);
 
     private static StoreAnswer StoreOf(NodeStore? store) =>
-        store is { MayBeLost: true } ? new(IsLost: true) : new(IsLost: false, TakesWrites: store is { IsOpen: true });
+        store is { Health.MayBeLost: true } ? new(IsLost: true) : new(IsLost: false, TakesWrites: store is { Connection.IsOpen: true });
 
     private static DrainAnswer Drain(ManagedNode node, Audit audit, DrainQuery question)
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Mesh.Membership;
 using Mesh.Services;
+using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
@@ -62,7 +63,7 @@ internal sealed class MissingStoreActor : ReceiveActor
         }
 
         _storingMembers[service] = storing.Name;
-        var setting = storing.Store == NodeStore.PostgresId ? "mesh.state.postgres" : "mesh.state.directory";
+        var setting = storing.Store == StoreIdentity.ServerId ? "mesh.state.postgres" : "mesh.state.directory";
         var reason = $"Missing store: {storing.Name} stores the state of '{service}', but {_node.Name} does not have that store. "
             + $"Give {_node.Name} the same {setting} as {storing.Name}. To change the store of a cluster, stop all nodes first.";
         var isNew = host.MissingStore is null;

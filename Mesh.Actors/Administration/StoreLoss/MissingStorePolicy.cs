@@ -1,6 +1,6 @@
 using Akka.Cluster;
 using Mesh.Membership;
-using Mesh.TypedServices;
+using Mesh.Storage;
 
 namespace Mesh.Administration;
 
@@ -56,7 +56,8 @@ internal static class MissingStorePolicy
 
     /// <summary>A node on a loopback address that has no connection string falls back to SQLite instead of memory.</summary>
     private static bool LacksStore(MeshMember member, MeshMember storing, string service) =>
-        !member.StoresStateOf(service) || (storing.Store == NodeStore.PostgresId && member.Store is not (null or NodeStore.PostgresId));
+        !member.StoresStateOf(service)
+        || (storing.Store == StoreIdentity.ServerId && member.Store is not (null or StoreIdentity.ServerId));
 
     private static IEnumerable<MeshMember> GetActiveMembers(MeshView view) =>
         view.Members.Where(member => member.Status is not (MemberStatus.Down or MemberStatus.Removed));

@@ -22,6 +22,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 
     private readonly NodeContext _node;
     private readonly NodeStore _store;
+    private readonly TimeSpan _interval;
     private readonly Quorum _voters;
     private readonly INodeQueryClient _queryClient;
     private readonly Action<int, string> _leave;
@@ -35,6 +36,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 
     /// <param name="node">The node's name, clock and log.</param>
     /// <param name="store">The store.</param>
+    /// <param name="interval">The time between two checks.</param>
     /// <param name="voters">The voters.</param>
     /// <param name="queryClient">Queries the other nodes.</param>
     /// <param name="leave">Makes this node drain, leave the cluster and stop, with an exit code and a reason.</param>
@@ -43,13 +45,14 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     public StoreWatchActor(
         NodeContext node,
         NodeStore store,
+        TimeSpan interval,
         Quorum voters,
         INodeQueryClient queryClient,
         Action<int, string> leave,
         Action<StoreFault?> setFault,
         Action<ImmutableArray<Alarm>> publish)
     {
-        (_node, _store, _voters, _queryClient) = (node, store, voters, queryClient);
+        (_node, _store, _interval, _voters, _queryClient) = (node, store, interval, voters, queryClient);
         (_leave, _setFault, _publish) = (leave, setFault, publish);
         Receive<MeshView>(view => _view = view);
         Receive<Check>(_ => OnCheck());
@@ -60,11 +63,11 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 
     public ITimerScheduler Timers { get; set; } = null!;
 
-    protected override void PreStart() => Timers.StartPeriodicTimer("check", Check.Instance, _store.CheckInterval);
+    protected override void PreStart() => Timers.StartPeriodicTimer("check", Check.Instance, _interval);
 
     private void OnCheck()
     {
-        if (!_isAsking && _store.IsOpen)
+        if (!_isAsking && _store.Connection.IsOpen)
         {
             _isAsking = true;
             _jobs = _store.Store.Jobs;
@@ -76,7 +79,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     {
         var began = _node.Clock.Monotonic();
         using var timeout = new CancellationTokenSource(CheckTimeout, _node.Clock);
-        if (await _store.CheckAsync(timeout.Token).ConfigureAwait(false))
+        if (await _store.Health.CheckAsync(timeout.Token).ConfigureAwait(false))
         {
             return Reached.Instance;
         }
@@ -103,7 +106,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     {
         _isAsking = false;
         _jobs?.Reset();
-        var reason = _store.Lost?.TrimEnd('.');
+        var reason = _store.Health.CheckError?.TrimEnd('.');
         if (!facts.OthersDoBetter)
         {
             _worseSince = null; // its keys would be no better off elsewhere
@@ -146,7 +149,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         }
         else if (_published is null)
         {
-            _node.Log.StoreTakesNoWrites(_store.Lost ?? "");
+            _node.Log.StoreTakesNoWrites(_store.Health.CheckError ?? "");
         }
     }
 

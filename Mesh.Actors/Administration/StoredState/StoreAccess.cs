@@ -17,7 +17,9 @@ internal static class StoreAccess
     /// <summary>Returns the store.</summary>
     /// <exception cref="CommandFailedException">The node has none, or has not opened it yet.</exception>
     public static IStateArchive StoreOf(CommandContext context) =>
-        context.Services.GetService<NodeStore>() is { IsOpen: true } node ? node.Store.Archive : throw new CommandFailedException(Without(context));
+        context.Services.GetService<NodeStore>() is { Connection.IsOpen: true } node
+            ? node.Store.Archive
+            : throw new CommandFailedException(Without(context));
 
     /// <summary>Asks the store once, and waits for its answer whatever the client does: it may have changed something.</summary>
     public static async Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> ask)
@@ -74,7 +76,7 @@ internal static class StoreAccess
     private static string Without(CommandContext context)
     {
         var state = context.Services.GetRequiredService<IMeshState>();
-        if (context.Services.GetService<NodeStore>()?.Awaited is { } why)
+        if (context.Services.GetService<NodeStore>()?.Connection.WaitReason is { } why)
         {
             return $"{state.NodeName} waits for its store: {why}.";
         }

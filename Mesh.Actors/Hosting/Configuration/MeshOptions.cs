@@ -65,7 +65,7 @@ public sealed record MeshOptions(
     /// <summary>How JSON has the types of contracts and state.</summary>
     internal JsonSerializerOptions Json { get; init; } = ContractJson.Options;
 
-    /// <summary>See <see cref="NodeStore.Id"/>.</summary>
+    /// <summary>See <see cref="StoreConnection.Id"/>.</summary>
     internal string? StoreId { get; init; }
 
     /// <summary>The topics whose events this node's services take.</summary>

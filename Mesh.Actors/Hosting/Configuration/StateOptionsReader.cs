@@ -1,6 +1,8 @@
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.Storage.Postgres;
+using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Npgsql;
 
@@ -12,7 +14,7 @@ internal static class StateOptionsReader
     private const string Directory = "mesh.state.directory";
     private const string Postgres = "mesh.state.postgres";
     private const string LocalDirectory = "mesh.state.local-directory";
-    private const string StateFile = "state.db";
+    private const string StateFile = SqliteDatabase.FileName;
     private const string NeedDatabase = "nodes on several machines need a database";
     private const string NoHome = "neither XDG_STATE_HOME nor HOME is set";
 
@@ -80,7 +82,7 @@ internal static class StateOptionsReader
     {
         if (directory is not null)
         {
-            return new(StateStoreKind.Sqlite, directory) { IgnoredDirectory = ignored };
+            return new(new SqliteStoreProvider(directory)) { IgnoredDirectory = ignored };
         }
 
         settings.Fault(Directory, "\"\"", $"a directory, because {NoHome}");
@@ -94,7 +96,7 @@ internal static class StateOptionsReader
         {
             if (new NpgsqlConnectionStringBuilder(connection).Host is { Length: > 0 })
             {
-                return new(StateStoreKind.Postgres, connection);
+                return new(new PostgresStoreProvider(connection));
             }
         }
         catch (Exception fault) when (fault is ArgumentException or FormatException)

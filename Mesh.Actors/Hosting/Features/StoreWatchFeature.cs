@@ -19,9 +19,9 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
     public FeatureActor? DescribeActor(FeatureContext context)
     {
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
-        return services.GetService<NodeStore>() is { IsWatched: true } store
+        return services.GetService<NodeStore>() is { Connection.Provider.HealthCheckInterval: { } interval } store
             ? new(Name, publish => Props.Create(() => new StoreWatchActor(
-                node.Context, store, node.Plane.Leases.Voters, context.Queries, context.Leave, setFault, publish)))
+                node.Context, store, interval, node.Plane.Leases.Voters, context.Queries, context.Leave, setFault, publish)))
             : null;
     }
 }

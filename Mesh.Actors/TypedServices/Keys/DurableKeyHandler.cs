@@ -53,7 +53,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler
     public Reply RefuseForStore()
     {
         const string Detail = "the request before it waits for the store, which does not answer.";
-        _context.Store.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
+        _context.Store.Health.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
         return StoreReplies.Unavailable(Detail);
     }
 

@@ -58,7 +58,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return StoreReplies.Moved;
                 }
 
-                if (!Store.Sharing.RunsMail(context.Key.Service))
+                if (!Store.Connection.Sharing.RunsMail(context.Key.Service))
                 {
                     return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
                 }

@@ -6,158 +6,107 @@ using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Where a node keeps the state of its typed services. Thread-safe.</summary>
-/// <param name="options">Which store.</param>
-/// <param name="node">The node's name, clock and log.</param>
-/// <param name="maxPayloadBytes">The largest payload of a request and of a reply.</param>
-/// <param name="view">Returns the members of the cluster.</param>
-internal sealed partial class NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> view)
-    : ITopicStore, IAsyncDisposable, IDisposable
+/// <summary>Holds the components and settings that all stateful keys of a node share. Thread-safe.</summary>
+internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 {
-    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
-
-    private static readonly TimeSpan TroubleLasts = TimeSpan.FromSeconds(30); // without requests, recovery would go unnoticed
-
-    private const int MaxUnclaimedReads = 2;
-
-    private SharedStore? _shared;
-    private NodeTableWatcher? _nodeTable;
+    private readonly NodeContext _node;
+    private readonly Func<MeshView> _getView;
     private NodeTopics? _topics;
-    private int _unclaimedReads;
-    private volatile Tuple<string, TimeSpan>? _trouble; // why, and since when
+    private Suspects? _suspects;
 
-    /// <summary>The clock of requests and their deadlines.</summary>
-    public TimeProvider Clock => node.RequestClock;
+    /// <param name="connection">The store. This object disposes it.</param>
+    /// <param name="node">The node's name, clock and log.</param>
+    /// <param name="maxPayloadBytes">The largest payload of a request and of a reply.</param>
+    /// <param name="getView">Returns the members of the cluster.</param>
+    public NodeStore(StoreConnection connection, NodeContext node, int maxPayloadBytes, Func<MeshView> getView)
+    {
+        (_node, _getView) = (node, getView);
+        Connection = connection;
+        MaxPayloadBytes = maxPayloadBytes;
+        Health = new(connection, node);
+        Peers = new(connection, node, getView);
+        Versions = new(node, getView);
+        SweepTakeovers = new(node);
+        FailingReminders = new(node);
+        Deadlines = new(node.RequestClock);
+        Mailboxes = new(node.RequestClock);
+    }
+
+    /// <summary>Creates the components for a store that no other cluster uses.</summary>
+    public NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> getView)
+        : this(new StoreConnection(options, node, getView), node, maxPayloadBytes, getView)
+    {
+    }
+
+    public StoreConnection Connection { get; }
+
+    public StoreHealth Health { get; }
+
+    public StorePeers Peers { get; }
+
+    public ServiceVersions Versions { get; }
+
+    public SweepTakeovers SweepTakeovers { get; }
+
+    public FailingReminders FailingReminders { get; }
+
+    public UnclaimedReads UnclaimedReads { get; } = new();
 
     /// <summary>The deadlines of the requests that wait for the store.</summary>
-    public SharedDeadlines Deadlines { get; } = new(node.RequestClock);
+    public SharedDeadlines Deadlines { get; }
 
-    /// <summary>The largest payload of a request and of a reply.</summary>
-    public int MaxPayloadBytes => maxPayloadBytes;
+    /// <summary>Keeps mailboxes bounded.</summary>
+    public MailboxLimits Mailboxes { get; }
 
-    /// <summary>How state and arguments are stored.</summary>
-    public JsonSerializerOptions Json { get; init; } = ContractJson.Options;
+    /// <summary>The calls that may have crashed a process. Available once the store is open.</summary>
+    public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
 
-    /// <summary>Whether a request that has run before gets its stored reply. Only tests switch that off.</summary>
-    public bool FindsReplies => node.Safeguards.StoredReplies;
-
-    /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
-    public bool ReadsAwaitCommits => node.Safeguards.ReadsAwaitCommits;
+    /// <inheritdoc/>
+    public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(ref _topics, () => new(this, _node, _getView));
 
     /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }
 
-    /// <summary>Returns the id of this node's cluster, or null before it has one. If this is null, other clusters are not detected.</summary>
-    public Func<ClusterId?>? GetClusterId { get; init; }
+    /// <summary>Reports state that has unknown members or is large; null only in tests.</summary>
+    public StateWarnings? Warnings { get; init; }
 
-    /// <summary>Whether other clusters use the store.</summary>
-    public StoreSharing Sharing { get; } = new();
+    /// <summary>Checks published events against the types that this node's subscribers take; null only in tests.</summary>
+    public EventTypeCheck? EventTypes { get; init; }
 
-    /// <summary>Keeps mailboxes bounded.</summary>
-    public MailboxLimits Mailboxes { get; } = new(node.RequestClock);
+    /// <summary>How state and arguments are stored.</summary>
+    public JsonSerializerOptions Json { get; init; } = ContractJson.Options;
 
-    /// <summary>What the keys of topics need.</summary>
-    public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(ref _topics, () => new(this, node, view));
+    /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
+    public bool HoldsReminders { get; init; }
 
-    /// <summary>The node's name.</summary>
-    public string NodeName => node.Name;
+    /// <inheritdoc/>
+    public int MaxPayloadBytes { get; }
 
-    /// <summary>The node's log.</summary>
-    public ThrottledLog Log => node.ThrottledLog;
+    /// <inheritdoc/>
+    public StateStore Store => Connection.Store;
 
-    /// <summary>Counts the commits.</summary>
-    public CommitCounts Commits { get; } = new();
+    /// <inheritdoc/>
+    public TimeProvider Clock => _node.RequestClock;
 
-    /// <summary>Why the last try to load or store a key failed; null if it did not, or was long ago.</summary>
-    public string? Trouble => _trouble is { } trouble && node.Clock.Monotonic() - trouble.Item2 < TroubleLasts ? trouble.Item1 : null;
+    /// <inheritdoc/>
+    public ThrottledLog Log => _node.ThrottledLog;
 
-    /// <summary>The open store.</summary>
-    public StateStore Store => _shared?.Store ?? throw new InvalidOperationException("The store is opened when the node starts.");
+    public string NodeName => _node.Name;
 
-    /// <summary>Uses a store that is open: for tests.</summary>
-    internal void Use(StateStore store, string? id = null)
-    {
-        (_shared, Id) = (SharedStore.Of(store), id);
-        store.Older.Ask(SeesOlderNodes);
-    }
+    /// <inheritdoc cref="Safeguards.StoredReplies"/>
+    public bool FindsReplies => _node.Safeguards.StoredReplies;
 
-    /// <summary>
-    /// Says why no key of a service can get messages, or returns null: also if no node offers the service yet, since messages wait.
-    /// </summary>
-    public string? MailboxFault(string service) =>
-        view().Services.TryGetValue(service, out var known) && known.Members.All(member => !member.StoresStateOf(service))
-            ? $"'{service}' can get no messages: its nodes keep nothing of its keys in a store. It needs IState, "
-                + "IMessages or IReminders, and mesh.state.postgres or mesh.state.directory."
-            : null;
+    /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
+    public bool ReadsAwaitCommits => _node.Safeguards.ReadsAwaitCommits;
 
-    /// <summary>
-    /// Whether a key may be read without a claim; <see cref="EndUnclaimedRead"/> must follow. Not while others do: claims share their
-    /// transactions, and take less time when there are many.
-    /// </summary>
-    public bool TryBeginUnclaimedRead()
-    {
-        if (Interlocked.Increment(ref _unclaimedReads) <= MaxUnclaimedReads)
-        {
-            return true;
-        }
+    string? ITopicStore.ValidateReceiver(string service) => Peers.ValidateReceiver(service);
 
-        EndUnclaimedRead();
-        return false;
-    }
-
-    /// <summary>Called when it was read.</summary>
-    public void EndUnclaimedRead() => Interlocked.Decrement(ref _unclaimedReads);
-
-    /// <summary>Counts a commit, and logs what operators should know of it.</summary>
-    public void OnCommitted(string service, in CommitResult result, TimeSpan took, int bytes)
-    {
-        Commits.Add(service, result.Outcome, took, bytes);
-        switch (result.Outcome)
-        {
-            case CommitOutcome.Committed:
-                OnReached();
-                break;
-            case CommitOutcome.ClaimLost:
-                node.ThrottledLog.Of(service).ClaimLost(service);
-                break;
-            case CommitOutcome.InDoubt:
-                node.ThrottledLog.Of(service).CommitInDoubt(service);
-                break;
-            case CommitOutcome.Unavailable:
-                OnNotReached(service, result.Detail ?? "");
-                break;
-        }
-    }
-
-    public void OnReached()
-    {
-        if (_trouble is not null)
-        {
-            _trouble = null;
-        }
-    }
-
-    public void OnNotReached(string service, string why)
-    {
-        _trouble = new(why, node.Clock.Monotonic());
-        node.ThrottledLog.Of(service).StoreNotReached(service, why);
-    }
+    void ITopicStore.OnNotReached(string service, string reason) => Health.OnNotReached(service, reason);
 
     public async ValueTask DisposeAsync()
     {
         _topics?.Dispose();
-        if (Interlocked.Exchange(ref _nodeTable, null) is { } nodeTable)
-        {
-            await nodeTable.DisposeAsync().ConfigureAwait(false);
-        }
-
-        if (Interlocked.Exchange(ref _shared, null) is { } shared)
-        {
-            shared.Store.Older.Forget(SeesOlderNodes);
-            await shared.LeaveAsync().ConfigureAwait(false);
-        }
-
-        _place?.Dispose();
+        await Connection.DisposeAsync().ConfigureAwait(false);
     }
 
     public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();

@@ -1,59 +1,48 @@
 using Mesh.Storage;
-using Mesh.Storage.Postgres;
-using Mesh.Storage.Sqlite;
 using Mesh.Transport;
 
 namespace Mesh.TypedServices;
 
-/// <summary>A store that all nodes of this process share. It is open for as long as one of them uses it. Thread-safe.</summary>
+/// <summary>Replaces a database when it is opened. The fault suite registers one, to make the database deliberately wrong.</summary>
+internal delegate IStateDatabase DatabaseDecorator(IStateDatabase database);
+
+/// <summary>A store that all nodes of this process share. It stays open while at least one node uses it. Thread-safe.</summary>
 internal sealed class SharedStore
 {
-    private static readonly SemaphoreSlim Opening = new(1, 1);
-    private static readonly Dictionary<Place, SharedStore> Open = [];
+    private static readonly SemaphoreSlim Gate = new(1, 1);
+    private static readonly Dictionary<object, SharedStore> OpenStores = [];
 
-    private readonly Place _place;
+    private readonly object _key;
     private int _users;
 
-    private SharedStore(Place place, StateStore store) => (_place, Store) = (place, store);
+    private SharedStore(object key, StateStore store) => (_key, Store) = (key, store);
 
     public StateStore Store { get; }
 
-    /// <summary>Lets one node have a store that is open.</summary>
-    public static SharedStore Of(StateStore store) => new(default, store) { _users = 1 };
+    /// <summary>Wraps an open store that only one node uses.</summary>
+    public static SharedStore CreateExclusive(StateStore store) => new(key: store, store) { _users = 1 };
 
     /// <summary>Opens a store, or joins the nodes that have it open.</summary>
-    /// <param name="options">Which store.</param>
-    /// <param name="safeguards">Which guards are on.</param>
-    /// <param name="mustExist">Whether a store that no node has used is refused, instead of being created.</param>
-    /// <param name="giveUp">Ends the attempts to reach it.</param>
-    /// <exception cref="StoreRefusedException">It can't be used.</exception>
-    /// <exception cref="StoreUnavailableException">It could not be reached in time.</exception>
-    /// <exception cref="OperationCanceledException">Another node of this process is still opening one.</exception>
+    /// <param name="provider">The store.</param>
+    /// <param name="mustExist">Whether to refuse a store that no node has used, instead of creating it.</param>
+    /// <param name="decorator">Null outside of the fault suite.</param>
+    /// <param name="cancellationToken">Ends the attempts to reach the store.</param>
+    /// <exception cref="StoreRefusedException">The store cannot be used.</exception>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
+    /// <exception cref="OperationCanceledException">Another node of this process is still opening a store.</exception>
     public static async Task<SharedStore> JoinAsync(
-        StateOptions options, StoreSafeguards safeguards, bool mustExist, CancellationToken giveUp)
+        IStoreProvider provider, bool mustExist, DatabaseDecorator? decorator, CancellationToken cancellationToken)
     {
-        var isFile = options.Kind == StateStoreKind.Sqlite;
-        var place = new Place(options.Kind, isFile ? Path.GetFullPath(options.Location) : options.Location, Syncs: !options.IsDefault)
-        {
-            Access = options.Access,
-        };
-        if (mustExist && isFile && !File.Exists(Path.Combine(place.Location, "state.db")))
-        {
-            throw new StoreRefusedException($"there is no state.db in {options.Location}. See mesh.state.directory.");
-        }
-
-        await Opening.WaitAsync(giveUp).ConfigureAwait(false);
+        var key = provider.SharingKey;
+        await Gate.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (!Open.TryGetValue(place, out var shared))
+            if (!OpenStores.TryGetValue(key, out var shared))
             {
-                IStateDatabase database = isFile
-                    ? new SqliteDatabase(place.Location, safeguards, place.Syncs)
-                    : new PostgresDatabase(place.Location, safeguards, place.Access) { MustExist = mustExist };
-                Open[place] = shared = new(
-                    place,
-                    await StateStore.OpenAsync(database, new StoreOptions { Together = PostponedWrites.Run }, giveUp)
-                        .ConfigureAwait(false));
+                var database = provider.CreateDatabase(mustExist);
+                var options = new StoreOptions { Together = PostponedWrites.Run };
+                var store = await StateStore.OpenAsync(decorator?.Invoke(database) ?? database, options, cancellationToken).ConfigureAwait(false);
+                OpenStores[key] = shared = new(key, store);
             }
 
             shared._users++;
@@ -61,30 +50,25 @@ internal sealed class SharedStore
         }
         finally
         {
-            Opening.Release();
+            Gate.Release();
         }
     }
 
     /// <summary>Closes the store if no other node uses it.</summary>
     public async Task LeaveAsync()
     {
-        await Opening.WaitAsync().ConfigureAwait(false);
+        await Gate.WaitAsync().ConfigureAwait(false);
         try
         {
             if (--_users == 0)
             {
-                Open.Remove(_place);
+                OpenStores.Remove(_key);
                 await Store.DisposeAsync().ConfigureAwait(false);
             }
         }
         finally
         {
-            Opening.Release();
+            Gate.Release();
         }
-    }
-
-    private readonly record struct Place(StateStoreKind Kind, string Location, bool Syncs)
-    {
-        public PostgresAccess? Access { get; init; }
     }
 }

@@ -1,35 +1,16 @@
 using Mesh.Storage;
-using Mesh.Storage.Postgres;
+using Mesh.Storage.Memory;
+using Mesh.Storage.Sqlite;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Where the state of typed services is.</summary>
-internal enum StateStoreKind
-{
-    Memory,
-    Sqlite,
-    Postgres,
-
-    /// <summary>A database that a test has made.</summary>
-    Given,
-}
-
 /// <summary>The <c>mesh.state</c> section.</summary>
-/// <param name="kind">Which store.</param>
-/// <param name="location">The directory of SQLite, or the connection string of PostgreSQL.</param>
-internal sealed class StateOptions(StateStoreKind kind, string location) // not a record: ToString would show the password
+/// <param name="provider">The store; null if each node keeps state in its own memory.</param>
+internal sealed class StateOptions(IStoreProvider? provider)
 {
-    public static StateOptions InMemory { get; } = new(StateStoreKind.Memory, "");
+    public static StateOptions InMemory { get; } = new(null);
 
-    /// <summary>The database, if a test has made one.</summary>
-    public IStateDatabase? Database { get; private init; }
-
-    /// <summary>The data source or password provider that the application has supplied for PostgreSQL; null for none.</summary>
-    public PostgresAccess? Access { get; init; }
-
-    public StateStoreKind Kind { get; } = kind;
-
-    public string Location { get; } = location;
+    public IStoreProvider? Provider => provider;
 
     /// <summary>
     /// Whether this is the default store, not a configured one. Then the node runs without it if it is unusable, and commits don't wait for
@@ -45,14 +26,12 @@ internal sealed class StateOptions(StateStoreKind kind, string location) // not 
 
     /// <summary>The default SQLite file.</summary>
     public static StateOptions ByDefault(string directory, string? ignoredDirectory = null) =>
-        new(StateStoreKind.Sqlite, directory) { IsDefault = true, IgnoredDirectory = ignoredDirectory };
+        new(new SqliteStoreProvider(directory, syncs: false)) { IsDefault = true, IgnoredDirectory = ignoredDirectory };
 
     /// <summary>No store: none is configured, and no default is available.</summary>
     /// <param name="why">The reason, worded as the end of a sentence.</param>
-    public static StateOptions Without(string why) => new(StateStoreKind.Memory, "") { WhyInMemory = why };
+    public static StateOptions Without(string why) => new(null) { WhyInMemory = why };
 
-    /// <summary>
-    /// Lets nodes use a database that a test has made. Its calls complete synchronously, and services resume on the calling thread.
-    /// </summary>
-    public static StateOptions Of(IStateDatabase database) => new(StateStoreKind.Given, "") { Database = database };
+    /// <summary>Lets nodes use a database that a test has created.</summary>
+    public static StateOptions ForTest(IStateDatabase database) => new(new MemoryStoreProvider(database));
 }

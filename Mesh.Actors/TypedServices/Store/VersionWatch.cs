@@ -20,7 +20,7 @@ internal sealed class VersionWatch(NodeStore store, NodeContext node, CallWarnin
     /// <summary>Starts the checks. The store must be open, if the node has one.</summary>
     public void Start()
     {
-        if (store.IsOpen)
+        if (store.Connection.IsOpen)
         {
             WorkPool.Queue(static start => _ = start.Watch.RunAsync(start.HasArchive), (Watch: this, store.Store.HasArchive), preferLocal: false);
         }

@@ -27,8 +27,8 @@ public sealed class StateCommandTests : IAsyncLifetime
         var number = 0;
         _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), new StoreOptions { NewClaim = () => ++number }, default);
         var node = new NodeStore(
-            new StateOptions(StateStoreKind.Sqlite, _directory), new NodeContext("node1", TimeProvider.System, NullLogger.Instance), 1_000, () => MeshView.Empty);
-        node.Use(_store);
+            new StateOptions(new SqliteStoreProvider(_directory)), new NodeContext("node1", TimeProvider.System, NullLogger.Instance), 1_000, () => MeshView.Empty);
+        node.Connection.Use(_store);
         _node = await InspectionNode.StartAsync(services => services.AddSingleton(node).AddSingleton(new MeshClient(_rig.Router)));
     }
 

@@ -1,5 +1,7 @@
 using System.Runtime.CompilerServices;
 using Mesh.Hosting;
+using Mesh.Storage.Postgres;
+using Mesh.Storage.Sqlite;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 
@@ -8,6 +10,7 @@ namespace Mesh.Tests.Hosting;
 /// <summary>Which store the settings of <c>mesh.state</c> come to.</summary>
 public sealed class StateOptionsTests
 {
+    private const string Memory = "memory";
     private const string Database = "Host=db;Username=shop;Password=hush";
 
     private static NodeEnvironment Machine { get; } = TestDeployment.Box with
@@ -17,18 +20,18 @@ public sealed class StateOptionsTests
     };
 
     [Theory]
-    [InlineData("", nameof(StateStoreKind.Sqlite), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
-    [InlineData("mesh.state.store = memory", nameof(StateStoreKind.Memory), "")]
-    [InlineData("mesh.state.store = sqlite", nameof(StateStoreKind.Sqlite), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
-    [InlineData("mesh.state.directory = /data", nameof(StateStoreKind.Sqlite), "/data")]
-    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(StateStoreKind.Postgres), Database)]
-    [InlineData($"mesh.state {{ store = memory, directory = /data, postgres = \"{Database}\" }}", nameof(StateStoreKind.Memory), "")]
-    [InlineData($"mesh.state {{ store = sqlite, directory = /data, postgres = \"{Database}\" }}", nameof(StateStoreKind.Sqlite), "/data")]
+    [InlineData("", nameof(SqliteStoreProvider), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
+    [InlineData("mesh.state.store = memory", Memory, "")]
+    [InlineData("mesh.state.store = sqlite", nameof(SqliteStoreProvider), "/home/anna/.local/state/mesh/Shop/127.0.0.1-4053")]
+    [InlineData("mesh.state.directory = /data", nameof(SqliteStoreProvider), "/data")]
+    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(PostgresStoreProvider), Database)]
+    [InlineData($"mesh.state {{ store = memory, directory = /data, postgres = \"{Database}\" }}", Memory, "")]
+    [InlineData($"mesh.state {{ store = sqlite, directory = /data, postgres = \"{Database}\" }}", nameof(SqliteStoreProvider), "/data")]
     public void OneLineChoosesAStore(string hocon, string kind, string location)
     {
         var state = StateOf(hocon, Machine);
 
-        Assert.Equal((kind, location, hocon.Length == 0), ($"{state.Kind}", state.Location, state.IsDefault));
+        Assert.Equal((kind, location, hocon.Length == 0), (state.Provider?.GetType().Name ?? Memory, state.GetLocation(), state.IsDefault));
     }
 
     [Theory]
@@ -40,16 +43,16 @@ public sealed class StateOptionsTests
         var state = StateOf($"mesh.node.{hocon}", Machine);
 
         Assert.Equal(whyNot, state.WhyInMemory);
-        Assert.Equal(whyNot is null ? StateStoreKind.Sqlite : StateStoreKind.Memory, state.Kind);
+        Assert.Equal(whyNot is null ? typeof(SqliteStoreProvider) : null, state.Provider?.GetType());
     }
 
     /// <summary>The unit is installed before anybody knows whether there will be one machine or more.</summary>
     [Theory]
-    [InlineData("", nameof(StateStoreKind.Sqlite), "/var/lib/mesh")]
-    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\"] }", nameof(StateStoreKind.Sqlite), "/var/lib/mesh")]
-    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\", \"node2.example:4053\"] }", nameof(StateStoreKind.Memory), "")]
-    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(StateStoreKind.Postgres), Database)]
-    [InlineData("mesh.state.directory = /data", nameof(StateStoreKind.Sqlite), "/data")]
+    [InlineData("", nameof(SqliteStoreProvider), "/var/lib/mesh")]
+    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\"] }", nameof(SqliteStoreProvider), "/var/lib/mesh")]
+    [InlineData("mesh.node { hostname = node1.example, seeds = [\"node1.example:4053\", \"node2.example:4053\"] }", Memory, "")]
+    [InlineData($"mesh.state.postgres = \"{Database}\"", nameof(PostgresStoreProvider), Database)]
+    [InlineData("mesh.state.directory = /data", nameof(SqliteStoreProvider), "/data")]
     public void TheSystemdUnitFitsOneMachineAndSeveral(string hocon, string kind, string location)
     {
         var unit = File.ReadLines(Path.Combine(Path.GetDirectoryName(Here())!, "../../../deploy/systemd/mesh.service"));
@@ -60,8 +63,8 @@ public sealed class StateOptionsTests
 
         var state = StateOf(hocon, Machine, [.. variables]);
 
-        Assert.Equal((kind, location, false), ($"{state.Kind}", state.Location, state.IsDefault));
-        Assert.Equal(kind == nameof(StateStoreKind.Memory), state.WhyInMemory is not null);
+        Assert.Equal((kind, location, false), (state.Provider?.GetType().Name ?? Memory, state.GetLocation(), state.IsDefault));
+        Assert.Equal(kind == Memory, state.WhyInMemory is not null);
     }
 
     [Fact]
@@ -70,7 +73,7 @@ public sealed class StateOptionsTests
         Assert.Equal("the files of a container end with it", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyInMemory);
 
         var test = StateOf("", Machine with { Program = Machine.Program with { IsTest = true } });
-        Assert.Equal((StateStoreKind.Memory, null), (test.Kind, test.WhyInMemory));
+        Assert.Equal((null, null), (test.Provider, test.WhyInMemory));
         Assert.True(RunningProgram.Current.IsTest);
     }
 
@@ -83,7 +86,7 @@ public sealed class StateOptionsTests
     [InlineData("port = 4063, seeds = [\"localhost:4063\", \"localhost:4053\"], hostname = localhost", "127.0.0.1-4053")]
     [InlineData("port = 4063", "127.0.0.1-4063")]
     public void NodesOfOneClusterShareADirectory(string node, string name) =>
-        Assert.Equal($"/home/anna/.local/state/mesh/Shop/{name}", StateOf($"mesh.node {{ {node} }}", Machine).Location);
+        Assert.Equal($"/home/anna/.local/state/mesh/Shop/{name}", StateOf($"mesh.node {{ {node} }}", Machine).GetLocation());
 
     [LinuxTheory(Requires.Paths)]
     [InlineData("/src/one/Shop/bin/Debug/net10.0/", "/src/one/Shop/obj", "Shop-[0-9a-f]{8}")]
@@ -110,13 +113,13 @@ public sealed class StateOptionsTests
         const string Former = "/home/anna/.local/state/mesh/box";
         var machine = Machine with { Exists = path => path == $"{Former}/state.db" };
 
-        Assert.Equal(Former, StateOf("mesh.state.store = sqlite", machine).Location);
-        Assert.NotEqual(Former, StateOf("", machine).Location); // it may be another program's
+        Assert.Equal(Former, StateOf("mesh.state.store = sqlite", machine).GetLocation());
+        Assert.NotEqual(Former, StateOf("", machine).GetLocation()); // it may be another program's
     }
 
     [Fact]
     public void SoDoesAVariable() => Assert.Equal(
-        Database, TestDeployment.Options("mesh.state.store = postgres", ("MESH_STATE_POSTGRES", Database)).State.Location);
+        Database, TestDeployment.Options("mesh.state.store = postgres", ("MESH_STATE_POSTGRES", Database)).State.GetLocation());
 
     [Theory]
     [InlineData("mesh.state.store = sqlite", "mesh.state.directory is \"\"", "XDG_STATE_HOME", "HOME")]

@@ -19,7 +19,7 @@ public sealed class WindowsStateDirectoryTests
     {
         var options = Read(isGitBash);
 
-        Assert.Equal(Path.Combine(Preferred, "127.0.0.1-4053"), options.State.Location);
+        Assert.Equal(Path.Combine(Preferred, "127.0.0.1-4053"), options.State.GetLocation());
         Assert.Equal(Path.Combine(Preferred, "nodes", "127.0.0.1-4053"), options.Node.Directory);
     }
 
@@ -32,7 +32,7 @@ public sealed class WindowsStateDirectoryTests
 
         var options = Read(isGitBash, Path.Combine(state, "state.db"), Path.Combine(node, "voters.json"));
 
-        Assert.Equal((state, node, null), (options.State.Location, options.Node.Directory, options.State.IgnoredDirectory));
+        Assert.Equal((state, node, null), (options.State.GetLocation(), options.Node.Directory, options.State.IgnoredDirectory));
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class WindowsStateDirectoryTests
 
         var state = Read(isGitBash, Path.Combine(preferred, "state.db"), Path.Combine(former, "state.db")).State;
 
-        Assert.Equal((preferred, former), (state.Location, state.IgnoredDirectory));
+        Assert.Equal((preferred, former), (state.GetLocation(), state.IgnoredDirectory));
     }
 
     [Fact]

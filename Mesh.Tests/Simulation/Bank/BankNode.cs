@@ -4,6 +4,7 @@ using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
@@ -54,9 +55,9 @@ internal sealed class BankNode : WorldProcess
             WorldTime.Start + random.Between(TimeSpan.FromMilliseconds(-20), TimeSpan.FromMilliseconds(20)));
         var context = new NodeContext(member.Name, Clock, world.Trace, safeguards);
         CheckMailbox tell = key => look(this, key);
-        var store = new NodeStore(new StateOptions(StateStoreKind.Postgres, ""), context, MaxPayloadBytes, view) { Notices = new MailNotices(tell) };
+        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view) { Notices = new MailNotices(tell) };
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
-        store.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
+        store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
 
         var running = new RunningRequests(Clock, TimeSpan.FromMinutes(1));
         var hosts = new List<KeyedHost>();

@@ -1,6 +1,7 @@
 using Mesh.Membership;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
 
@@ -21,9 +22,9 @@ internal sealed class SimAccounts
         _process = process;
         _host = process.Runtime.Services.All.OfType<KeyedHost>().Single();
         var store = new NodeStore(
-            new StateOptions(StateStoreKind.Postgres, ""), process.Runtime.Node, BankNode.MaxPayloadBytes, () => process.Runtime.View);
+            new StateOptions(new PostgresStoreProvider("")), process.Runtime.Node, BankNode.MaxPayloadBytes, () => process.Runtime.View);
         var options = new StoreOptions { Clock = process.Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
-        store.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
+        store.Connection.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
         _host.Owner = _holders = new KeyHolders(
             _host,
             key => new DurableKeyHandler<Account>(

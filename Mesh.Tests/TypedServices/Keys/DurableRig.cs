@@ -23,12 +23,12 @@ internal sealed class DurableRig : IAsyncDisposable
     {
         Database = new(new SqliteDatabase(_directory));
         var node = new NodeContext("node1", TimeProvider.System, NullLogger.Instance);
-        _store = new(new StateOptions(StateStoreKind.Sqlite, "a file"), node, maxPayloadBytes: 1_000, () => View);
+        _store = new(new StateOptions(new SqliteStoreProvider("a file")), node, maxPayloadBytes: 1_000, () => View);
     }
 
     public BreakableDatabase Database { get; }
 
-    public StoreSharing Sharing => _store.Sharing;
+    public StoreSharing Sharing => _store.Connection.Sharing;
 
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
@@ -40,7 +40,7 @@ internal sealed class DurableRig : IAsyncDisposable
     {
         var rig = new DurableRig();
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = 10_000 }, default);
-        rig._store.Use(rig._open, "here");
+        rig._store.Connection.Use(rig._open, "here");
         return rig;
     }
 

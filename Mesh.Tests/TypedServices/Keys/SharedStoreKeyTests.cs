@@ -70,11 +70,11 @@ public sealed class SharedStoreKeyTests
         rig.OnDeposit = (_, _) => Task.FromResult(++deposits);
         await rig.Activate("a").Ask("transfer", """{"to":"b","cents":1}""");
 
-        rig.Store.Sharing.Update(Shared with { StandbyServices = ["account"] });
+        rig.Store.Connection.Sharing.Update(Shared with { StandbyServices = ["account"] });
         await receiver.Look();
         Assert.Equal(0, deposits);
 
-        rig.Store.Sharing.Update(Shared);
+        rig.Store.Connection.Sharing.Update(Shared);
         await receiver.Look();
         Assert.Equal(1, deposits);
     }

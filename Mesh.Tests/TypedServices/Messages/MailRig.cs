@@ -27,7 +27,7 @@ internal sealed class MailRig : IAsyncDisposable
     {
         Database = new(new SqliteDatabase(_directory));
         Node = new NodeContext("node1", Clock, NullLogger.Instance);
-        Store = new(new StateOptions(StateStoreKind.Sqlite, "a file"), Node, maxPayloadBytes: 1_000, () => View)
+        Store = new(new StateOptions(new SqliteStoreProvider("a file")), Node, maxPayloadBytes: 1_000, () => View)
         {
             Notices = new(key => OnNotice(key)),
             HoldsReminders = holdsReminders,
@@ -62,7 +62,7 @@ internal sealed class MailRig : IAsyncDisposable
     {
         var rig = new MailRig(holdsReminders);
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = 10_000, Clock = rig.Clock }, default);
-        rig.Store.Use(rig._open);
+        rig.Store.Connection.Use(rig._open);
         return rig;
     }
 

@@ -93,7 +93,7 @@ public sealed class MailSweepTests : IAsyncLifetime
 
         await PassUntilAsync("a");
         await PassUntilAsync("left");
-        await PassUntilAsync(() => _rig.Store.SweepsFor("account"));
+        await PassUntilAsync(() => _rig.Store.SweepTakeovers.IsActive("account"));
     }
 
     private static MeshMember Member(string name) => Members.Of(name) with { Roles = [NodeRoles.DurablePrefix + "account", NodeRoles.MailPrefix + "account"] };

@@ -25,7 +25,7 @@ public sealed class NewerVersionTests
     {
         await using var store = StoreOf(() => ViewOf("5-1", other));
 
-        Assert.Equal(counts, store.HasNewerVersionOf("cart"));
+        Assert.Equal(counts, store.Versions.HasNewerVersion("cart"));
     }
 
     [Fact]
@@ -33,17 +33,17 @@ public sealed class NewerVersionTests
     {
         var view = ViewOf("5-1", "6-2");
         await using var store = StoreOf(() => view);
-        store.NoticeVersions("cart", view);
+        store.Versions.Observe("cart", view);
         view = ViewOf("5-1", null);
 
         _clock.Advance(TimeSpan.FromMinutes(9));
-        Assert.True(store.HasNewerVersionOf("cart"));
+        Assert.True(store.Versions.HasNewerVersion("cart"));
         _clock.Advance(TimeSpan.FromMinutes(2));
-        Assert.False(store.HasNewerVersionOf("cart"));
+        Assert.False(store.Versions.HasNewerVersion("cart"));
     }
 
     private NodeStore StoreOf(Func<MeshView> view) =>
-        new(new StateOptions(StateStoreKind.Memory, ""), new NodeContext("node1", _clock, NullLogger.Instance), maxPayloadBytes: 1_000, view);
+        new(StateOptions.InMemory, new NodeContext("node1", _clock, NullLogger.Instance), maxPayloadBytes: 1_000, view);
 
     /// <summary>A cluster of <c>node1</c> and <c>node2</c> with these versions of a service.</summary>
     internal static MeshView ViewOf(string own, string? other, string service = "cart")

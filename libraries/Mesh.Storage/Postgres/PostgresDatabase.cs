@@ -8,20 +8,17 @@ internal sealed class PostgresDatabase : IStateDatabase
 {
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
-    private readonly StoreSafeguards _safeguards;
     private readonly string[][] _commits; // by group, first without the replies of older nodes
     private readonly PostgresReplies _replies;
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
-    /// <param name="safeguards">Which guards are on.</param>
     /// <param name="access">What the application supplies; null for nothing.</param>
     /// <exception cref="StoreRefusedException">It is no connection string.</exception>
-    public PostgresDatabase(string connectionString, StoreSafeguards? safeguards = null, PostgresAccess? access = null)
+    public PostgresDatabase(string connectionString, PostgresAccess? access = null)
     {
-        _safeguards = safeguards ?? StoreSafeguards.All;
         _commits = [Commits(hasOlder: false), Commits(hasOlder: true)];
         _connections = new PostgresConnections(connectionString, access);
-        _mailboxes = new PostgresMailboxes(_connections, _safeguards);
+        _mailboxes = new PostgresMailboxes(_connections);
         _replies = new PostgresReplies(_connections, Older);
     }
 
@@ -82,7 +79,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
     {
         var group = CommitArrays.Of(commits);
-        return _safeguards.OneTransaction ? RunAsync(StatementOf(group), commits, group) : CommitInPartsAsync(commits);
+        return RunAsync(StatementOf(group), commits, group);
     }
 
     /// <inheritdoc/>
@@ -139,8 +136,8 @@ internal sealed class PostgresDatabase : IStateDatabase
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
-    private string[] Commits(bool hasOlder) =>
-        [.. Enum.GetValues<CommitGroup>().Select(group => PostgresStatements.Commit(_safeguards, group, hasOlder))];
+    private static string[] Commits(bool hasOlder) =>
+        [.. Enum.GetValues<CommitGroup>().Select(group => PostgresStatements.Commit(group, hasOlder))];
 
     private string StatementOf(CommitGroup group) => _commits[_replies.HasOlder ? 1 : 0][(int)group];
 
@@ -166,25 +163,6 @@ internal sealed class PostgresDatabase : IStateDatabase
         parameters => Add(parameters, key),
         async rows => await rows.ReadAsync().ConfigureAwait(false) ? new StoredRow(rows.GetInt64(0), ReadState(rows, 1)) : null,
         seconds);
-
-    private async Task<IReadOnlyList<bool>> CommitInPartsAsync(IReadOnlyList<KeyCommit> commits)
-    {
-        var states = commits.Select(commit => new KeyCommit
-        {
-            Before = commit.Before,
-            Shape = commit.Shape,
-            State = commit.State,
-            Reminders = commit.Reminders,
-            Wake = commit.Wake,
-            Reply = commit.Reply,
-        });
-        var stored = await RunAsync(StatementOf(CommitGroup.States), [.. states], CommitGroup.States).ConfigureAwait(false);
-        await RunAsync(
-            PostgresStatements.CommitRest(_safeguards),
-            [.. commits.Where((_, index) => stored[index])],
-            CommitGroup.WithMessages).ConfigureAwait(false);
-        return stored;
-    }
 
     private Task<IReadOnlyList<bool>> RunAsync(string sql, IReadOnlyList<KeyCommit> commits, CommitGroup group) =>
         _connections.RunAsync<IReadOnlyList<bool>>(

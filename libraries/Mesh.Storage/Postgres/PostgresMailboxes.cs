@@ -4,7 +4,7 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>Messages in PostgreSQL, and the search for keys that have something to do.</summary>
-internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSafeguards safeguards)
+internal sealed class PostgresMailboxes(PostgresConnections connections)
 {
     /// <summary>Postponed and parked messages have their own index, so that a mailbox full of them is as fast as any other.</summary>
     public const string Take = """
@@ -26,10 +26,10 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
         select n, seq, method, body, tries::integer, id from found order by n, seq
         """;
 
-    public static string Postpone(StoreSafeguards safeguards) => $"""
+    public const string Postpone = """
         with unsynced as (select set_config('synchronous_commit', 'off', true))
         update mesh_message set tries = $2, due = $3, parked = true from unsynced
-         where seq = $1 and {(safeguards.MessageIds ? "" : "true or ")}(id is not distinct from $4 and service = $5 and key = $6)
+         where seq = $1 and id is not distinct from $4 and service = $5 and key = $6
         """;
 
     public const string FindPostponed =
@@ -67,8 +67,6 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
         ) as places order by due, key limit 1001
         """;
 
-    private readonly string _postpone = Postpone(safeguards);
-
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>
     public static StoredMessage ReadMessage(NpgsqlDataReader row, int column) =>
         new(row.GetInt64(column), row.GetString(column + 1), row.GetFieldValue<byte[]>(column + 2), row.GetInt32(column + 3))
@@ -95,17 +93,12 @@ internal sealed class PostgresMailboxes(PostgresConnections connections, StoreSa
                         ReadMessage(rows, 1));
                 }
 
-                if (!safeguards.Order)
-                {
-                    messages.ForEach(mailbox => mailbox.Reverse());
-                }
-
                 return messages;
             });
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => connections.RunAsync(
-        _postpone,
+        Postpone,
         parameters =>
         {
             parameters.Add(new NpgsqlParameter<long> { TypedValue = message.Seq });

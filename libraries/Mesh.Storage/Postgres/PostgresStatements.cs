@@ -109,12 +109,6 @@ internal static class PostgresStatements
         union all select digest, answer from mesh_answer where id = $1 limit 1
         """;
 
-    /// <summary>Stores the rest of commits whose state is stored, for tests of what happens with two transactions.</summary>
-    public static string CommitRest(StoreSafeguards safeguards) => $"""
-        with won as (select id, digest, answer, n from unnest($9, $10, $11) with ordinality as i(id, digest, answer, n)){Replies}{Messages(safeguards)}
-        select n from won
-        """;
-
     /// <summary>
     /// Stores those commits whose claim and version hold, whose requests have no stored reply, and whose messages are there, each with all
     /// that belongs to it. Returns their places in the group.
@@ -124,21 +118,21 @@ internal static class PostgresStatements
     /// while a table has few rows. A connection keeps that plan until the table is analyzed again: up to a minute in which each commit
     /// reads all that was stored since.
     /// </remarks>
-    /// <param name="safeguards">What keeps them right.</param>
     /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
     /// <param name="hasOlder">Whether the replies of older nodes count.</param>
-    public static string Commit(StoreSafeguards safeguards, CommitGroup group, bool hasOlder)
+    public static string Commit(CommitGroup group, bool hasOlder)
     {
-        var rest = !safeguards.OneTransaction ? "" : group == CommitGroup.WithMessages ? Replies + Messages(safeguards) : Replies;
+        var rest = group == CommitGroup.WithMessages ? Replies + Messages + Answers : Replies;
         var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){(hasOlder ? "" : $" and k.{OfThisBuild}")})"
             + (group == CommitGroup.WithMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
-        var messagesAreThere = safeguards.OneTransaction && group == CommitGroup.WithMessages
+        var messagesAreThere = group == CommitGroup.WithMessages
             ? """
               and not exists (
                      select from unnest($12, $13, $14) as d(n, seq, id)
                       where d.n = i.n and not exists (
-                            select from mesh_message m where m.seq = any (array[d.seq]){0}))
-              """.Replace("{0}", safeguards.MessageIds ? " and m.id is not distinct from d.id and m.service = i.service and m.key = i.key" : "")
+                            select from mesh_message m where m.seq = any (array[d.seq])
+                               and m.id is not distinct from d.id and m.service = i.service and m.key = i.key))
+              """
             : "";
         var source = group == CommitGroup.One
             ? "(select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, 1::bigint)"
@@ -149,9 +143,9 @@ internal static class PostgresStatements
                  set version = s.version + 1, shape = i.shape, state = i.state, reminders = i.reminders, wake = i.wake
                 from {source} as i(service, key, claim, version, shape, state, reminders, wake, id, digest, answer, n)
                where s.service = any (array[i.service]) and s.key = i.key
-                 and {(safeguards.Claim ? "s.claim = i.claim" : "true")}
-                 and {(safeguards.Version ? "s.version = i.version" : "true")}
-                 and {(safeguards.Replies ? isNew : "true")}
+                 and s.claim = i.claim
+                 and s.version = i.version
+                 and {isNew}
                  {messagesAreThere}
               returning i.n, i.id, i.digest, i.answer
             )
@@ -160,19 +154,17 @@ internal static class PostgresStatements
             """;
     }
 
-    /// <summary>
-    /// Deletes the messages that it has consumed, and stores those that it has sent, and replies that are kept for longer.
-    /// </summary>
-    private static string Messages(StoreSafeguards safeguards) => $"""
+    /// <summary>Deletes the messages that the successful commits have consumed, and stores the messages that they have sent.</summary>
+    private const string Messages = """
         , done as (
           delete from mesh_message m using unnest($12, $13, $14) as d(n, seq, id)
-           where d.n = any (array(select n from won)) and m.seq = any (array[d.seq]){(safeguards.MessageIds ? " and m.id is not distinct from d.id" : "")}
+           where d.n = any (array(select n from won)) and m.seq = any (array[d.seq]) and m.id is not distinct from d.id
         ), sent as (
           insert into mesh_message (service, key, method, body, id, tries)
           select o.service, o.key, o.method, o.body, o.id, o.tries
             from unnest($15, $16, $17, $18, $19, $20, $24) with ordinality as o(n, service, key, method, body, id, tries, nth)
            where o.n = any (array(select n from won)) order by o.nth
-        ){(safeguards.KeptAnswers ? Answers : "")}
+        )
         """;
 }
 

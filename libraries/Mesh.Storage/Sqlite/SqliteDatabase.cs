@@ -3,8 +3,9 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>Durable keys in the file <c>state.db</c> of a directory, which the processes of one machine may share.</summary>
 internal sealed class SqliteDatabase : IStateDatabase
 {
+    public const string FileName = "state.db";
+
     private readonly string _directory;
-    private readonly StoreSafeguards _safeguards;
     private readonly SqliteReplies _replies;
     private readonly SqliteStatements _statements;
     private readonly SyncRule _sync;
@@ -13,13 +14,12 @@ internal sealed class SqliteDatabase : IStateDatabase
     private SqliteSession? _reader; // waits for no commit
 
     /// <param name="directory">The directory; it is made if it is missing.</param>
-    /// <param name="safeguards">Which guards are on.</param>
     /// <param name="syncs">Whether each commit outlives the machine, and not only its process: see <see cref="SyncRule"/>.</param>
-    public SqliteDatabase(string directory, StoreSafeguards? safeguards = null, bool syncs = true)
+    public SqliteDatabase(string directory, bool syncs = true)
     {
-        (_directory, _safeguards, _sync) = (directory, safeguards ?? StoreSafeguards.All, new(syncs));
-        _replies = new(_safeguards, Older);
-        _statements = new(_safeguards, _replies);
+        (_directory, _sync) = (directory, new(syncs));
+        _replies = new(Older);
+        _statements = new(_replies);
     }
 
     /// <inheritdoc/>
@@ -37,7 +37,7 @@ internal sealed class SqliteDatabase : IStateDatabase
     /// <inheritdoc/>
     public INodeTable Nodes => new SqliteNodes(_writer!, _reader!);
 
-    private string File => Path.Combine(_directory, "state.db");
+    private string File => Path.Combine(_directory, FileName);
 
     /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.Run(Open, cancellation);
@@ -48,9 +48,9 @@ internal sealed class SqliteDatabase : IStateDatabase
         session => [.. keys.Select(key => SqliteStatements.Claim(session, key))]);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => _safeguards.OneTransaction
-        ? RunAsync(commits, (session, commit) => _statements.CommitState(session, commit) && _statements.CommitRest(session, commit))
-        : CommitInPartsAsync(commits);
+    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => _writer!.WriteAsync<IReadOnlyList<bool>>(
+        isDurable: _sync.Waits(new TimeSpan(Environment.TickCount64 * TimeSpan.TicksPerMillisecond)),
+        session => [.. commits.Select(commit => _statements.TryCommit(session, commit))]);
 
     /// <inheritdoc/>
     public Task<StoredRow?> ReadAsync(DurableKey key) => _reader!.RunAsync(session => SqliteStatements.Read(session, key));
@@ -64,11 +64,12 @@ internal sealed class SqliteDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
-        _writer!.WriteAsync(isDurable: false, session => Take(session, mailboxes, now));
+        _writer!.WriteAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
+            isDurable: false, session => [.. mailboxes.Select(mailbox => SqliteMailboxes.Take(session, mailbox, now))]);
 
     /// <inheritdoc/>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => _writer!.WriteAsync(
-        isDurable: false, session => SqliteMailboxes.Postpone(session, SqliteStatements.NameOf(_safeguards), key, message, tries, due));
+        isDurable: false, session => SqliteMailboxes.Postpone(session, key, message, tries, due));
 
     /// <inheritdoc/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) =>
@@ -109,24 +110,6 @@ internal sealed class SqliteDatabase : IStateDatabase
         _writer?.Dispose();
         _lock?.Dispose();
         return ValueTask.CompletedTask;
-    }
-
-    private async Task<IReadOnlyList<bool>> CommitInPartsAsync(IReadOnlyList<KeyCommit> commits)
-    {
-        var stored = await RunAsync(commits, _statements.CommitState).ConfigureAwait(false);
-        await RunAsync([.. commits.Where((_, index) => stored[index])], _statements.CommitRest).ConfigureAwait(false);
-        return stored;
-    }
-
-    private Task<IReadOnlyList<bool>> RunAsync(IReadOnlyList<KeyCommit> commits, Func<SqliteSession, KeyCommit, bool> store) =>
-        _writer!.WriteAsync<IReadOnlyList<bool>>(
-            isDurable: _sync.Waits(new TimeSpan(Environment.TickCount64 * TimeSpan.TicksPerMillisecond)),
-            session => [.. commits.Select(commit => store(session, commit))]);
-
-    private IReadOnlyList<IReadOnlyList<StoredMessage>> Take(SqliteSession session, IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now)
-    {
-        var messages = mailboxes.Select(mailbox => SqliteMailboxes.Take(session, mailbox, now));
-        return _safeguards.Order ? [.. messages] : [.. messages.Select(mailbox => Enumerable.Reverse(mailbox).ToList())];
     }
 
     private void Open()

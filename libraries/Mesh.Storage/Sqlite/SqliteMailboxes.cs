@@ -30,15 +30,8 @@ internal static class SqliteMailboxes
     }
 
     /// <summary>Postpones or parks a message.</summary>
-    /// <param name="session">The connection.</param>
-    /// <param name="name">See <see cref="SqliteStatements.NameOf"/>.</param>
-    /// <param name="key">The receiver.</param>
-    /// <param name="message">The message.</param>
-    /// <param name="tries">How often it was tried.</param>
-    /// <param name="due">When it comes again.</param>
-    public static int Postpone(SqliteSession session, string name, DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
-        session.Execute(
-        $"update mesh_message set tries = $4, due = $5, parked = 1 where {name}",
+    public static int Postpone(SqliteSession session, DurableKey key, MessageName message, int tries, DateTimeOffset? due) => session.Execute(
+        $"update mesh_message set tries = $4, due = $5, parked = 1 where {SqliteStatements.MessageCondition}",
         message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key, tries, due?.ToUnixTimeMilliseconds());
 
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>

@@ -4,7 +4,7 @@ namespace Mesh.Storage.Sqlite;
 /// Stored replies in SQLite, and how long they are kept. Processes that know version 2 of the tables have three of their own, chosen by the
 /// clock: while there are any, replies are in both.
 /// </summary>
-internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older)
+internal sealed class SqliteReplies(OlderNodes older)
 {
     private const string OldSlot = "unixepoch() / 300 % 3"; // each lasts five minutes
 
@@ -54,7 +54,7 @@ internal sealed class SqliteReplies(StoreSafeguards safeguards, OlderNodes older
             Add($"mesh_reply_{First(session, OldSlot)}");
         }
 
-        if (reply.Origin is { } origin && safeguards.KeptAnswers)
+        if (reply.Origin is { } origin)
         {
             session.Execute(
                 "insert into mesh_answer (id, digest, answer, message, origin) values ($0, $1, $2, $3, $4) on conflict do nothing",

@@ -3,18 +3,15 @@ using Microsoft.Data.Sqlite;
 namespace Mesh.Storage.Sqlite;
 
 /// <summary>The SQL statements. JSON goes in and out as UTF-8, so that it needs no conversion.</summary>
-internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies replies)
+internal sealed class SqliteStatements(SqliteReplies replies)
 {
-    /// <summary>Which message is meant: parameters 0 to 3 are its number, its id, and its receiver.</summary>
-    private readonly string _name = NameOf(safeguards);
+    /// <summary>Selects one message. Parameters 0 to 3 are its number, its id, and the service and key of its receiver.</summary>
+    public const string MessageCondition = "seq = $0 and id is $1 and service = $2 and key = $3";
 
-    private readonly string _update =
-        $"""
+    private const string UpdateState = """
         update mesh_state
            set version = version + 1, shape = $4, state = cast($5 as text), reminders = cast($6 as text), wake = $7
-         where service = $0 and key = $1
-           and {(safeguards.Claim ? "claim = $2" : "$2 is not null")}
-           and {(safeguards.Version ? "version = $3" : "$3 is not null")}
+         where service = $0 and key = $1 and claim = $2 and version = $3
         """;
 
     /// <summary>Writes a claim, makes the row if it is missing, and returns what the row holds.</summary>
@@ -39,11 +36,6 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
                 row.IsDBNull(5) ? null : DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(5)))),
         key.Service, key.Key);
 
-    /// <summary>Which message is meant: parameters 0 to 3 are its number, its id, and its receiver.</summary>
-    public static string NameOf(StoreSafeguards safeguards) => safeguards.MessageIds
-        ? "seq = $0 and id is $1 and service = $2 and key = $3"
-        : "seq = $0 and ($1 is null or $2 is not null and $3 is not null)";
-
     /// <summary>Deletes a row that holds nothing.</summary>
     public static int Release(SqliteSession session, DurableKey key, long claim) => session.Execute(
         "delete from mesh_state where service = $0 and key = $1 and claim = $2 and state is null and reminders is null and wake is null",
@@ -52,13 +44,19 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
     /// <summary>Flushes all commits to disk; a reader may delay that until the next time.</summary>
     public static bool SyncAll(SqliteSession session) => session.First("pragma wal_checkpoint(passive)", row => row.GetInt64(0) == 0);
 
-    /// <summary>Stores what belongs to a commit whose state is stored, and returns true.</summary>
-    public bool CommitRest(SqliteSession session, KeyCommit commit)
+    /// <summary>Stores a commit with its messages and its reply. Returns false, and stores nothing, if a precondition does not hold.</summary>
+    public bool TryCommit(SqliteSession session, KeyCommit commit)
     {
+        if (!TryUpdateState(session, commit))
+        {
+            return false;
+        }
+
         var key = commit.Before.Key;
         foreach (var message in commit.Consumed)
         {
-            session.Execute($"delete from mesh_message where {_name}", message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key);
+            session.Execute(
+                $"delete from mesh_message where {MessageCondition}", message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key);
         }
 
         foreach (var message in commit.Sent)
@@ -79,9 +77,9 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
     /// <summary>
     /// Stores the state of a commit if its claim and version hold, and its request has no stored reply. Returns whether that was so.
     /// </summary>
-    public bool CommitState(SqliteSession session, KeyCommit commit)
+    private bool TryUpdateState(SqliteSession session, KeyCommit commit)
     {
-        if (safeguards.Replies && commit.Reply is { } known && replies.Find(session, known.Id) is not null)
+        if (commit.Reply is { } known && replies.Find(session, known.Id) is not null)
         {
             return false;
         }
@@ -90,7 +88,7 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
         foreach (var message in commit.Consumed)
         {
             if (session.First(
-                $"select seq from mesh_message where {_name}",
+                $"select seq from mesh_message where {MessageCondition}",
                 row => row.GetInt64(0), message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key) == 0)
             {
                 return false; // see KeyCommit.Consumed
@@ -98,7 +96,7 @@ internal sealed class SqliteStatements(StoreSafeguards safeguards, SqliteReplies
         }
 
         return session.Execute(
-            _update, key.Service, key.Key, claim, version, commit.Shape, commit.State, commit.Reminders,
+            UpdateState, key.Service, key.Key, claim, version, commit.Shape, commit.State, commit.Reminders,
             commit.Wake?.ToUnixTimeMilliseconds()) > 0;
     }
 

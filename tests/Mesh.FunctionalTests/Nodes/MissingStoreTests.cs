@@ -28,7 +28,7 @@ public sealed class MissingStoreTests : IDisposable
     }
 
     [Fact]
-    public async Task Request_OnlyVoterHasNoStore_IsRejectedUntilTheStoringNodeLeaves()
+    public async Task Request_OnlyVoterHasNoStore_IsRejectedUntilTheStoringNodeReturnsWithoutStore()
     {
         await using var cluster = await StartAsync("");
         var storing = await cluster.AddAsync("node2", WithStore);
@@ -43,6 +43,11 @@ public sealed class MissingStoreTests : IDisposable
 
         Assert.Equal((Outcome.Rejected, Reason.StoreUnavailable), (exception.Outcome, exception.Reason));
         await cluster.StopAsync(storing);
+        await cluster.AgreedAsync();
+        exception = await Assert.ThrowsAnyAsync<MeshException>(() => notes.Add("lost").AsTask());
+        Assert.Equal(Reason.StoreUnavailable, exception.Reason);
+
+        await cluster.AddAsync("node2", "");
         await Eventually.Async(() => !HasAlarm(cluster[0]), () => "the alarm remains", Patience);
         Assert.Empty(await notes.Show());
     }

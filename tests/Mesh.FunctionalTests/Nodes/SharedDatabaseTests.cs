@@ -1,4 +1,6 @@
+using Mesh.Hosting;
 using Mesh.Tests.Support;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.FunctionalTests.Nodes.DurableServiceTests;
 
@@ -18,6 +20,19 @@ public sealed class SharedDatabaseTests(PostgresServer postgres) : IClassFixture
     [Fact]
     public Task Read_AnotherClusterUsesTheSqliteFile_IsNeverStale() =>
         AssertReadsAreCurrentAsync($"mesh.state.directory = \"{_directory.Replace('\\', '/')}\"");
+
+    [Fact]
+    public async Task NodeTable_NodeHasExitedAndItsHostStillRuns_HasNoRow()
+    {
+        await using var cluster = await StartAsync($"mesh.state.directory = \"{_directory.Replace('\\', '/')}\"");
+        await GetNotes(cluster, "anna").Add("1");
+        var table = cluster[0].Services.GetRequiredService<NodeStore>().Store.Nodes!;
+        Assert.Single(await table.ListAsync());
+
+        cluster[0].Services.GetRequiredService<MeshRuntime>().Lifecycle.Leave();
+
+        await Eventually.Async(async () => (await table.ListAsync()).Count == 0, () => "the row remains", Patience);
+    }
 
     private static async Task AssertReadsAreCurrentAsync(string hocon)
     {

@@ -147,7 +147,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
             published.EnsureSuccessStatusCode();
         }
 
-        _nodes[0].Runtime.Node.Alarms.Raise("store-shared", "node1", "for the count of alarms");
+        _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try
         {

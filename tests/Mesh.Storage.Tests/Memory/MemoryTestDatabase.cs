@@ -9,13 +9,20 @@ internal sealed class MemoryTestDatabase : TestDatabase
 {
     private MemoryDatabase? _database;
     private BreakableDatabase? _connection;
+    private StoreSafeguards _safeguards = StoreSafeguards.All;
 
     public override bool IsShared => false;
 
-    public override IStateDatabase Connect(StoreSafeguards? safeguards = null)
+    public override IStateDatabase Connect()
     {
-        _database = new(safeguards) { Tables = _database?.Tables ?? new() };
+        _database = new(_safeguards) { Tables = _database?.Tables ?? new() };
         return _connection = new(_database);
+    }
+
+    public override bool TrySetSafeguards(StoreSafeguards safeguards)
+    {
+        _safeguards = safeguards;
+        return true;
     }
 
     public override Task PrepareAsync() => Task.CompletedTask;

@@ -135,8 +135,6 @@ public sealed class PostgresConnectionTests : StoreTest
     [StoreFact]
     public async Task GroupsThatShareKeysDeadlockOnlyIfTheyAreNotSorted()
     {
-        await Task.WhenAll("abc".Select(key => ClaimAsync($"{key}")));
-
         Assert.Equal(0, await DeadlocksAsync("abc", "ac"));
         Assert.Equal(1, await DeadlocksAsync("abc", "ca"));
     }
@@ -145,14 +143,14 @@ public sealed class PostgresConnectionTests : StoreTest
     private async Task<int> DeadlocksAsync(string first, string second)
     {
         var name = $"groups_{Guid.NewGuid():N}";
-        await using var database = new PostgresDatabase(
-            $"{_database.ConnectionString};Application Name={name}", new StoreSafeguards { Claim = false, Version = false });
+        await using var database = new PostgresDatabase($"{_database.ConnectionString};Application Name={name}");
+        var claimed = (await Task.WhenAll("abc".Select(key => ClaimAsync($"{key}")))).ToDictionary(version => version.Key.Key[0]);
         var groups = new List<Task<bool>>();
         await using (await _database.BlockAsync("select from mesh_state where key = 'b' for update"))
         {
             foreach (var group in new[] { first, second })
             {
-                groups.Add(IsDeadlockedAsync(database, group));
+                groups.Add(IsDeadlockedAsync(database, group.Select(key => claimed[key])));
                 await Eventually.Async(
                     async () => await Beside.QueryAsync(
                         $"select count(*) from pg_stat_activity where application_name = '{name}' and wait_event_type = 'Lock'") is long waiting
@@ -165,11 +163,11 @@ public sealed class PostgresConnectionTests : StoreTest
         return (await Task.WhenAll(groups)).Count(isDeadlocked => isDeadlocked);
     }
 
-    private static async Task<bool> IsDeadlockedAsync(PostgresDatabase database, string keys)
+    private static async Task<bool> IsDeadlockedAsync(PostgresDatabase database, IEnumerable<KeyVersion> keys)
     {
         try
         {
-            await database.CommitAsync([.. keys.Select(key => new KeyCommit { Before = new KeyVersion(Key($"{key}"), 0, 0), State = Json("1") })]);
+            await database.CommitAsync([.. keys.Select(key => new KeyCommit { Before = key, State = Json("1") })]);
             return false;
         }
         catch (DatabaseException failure) when (failure.Message.Contains("40P01", StringComparison.Ordinal))

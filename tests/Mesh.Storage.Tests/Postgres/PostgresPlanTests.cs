@@ -41,17 +41,17 @@ public sealed partial class PostgresPlanTests : StoreTest
 
             await AssertAsync("mesh_state_pkey", PostgresStatements.Read, "text, text");
             await AssertAsync("mesh_state_pkey", PostgresStatements.Release, "text, text, bigint");
-            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(StoreSafeguards.All, CommitGroup.One, hasOlder: false), One);
-            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(StoreSafeguards.All, CommitGroup.States, hasOlder: false), states);
+            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.One, hasOlder: false), One);
+            await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.States, hasOlder: false), states);
             await AssertAsync(
                 $"{Period} mesh_answer_pkey mesh_message_pkey {Replies} mesh_state_pkey",
-                PostgresStatements.Commit(StoreSafeguards.All, CommitGroup.WithMessages, hasOlder: false),
+                PostgresStatements.Commit(CommitGroup.WithMessages, hasOlder: false),
                 $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], smallint[]");
             await AssertAsync(
                 "(mesh_message_due )?mesh_message_key (mesh_message_parked )?mesh_message_pkey",
                 PostgresMailboxes.Take,
                 "text[], text[], timestamptz");
-            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone(StoreSafeguards.All), "bigint, smallint, timestamptz, uuid, text, text");
+            await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text");
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
             await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");

@@ -74,7 +74,7 @@ internal sealed class PooledTestDatabase(PgBouncer pooler) : TestDatabase
 
     private NpgsqlDataSource Source => _source ??= NpgsqlDataSource.Create(pooler.DirectConnectionTo(_name));
 
-    public override IStateDatabase Connect(StoreSafeguards? safeguards = null) => new PostgresDatabase(pooler.ConnectionTo(_name), safeguards);
+    public override IStateDatabase Connect() => new PostgresDatabase(pooler.ConnectionTo(_name));
 
     public override async Task PrepareAsync()
     {

@@ -38,20 +38,32 @@ public abstract class StoreTest : IAsyncLifetime
 
     private protected static string? Text(byte[]? json) => json is null ? null : Encoding.UTF8.GetString(json);
 
-    private protected async Task<StateStore> OpenAsync(StoreOptions? options = null, StoreSafeguards? safeguards = null)
+    private protected async Task<StateStore> OpenAsync(StoreOptions? options = null)
     {
-        Database = Beside.Connect(safeguards);
+        Database = Beside.Connect();
         var store = await StateStore.OpenAsync(Database, options ?? new StoreOptions(), default);
         _stores.Add(store);
         return store;
     }
 
     /// <summary>Closes the store, as the end of its process would, and opens another one.</summary>
-    private protected async Task ReopenAsync(StoreOptions? options = null, StoreSafeguards? safeguards = null)
+    private protected async Task ReopenAsync(StoreOptions? options = null)
     {
         await Store.DisposeAsync();
         _stores.Remove(Store);
-        Store = await OpenAsync(options, safeguards);
+        Store = await OpenAsync(options);
+    }
+
+    /// <summary>Reopens the store with safeguards switched off, if the database has such switches.</summary>
+    private protected async Task<bool> TryReopenUnsafeAsync(StoreSafeguards safeguards)
+    {
+        if (!Beside.TrySetSafeguards(safeguards))
+        {
+            return false;
+        }
+
+        await ReopenAsync();
+        return true;
     }
 
     private protected async Task<KeyVersion> ClaimAsync(string key)

@@ -15,7 +15,10 @@ internal abstract class TestDatabase : IAsyncDisposable
     /// <summary>The release of Mesh whose stored data it has at first; null for none.</summary>
     public string? MadeBy { get; init; }
 
-    public abstract IStateDatabase Connect(StoreSafeguards? safeguards = null);
+    public abstract IStateDatabase Connect();
+
+    /// <summary>Switches off safeguards for later connections. Returns false for the SQL databases, which have no such switches.</summary>
+    public virtual bool TrySetSafeguards(StoreSafeguards safeguards) => false;
 
     /// <summary>Does what the first store expects to find.</summary>
     public abstract Task PrepareAsync();
@@ -38,7 +41,7 @@ internal sealed class SqliteTestDatabase : TestDatabase
 
     public override bool IsShared => true;
 
-    public override IStateDatabase Connect(StoreSafeguards? safeguards = null) => new SqliteDatabase(Directory, safeguards);
+    public override IStateDatabase Connect() => new SqliteDatabase(Directory);
 
     public override async Task PrepareAsync()
     {
@@ -95,7 +98,7 @@ internal sealed class PostgresTestDatabase(PostgresServer server) : TestDatabase
 
     public override bool IsShared => true;
 
-    public override IStateDatabase Connect(StoreSafeguards? safeguards = null) => new PostgresDatabase(ConnectionString, safeguards);
+    public override IStateDatabase Connect() => new PostgresDatabase(ConnectionString);
 
     public override async Task PrepareAsync()
     {

@@ -1,5 +1,4 @@
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Xunit.Abstractions;
@@ -73,7 +72,6 @@ public sealed class RequestScopeTests(ITestOutputHelper output) : IAsyncLifetime
             services => services.AddScoped(_ => new NullableHelper(messages: null)));
 
         Assert.Equal("no messages", await _test.Cluster.Get<IRunner>("anna").Run());
-        Assert.Empty(DependencyGraph.FindRequestTypes(typeof(Runner<NullableHelper>).GetConstructors()[0], registrations: null));
     }
 
     [Fact]

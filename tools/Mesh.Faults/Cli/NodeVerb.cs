@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.Faults.Databases;
 using Mesh.Faults.Processes;
 using Mesh.Faults.Records;
 using Mesh.Faults.Services;
@@ -7,7 +8,9 @@ using Mesh.Membership;
 using Mesh.Node.Cli;
 using Mesh.Node.Startup;
 using Mesh.Primitives;
+using Mesh.Storage;
 using Mesh.Transport;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Faults.Cli;
@@ -28,9 +31,12 @@ internal static class NodeVerb
             ? new RecordFile(path)
             : null;
         using var stalls = file is null ? null : new StallWatch(file);
+        var safeguards = SafeguardNames.Without(Environment.GetEnvironmentVariable("MESH_FAULTS_WITHOUT"));
         var extras = new NodeCustomization(
-            SafeguardNames.Without(Environment.GetEnvironmentVariable("MESH_FAULTS_WITHOUT")),
+            safeguards,
             services => services
+                .AddSingleton<DatabaseDecorator>(
+                    database => safeguards.Store == StoreSafeguards.All ? database : new UnsafeDatabase(database, safeguards.Store))
                 .AddSingleton(provider => new Store(
                     Environment.GetEnvironmentVariable(Store.Variable), provider.GetRequiredService<MeshOptions>().Node.Name))
                 .AddSingleton(provider => new Recorder(

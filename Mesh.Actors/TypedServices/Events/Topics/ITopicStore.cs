@@ -21,9 +21,9 @@ internal interface ITopicStore
     /// <summary>The largest payload of a request and of a reply.</summary>
     int MaxPayloadBytes { get; }
 
-    /// <summary>Says why no key of a service can get stored messages, or returns null.</summary>
-    string? MailboxFault(string service);
+    /// <summary>Returns why a service cannot receive stored messages, or null.</summary>
+    string? ValidateReceiver(string service);
 
-    /// <summary>Called when the store could not be reached for a service.</summary>
-    void OnNotReached(string service, string why);
+    /// <summary>Records that the store could not be reached for a service.</summary>
+    void OnNotReached(string service, string reason);
 }

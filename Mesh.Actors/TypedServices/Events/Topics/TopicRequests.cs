@@ -187,7 +187,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     {
         var subscribers = store.Topics.Subscribers;
         return !subscribers.IsRetired(topic, service)
-            && (!isDurable || store.MailboxFault(service) is null || subscribers.IsTaken(topic, service));
+            && (!isDurable || store.ValidateReceiver(service) is null || subscribers.IsTaken(topic, service));
     }
 
     private void Announce(in TopicKey key, TopicState state, ReadOnlyMemory<byte> value)

@@ -54,14 +54,14 @@ internal sealed class MailSweep(
             }
 
             began = node.RequestClock.Monotonic();
-            store.NoticeVersions(service, view());
+            store.Versions.Observe(service, view());
             store.FailingReminders.RemoveStale(service);
-            if (!store.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, view()) is not { } late)
+            if (!store.Connection.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, view()) is not { } late)
             {
                 continue;
             }
 
-            var isWatch = late > TimeSpan.Zero && !store.SweepsFor(service);
+            var isWatch = late > TimeSpan.Zero && !store.SweepTakeovers.IsActive(service);
             if (isWatch && round % (int)(late / Interval) != 0)
             {
                 continue;
@@ -73,12 +73,12 @@ internal sealed class MailSweep(
                 hasWoken |= (isWatch || round % RoundsBetweenMail == 0) && await WakeLeftAsync(service, search).ConfigureAwait(false);
                 if (isWatch && hasWoken)
                 {
-                    store.SweepFor(service);
+                    store.SweepTakeovers.Begin(service);
                 }
             }
             catch (Exception fault) when (!_stop.IsCancellationRequested)
             {
-                store.OnNotReached(service, fault.Message);
+                store.Health.OnNotReached(service, fault.Message);
             }
             catch (Exception)
             {

@@ -63,7 +63,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         var messages = await _mailbox.TakeAsync(deadline).ConfigureAwait(false);
         foreach (var message in _mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
-            var failure = new DeliveryFailure(detail, NeedsOtherVersion: Store.HasNewerVersionOf(Key.Service));
+            var failure = new DeliveryFailure(detail, NeedsOtherVersion: Store.Versions.HasNewerVersion(Key.Service));
             await _mailbox.RecordFailureAsync(message, message.Tried with { UnknownEnds = 0 }, failure).ConfigureAwait(false);
         }
     }
@@ -202,7 +202,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // If a newer version of the service runs elsewhere, that version probably wrote the state that this version cannot read.
-        if (failure is { NeedsOtherVersion: false } && changes.State.Misfit is not null && Store.HasNewerVersionOf(Key.Service))
+        if (failure is { NeedsOtherVersion: false } && changes.State.Misfit is not null && Store.Versions.HasNewerVersion(Key.Service))
         {
             return failure.Value with { NeedsOtherVersion = true };
         }

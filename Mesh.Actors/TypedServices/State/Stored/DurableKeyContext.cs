@@ -69,7 +69,7 @@ internal sealed class DurableKeyContext<TState>
                 return (loaded, default);
             }
 
-            if (Store.FindMemberWithoutStore(Key.Service) is { } member)
+            if (Store.Peers.FindMemberWithoutStore(Key.Service) is { } member)
             {
                 var detail = $"the state of '{Key.Service}' is in an SQLite file, which {member} does not have.";
                 return (null, StoreReplies.Unavailable(detail));
@@ -155,7 +155,7 @@ internal sealed class DurableKeyContext<TState>
             return StoreReplies.Moved;
         }
 
-        Store.OnNotReached(Key.Service, exception.Message);
+        Store.Health.OnNotReached(Key.Service, exception.Message);
         return StoreReplies.Unavailable(exception.Message);
     }
 }

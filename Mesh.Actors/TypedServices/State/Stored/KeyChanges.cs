@@ -44,7 +44,7 @@ internal sealed class KeyChanges<T>(
         set
         {
             // A node of release 1.2 would show the metadata to the service as a reminder, so a key gets none while such a node may load it.
-            if (value != Subscriptions && (!Reminders.Metadata.IsEmpty || store.AllNodesKnowKeyMetadata(version.Key.Service)))
+            if (value != Subscriptions && (!Reminders.Metadata.IsEmpty || store.Versions.AllNodesKnowKeyMetadata(version.Key.Service)))
             {
                 Reminders = Reminders.With(Reminders.Metadata with { Subscriptions = value });
             }

@@ -36,7 +36,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     {
         get
         {
-            var sharing = store.Sharing.Status;
+            var sharing = store.Connection.Sharing.Status;
             return new(store.Store.LostConnections, sharing.MustCompare ? null : served.Epoch) { SharingGeneration = sharing.Generation };
         }
     }
@@ -84,7 +84,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _loaded = null;
             }
 
-            await store.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
+            await store.Connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
             if (!served.IsHere)
             {
                 return null;
@@ -92,7 +92,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
             var claimed = await store.Store.ClaimAsync(key, cancellationToken).ConfigureAwait(false);
             _isInDoubt = false;
-            store.OnReached();
+            store.Health.OnReached();
 
             // The previous owner may answer from memory until it knows that it has lost the key. Until then, this node must not commit
             // or answer.
@@ -124,7 +124,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
-        if (store.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
+        if (store.Connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
         {
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
@@ -135,7 +135,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         // Without an epoch, other nodes may answer from memory or commit.
         if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
-            || !store.TryBeginUnclaimedRead())
+            || !store.UnclaimedReads.TryBegin())
         {
             return await LoadAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -146,7 +146,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         finally
         {
-            store.EndUnclaimedRead();
+            store.UnclaimedReads.End();
         }
     }
 
@@ -176,7 +176,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         {
             var result = await store.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
-            store.OnCommitted(key.Service, result, store.Clock.Monotonic() - startedAt, commit.Bytes);
+            store.Health.OnCommitted(key.Service, result, store.Clock.Monotonic() - startedAt, commit.Bytes);
             store.Warnings?.OnCommitted(commit, result);
             return result;
         }
@@ -290,13 +290,13 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
         var stored = await store.Store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        store.OnReached();
+        store.Health.OnReached();
         return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
     }
 
     private LoadedState<T> Read(ClaimedKey claimed, in StoreCheck check)
     {
-        var read = LoadedState<T>.Parse(key, claimed, check, () => store.HasNewerVersionOf(key.Service), store.Json);
+        var read = LoadedState<T>.Parse(key, claimed, check, () => store.Versions.HasNewerVersion(key.Service), store.Json);
         if (read.State.Misfit is { } error)
         {
             store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, error);

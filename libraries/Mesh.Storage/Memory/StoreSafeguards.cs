@@ -1,7 +1,8 @@
 namespace Mesh.Storage;
 
 /// <summary>
-/// What keeps a key's commits right. A test can switch off each, to check that its scenario then fails; configuration can't.
+/// The checks that keep a key's commits correct. A simulation switches off one of them in the in-memory database, to prove that the
+/// simulation then fails. The SQL databases always apply all checks.
 /// </summary>
 internal sealed record StoreSafeguards
 {

@@ -1,0 +1,200 @@
+using Mesh.Membership;
+using Mesh.Storage;
+using Mesh.Storage.Groups;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Opens and closes the store of one node, and lists the node in the store while it runs. Thread-safe.</summary>
+/// <param name="options">The store.</param>
+/// <param name="node">The node's clock and log.</param>
+/// <param name="getView">Returns the members of the cluster.</param>
+internal sealed class StoreConnection(StateOptions options, NodeContext node, Func<MeshView> getView) : IAsyncDisposable
+{
+    /// <summary>The timeout of each attempt after the first, and so the interval of the warning that the node is waiting.</summary>
+    private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _lock = new();
+    private StoreIdentity? _identity;
+    private SharedStore? _shared;
+    private NodeTableWatcher? _nodeTable;
+    private Task _unlisting = Task.CompletedTask;
+    private volatile string? _waitReason;
+    private Tuple<MeshView, bool>? _hasOlderNodes; // cached for one view
+
+    /// <summary>The configured store; null if state is in memory.</summary>
+    public IStoreProvider? Provider => options.Provider;
+
+    /// <summary>Whether the store is the default SQLite file.</summary>
+    public bool IsDefault => options.IsDefault;
+
+    /// <summary>Equal for all nodes that have this store; null if state is in memory. Set by <see cref="Identify"/>.</summary>
+    public string? Id => _identity?.Id;
+
+    public bool IsOpen => _shared is not null;
+
+    /// <summary>The open store.</summary>
+    public StateStore Store => _shared?.Store ?? throw new InvalidOperationException("The store is opened when the node starts.");
+
+    /// <summary>Why the last attempt to open the store failed; null if the node is not waiting for its store.</summary>
+    public string? WaitReason => _waitReason;
+
+    /// <summary>Whether other clusters use the store.</summary>
+    public StoreSharing Sharing { get; } = new();
+
+    /// <summary>Returns the id of this node's cluster, or null before it has one. If this is null, other clusters are not detected.</summary>
+    public Func<ClusterId?>? GetClusterId { get; init; }
+
+    /// <summary>Null outside of the fault suite.</summary>
+    public DatabaseDecorator? Decorator { get; init; }
+
+    /// <summary>Determines and returns <see cref="Id"/>.</summary>
+    /// <exception cref="StoreRefusedException">This process cannot use the store.</exception>
+    public string? Identify() => (_identity ??= Provider?.Identify())?.Id;
+
+    /// <summary>Opens the store, and waits without a limit until it accepts writes. Does nothing if state is in memory.</summary>
+    /// <param name="onWaiting">Called after each failed attempt, with <see cref="WaitReason"/>.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="StoreRefusedException">The store cannot be used.</exception>
+    public async Task OpenAsync(Action<string> onWaiting, CancellationToken cancellationToken)
+    {
+        if (options.WhyInMemory is { } why)
+        {
+            node.Log.StateInMemory(why);
+        }
+
+        if (Provider is not { } provider)
+        {
+            return;
+        }
+
+        if (provider.CompletesSynchronously)
+        {
+            var inline = new StoreOptions { Clock = node.RequestClock, Resumption = TaskCreationOptions.None };
+            Use(await StateStore.OpenAsync(provider.CreateDatabase(mustExist: false), inline, cancellationToken).ConfigureAwait(false));
+            return;
+        }
+
+        if (options.IgnoredDirectory is { } ignored)
+        {
+            node.Log.StateFileIgnored(provider.DisplayName, ignored);
+        }
+
+        var timeout = provider.FirstOpenTimeout;
+        while (await TryOpenAsync(provider, timeout, cancellationToken).ConfigureAwait(false) is { } reason)
+        {
+            _waitReason = reason;
+            node.Log.StoreAwaited(reason);
+            onWaiting(reason);
+            timeout = OpenTimeout;
+        }
+
+        _waitReason = null;
+        WatchForOtherClusters();
+        node.Log.StoreOpened(provider.DisplayName);
+    }
+
+    /// <summary>Uses a store that a test has opened.</summary>
+    /// <param name="store">The store.</param>
+    /// <param name="id">Replaces <see cref="Id"/>, unless it is null.</param>
+    public void Use(StateStore store, string? id = null)
+    {
+        _identity = id is null ? _identity : new(id);
+        Attach(SharedStore.CreateExclusive(store));
+    }
+
+    /// <summary>Removes the node from the store's node table. A node that has exited must not keep another cluster on standby.</summary>
+    public Task UnlistAsync()
+    {
+        lock (_lock)
+        {
+            if (_nodeTable is { } nodeTable)
+            {
+                _nodeTable = null;
+                _unlisting = nodeTable.DisposeAsync().AsTask();
+            }
+
+            return _unlisting;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await UnlistAsync().ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _shared, null) is { } shared)
+        {
+            shared.Store.Older.Forget(HasOlderNodes);
+            await shared.LeaveAsync().ConfigureAwait(false);
+        }
+
+        _identity?.Dispose();
+    }
+
+    /// <summary>Opens a store that accepts writes. A read replica can be opened too, but cannot serve keys.</summary>
+    private async Task<SharedStore> JoinWritableAsync(IStoreProvider provider, CancellationToken cancellationToken)
+    {
+        var shared = await SharedStore.JoinAsync(provider, mustExist: false, Decorator, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await Retry.UntilAsync(() => shared.Store.Archive.PingAsync(cancellationToken), new StoreOptions(), cancellationToken).ConfigureAwait(false);
+            return shared;
+        }
+        catch
+        {
+            await shared.LeaveAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    /// <summary>Returns null if the store is open, and otherwise the reason for the failure.</summary>
+    private async Task<string?> TryOpenAsync(IStoreProvider provider, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        attempt.CancelAfter(timeout);
+        try
+        {
+            Attach(await JoinWritableAsync(provider, attempt.Token).ConfigureAwait(false));
+            return null;
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            return exception is StoreUnavailableException ? exception.Message.TrimEnd('.') : "another node of this process is opening it";
+        }
+    }
+
+    private void Attach(SharedStore shared)
+    {
+        _shared = shared;
+        shared.Store.Older.Ask(HasOlderNodes);
+    }
+
+    /// <summary>The default directory is named after the cluster's seed, so no other cluster uses it.</summary>
+    private void WatchForOtherClusters()
+    {
+        if (IsDefault || GetClusterId is not { } getClusterId || Store.Nodes is not { } table)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            _nodeTable = new(table, Store.Jobs, Sharing, node, () => (getView(), getClusterId()), TimeProvider.System);
+            _nodeTable.Start();
+        }
+    }
+
+    /// <summary>Whether some nodes of the cluster have a store, and know only an earlier version of its schema.</summary>
+    private bool HasOlderNodes()
+    {
+        var view = getView();
+        var cached = _hasOlderNodes;
+        if (cached is null || !ReferenceEquals(cached.Item1, view))
+        {
+            var hasOlder = view.Members.Any(member => member.TablesVersion < StateStore.TablesVersion && member.Services.Any(member.StoresStateOf));
+            _hasOlderNodes = cached = new(view, hasOlder);
+        }
+
+        return cached.Item2;
+    }
+}

@@ -1,0 +1,94 @@
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Tracks whether a node's store works, from periodic checks and from the results of requests. Thread-safe.</summary>
+/// <param name="connection">The store.</param>
+/// <param name="node">The node's clock and log.</param>
+internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
+{
+    /// <summary>A store that takes longer for a check may no longer accept writes.</summary>
+    private static readonly TimeSpan SlowCheck = TimeSpan.FromSeconds(2);
+
+    /// <summary>Without further requests, nothing else would clear the error of a request.</summary>
+    private static readonly TimeSpan RequestErrorLifetime = TimeSpan.FromSeconds(30);
+
+    private volatile string? _checkError;
+    private volatile TimedError? _requestError;
+    private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
+
+    /// <summary>Counts the commits.</summary>
+    public CommitCounts Commits { get; } = new();
+
+    /// <summary>Why the last check failed; null if it succeeded, or if there has been no check.</summary>
+    public string? CheckError => _checkError;
+
+    /// <summary>Why the last attempt to load or store a key failed; null if it succeeded, or was long ago.</summary>
+    public string? RequestError =>
+        _requestError is { } error && node.Clock.Monotonic() - error.Time < RequestErrorLifetime ? error.Text : null;
+
+    /// <summary>Whether the last check failed, or the current check is slow.</summary>
+    public bool MayBeLost => _checkError is not null || node.Clock.Monotonic().Ticks - Volatile.Read(ref _checkStartTicks) > SlowCheck.Ticks;
+
+    /// <summary>Checks whether the store accepts the writes of requests.</summary>
+    public async Task<bool> CheckAsync(CancellationToken cancellationToken)
+    {
+        Volatile.Write(ref _checkStartTicks, node.Clock.Monotonic().Ticks);
+        try
+        {
+            await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
+            _checkError = null;
+        }
+        catch (DatabaseException exception)
+        {
+            _checkError = exception.Message;
+        }
+        finally
+        {
+            Volatile.Write(ref _checkStartTicks, long.MaxValue);
+        }
+
+        return _checkError is null;
+    }
+
+    /// <summary>Counts a commit, and logs it if it failed.</summary>
+    public void OnCommitted(string service, in CommitResult result, TimeSpan duration, int bytes)
+    {
+        Commits.Add(service, result.Outcome, duration, bytes);
+        switch (result.Outcome)
+        {
+            case CommitOutcome.Committed:
+                OnReached();
+                break;
+            case CommitOutcome.ClaimLost:
+                node.ThrottledLog.Of(service).ClaimLost(service);
+                break;
+            case CommitOutcome.InDoubt:
+                node.ThrottledLog.Of(service).CommitInDoubt(service);
+                break;
+            case CommitOutcome.Unavailable:
+                OnNotReached(service, result.Detail ?? "");
+                break;
+        }
+    }
+
+    /// <summary>Records that a request has reached the store.</summary>
+    public void OnReached()
+    {
+        if (_requestError is not null) // avoids a write to shared memory for each request
+        {
+            _requestError = null;
+        }
+    }
+
+    /// <summary>Records and logs that a request could not reach the store.</summary>
+    public void OnNotReached(string service, string reason)
+    {
+        _requestError = new(reason, node.Clock.Monotonic());
+        node.ThrottledLog.Of(service).StoreNotReached(service, reason);
+    }
+
+    private sealed record TimedError(string Text, TimeSpan Time);
+}

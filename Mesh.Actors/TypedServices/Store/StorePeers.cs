@@ -1,0 +1,50 @@
+using Mesh.Membership;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Answers which members of the cluster store the state of a service. Thread-safe.</summary>
+/// <param name="connection">This node's store.</param>
+/// <param name="node">The node's log.</param>
+/// <param name="getView">Returns the members of the cluster.</param>
+internal sealed class StorePeers(StoreConnection connection, NodeContext node, Func<MeshView> getView)
+{
+    /// <summary>Returns why a service cannot receive messages, or null. Messages to a service that no node offers yet can wait.</summary>
+    public string? ValidateReceiver(string service)
+    {
+        if (!getView().Services.TryGetValue(service, out var offered) || offered.Members.Any(member => member.StoresStateOf(service)))
+        {
+            return null;
+        }
+
+        return $"'{service}' can get no messages: its nodes keep nothing of its keys in a store. It needs IState, "
+            + "IMessages or IReminders, and mesh.state.postgres or mesh.state.directory.";
+    }
+
+    /// <summary>
+    /// Returns a node that offers the service and cannot use this node's local store; null if there is none. Keys that move to such a node
+    /// would lose their state.
+    /// </summary>
+    public string? FindMemberWithoutStore(string service)
+    {
+        if (connection.Provider?.IsLocal != true || !getView().Services.TryGetValue(service, out var offered))
+        {
+            return null;
+        }
+
+        foreach (var member in offered.Members.Where(member => member.Store != connection.Id))
+        {
+            // Mesh 0.6.0 had no default store. Refusing requests would break a rolling upgrade from that release.
+            if (connection.IsDefault && !member.StoresStateOf(service))
+            {
+                node.ThrottledLog.Of(service).StateKeptElsewhere(service, member.Name);
+                continue;
+            }
+
+            node.ThrottledLog.Of(service).StoreNotShared(service, member.Name);
+            return member.Name;
+        }
+
+        return null;
+    }
+}

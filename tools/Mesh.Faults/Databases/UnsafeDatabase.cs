@@ -1,0 +1,133 @@
+using System.Collections.Concurrent;
+using Mesh.Storage;
+
+namespace Mesh.Faults.Databases;
+
+/// <summary>Makes a real database behave as if some of its safeguards were missing, to prove that a scenario notices.</summary>
+/// <remarks>The SQL of the database is unchanged. This class works around each check from the outside.</remarks>
+/// <param name="inner">The real database.</param>
+/// <param name="safeguards">The safeguards that stay in effect.</param>
+internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeguards) : IStateDatabase
+{
+    /// <summary>If all nodes write the same claim, no node excludes another.</summary>
+    private const long CommonClaim = 1;
+
+    /// <summary>The claims that this node believes it has written.</summary>
+    private readonly ConcurrentDictionary<DurableKey, long> _claims = new();
+
+    public int Writers => inner.Writers;
+
+    public long LostConnections => inner.LostConnections;
+
+    public DatabaseId? Id => inner.Id;
+
+    public OlderNodes Older => inner.Older;
+
+    public IStateArchive? Archive => inner.Archive;
+
+    public INodeTable? Nodes => inner.Nodes;
+
+    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys)
+    {
+        if (safeguards.Claim)
+        {
+            return inner.ClaimAsync(keys);
+        }
+
+        foreach (var (key, claim) in keys)
+        {
+            _claims[key] = claim;
+        }
+
+        return inner.ClaimAsync([.. keys.Select(key => key with { Claim = CommonClaim })]);
+    }
+
+    public async Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
+    {
+        var weakened = commits.Select(Weaken).ToArray();
+        var stored = (await inner.CommitAsync(weakened).ConfigureAwait(false)).ToArray();
+        for (var index = 0; index < stored.Length; index++)
+        {
+            stored[index] = stored[index] || await TryForceAsync(weakened[index]).ConfigureAwait(false);
+        }
+
+        if (!safeguards.OneTransaction)
+        {
+            await SendSeparatelyAsync([.. commits.Where((_, index) => stored[index]).SelectMany(commit => commit.Sent)]).ConfigureAwait(false);
+        }
+
+        return stored;
+    }
+
+    public async Task<StoredRow?> ReadAsync(DurableKey key) => RestoreClaim(key, await inner.ReadAsync(key).ConfigureAwait(false));
+
+    public async Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => RestoreClaim(key, await inner.ReadConfirmedAsync(key).ConfigureAwait(false));
+
+    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now)
+    {
+        var taken = await inner.TakeAsync(mailboxes, now).ConfigureAwait(false);
+        return safeguards.Order ? taken : [.. taken.Select(messages => messages.Reverse().ToArray())];
+    }
+
+    public Task OpenAsync(CancellationToken cancellation) => inner.OpenAsync(cancellation);
+
+    public Task<StoredReply?> FindReplyAsync(Guid id) => inner.FindReplyAsync(id);
+
+    public Task ReleaseAsync(DurableKey key, long claim) => inner.ReleaseAsync(key, claim);
+
+    public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => inner.PostponeAsync(key, message, tries, due);
+
+    public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => inner.NoteReminderAsync(id, key, mark);
+
+    public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now) => inner.FindPostponedAsync(key, now);
+
+    public Task<int> CountMailAsync(DurableKey key, int most) => inner.CountMailAsync(key, most);
+
+    public Task<MailFound> FindMailAsync(string service, string from) => inner.FindMailAsync(service, from);
+
+    public Task<DueFound> FindDueAsync(string service, DuePlace from, DateTimeOffset until) => inner.FindDueAsync(service, from, until);
+
+    public Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder) => inner.RemoveOldRepliesAsync(passed, dropsOlder);
+
+    public ValueTask DisposeAsync() => inner.DisposeAsync();
+
+    private KeyCommit Weaken(KeyCommit commit) => commit with
+    {
+        Before = safeguards.Claim ? commit.Before : commit.Before with { Claim = CommonClaim },
+        Reply = safeguards.Replies ? commit.Reply : null,
+        Sent = safeguards.OneTransaction ? commit.Sent : [],
+    };
+
+    /// <summary>Repeats a refused commit without the preconditions that are switched off.</summary>
+    private async Task<bool> TryForceAsync(KeyCommit commit)
+    {
+        if (safeguards.Version && safeguards.MessageIds)
+        {
+            return false;
+        }
+
+        if (!safeguards.Version && await inner.ReadAsync(commit.Before.Key).ConfigureAwait(false) is { } row)
+        {
+            commit = commit with { Before = commit.Before with { Version = row.Stored.Version } };
+        }
+
+        var forced = commit with { Consumed = safeguards.MessageIds ? commit.Consumed : [] };
+        return (await inner.CommitAsync([forced]).ConfigureAwait(false))[0];
+    }
+
+    /// <summary>Stores messages in a later transaction, as the commit of a temporary key.</summary>
+    private async Task SendSeparatelyAsync(IReadOnlyList<OutgoingMessage> messages)
+    {
+        if (messages.Count == 0)
+        {
+            return;
+        }
+
+        var sender = new DurableKey("unsafe-sender", Guid.NewGuid().ToString("N"));
+        await inner.ClaimAsync([new(sender, CommonClaim)]).ConfigureAwait(false);
+        await inner.CommitAsync([new KeyCommit { Before = new(sender, CommonClaim, 0), Sent = messages }]).ConfigureAwait(false);
+    }
+
+    private StoredRow? RestoreClaim(DurableKey key, StoredRow? row) =>
+        row is not null && _claims.TryGetValue(key, out var claim) ? row with { Claim = claim } : row;
+}

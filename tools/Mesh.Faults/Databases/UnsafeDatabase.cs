@@ -99,6 +99,10 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
     };
 
     /// <summary>Repeats a refused commit without the preconditions that are switched off.</summary>
+    /// <remarks>
+    /// Without message ids, the commit is stored although its messages are gone. Only the memory store can also consume another message
+    /// that has the same number.
+    /// </remarks>
     private async Task<bool> TryForceAsync(KeyCommit commit)
     {
         if (safeguards.Version && safeguards.MessageIds)

@@ -18,26 +18,29 @@ internal static class ClusterMeter
             () => Statuses.Select(status => Labels.Of(
                 state.View.Members.Count(member => member.Status == status), Labels.Status, EnumNames.Of(status))),
             "{member}",
-            "Members of the cluster, by status.");
+            "Number of cluster members, by status.");
         meter.CreateObservableUpDownCounter(
             "mesh.member.unreachable",
             () => state.View.Members.Count(member => !member.Reachable),
             "{member}",
-            "Members that the cluster finds unreachable.");
+            "Number of members that the cluster's failure detector considers unreachable.");
         meter.CreateObservableCounter(
             "mesh.membership.changes",
             () => counts.Counts.Select(one => Labels.Of(one.Count, Labels.Status, EnumNames.Of(one.Status))),
             "{change}",
-            "How often a member came to a status.");
+            "Number of times that a cluster member changed its status, by new status.");
         meter.CreateObservableGauge(
-            "mesh.ring.version", () => Each(state, service => service.RingVersion), "{version}", "Counts this node's rings of the service.");
+            "mesh.ring.version",
+            () => Each(state, service => service.RingVersion),
+            "{version}",
+            "Version of the service's hash ring on this node. It increases with each change of the ring.");
         meter.CreateObservableGauge(
             "mesh.ring.digests",
             () => Each(state, service => state.DigestsOf(service.Name).DistinctBy(report => report.Digest).Count()),
             "{digest}",
-            "How many different rings the nodes say that they go by.");
+            "Number of different hash rings that the nodes report for the service. 1 means that the nodes agree.");
         meter.CreateObservableGauge(
-            "mesh.ring.share_ratio", () => Shares(state), "1", "The part of all keys that this node owns.");
+            "mesh.ring.share_ratio", () => Shares(state), "1", "Fraction of the service's keys that this node owns, from 0 to 1.");
     }
 
     private static IEnumerable<Measurement<T>> Each<T>(IMeshState state, Func<ServiceView, T> value)

@@ -11,11 +11,20 @@ internal static class LeaseMeter
     public static void Create(Meter meter, NodeLeases leases, TimeProvider clock)
     {
         meter.CreateObservableGauge(
-            "mesh.lease.held", () => leases.Own.Holds(clock.Monotonic()) ? 1 : 0, "{state}", "Whether this node may start strict work: 1 or 0.");
+            "mesh.lease.held",
+            () => leases.Own.Holds(clock.Monotonic()) ? 1 : 0,
+            "{state}",
+            "Whether this node has a lease from a quorum and can run stateful requests: 1 or 0.");
         meter.CreateObservableGauge(
-            "mesh.lease.time_left", () => TimeLeft(leases, clock.Monotonic()), "s", "Time until the lease ends unless it is granted anew.");
+            "mesh.lease.time_left",
+            () => TimeLeft(leases, clock.Monotonic()),
+            "s",
+            "Time until this node's lease expires unless the voters renew it.");
         meter.CreateObservableUpDownCounter(
-            "mesh.lease.voters", () => Voters(leases, clock.Monotonic()), "{node}", "The voters by whether their grant holds.");
+            "mesh.lease.voters",
+            () => Voters(leases, clock.Monotonic()),
+            "{node}",
+            "Number of voters, by whether they currently grant this node a lease.");
     }
 
     private static double TimeLeft(NodeLeases leases, TimeSpan now) => leases.Own.End switch

@@ -12,15 +12,23 @@ internal static class LinkMeter
 
     public static void Create(Meter meter, DataPlane plane)
     {
-        meter.CreateObservableCounter("mesh.link.io", () => Both(plane, way => way.Bytes), "By", "Bytes over the data plane, before TLS.");
-        meter.CreateObservableCounter("mesh.link.frames", () => Both(plane, way => way.Frames), "{frame}", "Frames over the data plane.");
+        meter.CreateObservableCounter(
+            "mesh.link.io",
+            () => Both(plane, way => way.Bytes),
+            "By",
+            "Bytes sent and received on the data plane, excluding TLS overhead.");
+        meter.CreateObservableCounter(
+            "mesh.link.frames", () => Both(plane, way => way.Frames), "{frame}", "Frames sent and received on the data plane.");
         meter.CreateObservableCounter(
             "mesh.link.messages",
             () => Messages(plane.Sent, Sent).Concat(Messages(plane.Received, Received)),
             "{message}",
-            "Requests and replies in these frames.");
+            "Requests and replies sent and received on the data plane.");
         meter.CreateObservableUpDownCounter(
-            "mesh.connection.count", () => plane.Limiter.Open, "{connection}", "Connections that others have made to this node's data plane.");
+            "mesh.connection.count",
+            () => plane.Limiter.Open,
+            "{connection}",
+            "Number of open incoming connections to this node's data plane.");
     }
 
     private static IEnumerable<Measurement<long>> Both(DataPlane plane, Func<WireTraffic, long> value) =>

@@ -15,25 +15,36 @@ internal static class NodeMeter
 
     public static void Create(Meter meter, IMeshState mesh, StarvationProbe probe, ImmutableArray<IRefusingPort> ports, DroppedMessages dropped)
     {
-        meter.CreateObservableGauge("mesh.node.ready", () => mesh.Readiness.IsReady ? 1 : 0, "{state}", "Whether this node takes requests: 1 or 0.");
         meter.CreateObservableGauge(
-            "mesh.node.draining", () => mesh.IsDraining ? 1 : 0, "{state}", "Whether this node takes no new work, because it is leaving: 1 or 0.");
+            "mesh.node.ready", () => mesh.Readiness.IsReady ? 1 : 0, "{state}", "Whether this node is ready to accept requests: 1 or 0.");
         meter.CreateObservableGauge(
-            "mesh.node.doubt", () => mesh.Doubt, "{level}", "How many times this node has raised its thresholds, being starved itself.");
+            "mesh.node.draining",
+            () => mesh.IsDraining ? 1 : 0,
+            "{state}",
+            "Whether this node is draining before it leaves the cluster: 1 or 0.");
+        meter.CreateObservableGauge(
+            "mesh.node.doubt",
+            () => mesh.Doubt,
+            "{level}",
+            "Factor by which this node extends its failure detection timeouts while it is starved of processor time. 1 is normal.");
         meter.CreateObservableUpDownCounter(
             "mesh.node.alarms",
             () => mesh.Alarms.CountBy(alarm => alarm.Kind).Select(kind => Labels.Of(kind.Value, Labels.Alarm, kind.Key)),
             "{alarm}",
-            "Current alarms of this node, by kind.");
+            "Number of active alarms on this node, by kind.");
         meter.CreateObservableCounter(
             "mesh.connection.refusals",
             () => ports.Select(port => Labels.Of(port.Refused, Labels.Plane, port.Plane)),
             "{connection}",
-            "Connections refused, or closed for what came over them.");
+            "Connections that this node refused, or closed because of invalid data.");
         meter.CreateObservableCounter(
-            "mesh.control.drops", () => dropped.Count, "{message}", "Messages over the control plane that were not read, or were for nobody.");
+            "mesh.control.drops",
+            () => dropped.Count,
+            "{message}",
+            "Control plane messages dropped because they could not be read or had the wrong recipient.");
         var lag = meter.CreateHistogram(
-            "mesh.node.lag", "s", "What kept this node from its work, at each look.", null, HistogramBuckets.Lags);
+            "mesh.node.lag", "s", "Delays of this node from late timers, thread pool queuing and garbage collection, sampled at each "
+                + "failure detector tick.", null, HistogramBuckets.Lags);
         probe.Measured += starvation =>
         {
             lag.Record(starvation.Late.TotalSeconds, Timer);

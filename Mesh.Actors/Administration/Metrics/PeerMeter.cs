@@ -13,24 +13,37 @@ internal static class PeerMeter
     public static void Create(Meter meter, IMeshState mesh)
     {
         meter.CreateObservableGauge(
-            "mesh.link.up", () => Each(mesh, peer => peer.Connected ? 1 : 0), "{state}", "Whether there is a connection to the peer: 1 or 0.");
+            "mesh.link.up",
+            () => Each(mesh, peer => peer.Connected ? 1 : 0),
+            "{state}",
+            "Whether this node has a connection to the peer: 1 or 0.");
         meter.CreateObservableGauge(
             "mesh.link.round_trip",
             () => mesh.Peers.Where(peer => peer.RoundTrip is not null)
                 .Select(peer => Labels.Of(peer.RoundTrip!.Value.TotalSeconds, Labels.Peer, peer.Node)),
             "s",
-            "The smoothed round trip of pings.");
+            "Smoothed round-trip time of pings to the peer.");
         meter.CreateObservableUpDownCounter(
-            "mesh.peer.active", () => Each(mesh, peer => peer.InFlight), "{request}", "Requests that were sent to the peer and are not answered.");
-        meter.CreateObservableGauge("mesh.peer.phi", () => Each(mesh, peer => peer.Suspicion.Phi), "{phi}", "How suspicious the peer's silence is.");
+            "mesh.peer.active",
+            () => Each(mesh, peer => peer.InFlight),
+            "{request}",
+            "Requests sent to the peer that are waiting for a reply.");
+        meter.CreateObservableGauge(
+            "mesh.peer.phi",
+            () => Each(mesh, peer => peer.Suspicion.Phi),
+            "{phi}",
+            "Suspicion level (phi) of the peer. It rises the longer the peer does not respond.");
         meter.CreateObservableGauge(
             "mesh.peer.state",
             () => mesh.Peers.SelectMany(peer => States.Select(state => Labels.Of(
                 peer.Suspicion.State == state ? 1 : 0, Labels.Peer, peer.Node, Labels.State, EnumNames.Of(state)))),
             "{state}",
-            "This node's verdict on the peer: 1 for the one that holds.");
+            "Health of the peer as this node sees it: 1 for the current state, and 0 for the other states.");
         meter.CreateObservableGauge(
-            "mesh.peer.ejected", () => Ejected(mesh), "{service}", "Services whose routes leave the node out, because it keeps failing them.");
+            "mesh.peer.ejected",
+            () => Ejected(mesh),
+            "{service}",
+            "Number of services for which this node avoids the peer after repeated failures.");
     }
 
     private static IEnumerable<Measurement<T>> Each<T>(IMeshState mesh, Func<PeerState, T> value)

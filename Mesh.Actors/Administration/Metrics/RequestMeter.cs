@@ -11,37 +11,44 @@ internal static class RequestMeter
     public static void Create(Meter meter, RequestRouter router)
     {
         meter.CreateObservableCounter(
-            "mesh.requests", () => Requests(router), "{request}", "Requests of this node's callers that have ended.");
+            "mesh.requests", () => Requests(router), "{request}", "Completed requests that callers sent through this node.");
         router.Traffic.Durations = meter.CreateHistogram(
-            "mesh.request.duration", "s", "How long requests took; of those that begin within 1 ms one is measured.", null, HistogramBuckets.Requests);
+            "mesh.request.duration", "s", "Time from the call to its outcome. Sampled: at most one request is measured per "
+                + "millisecond.", null, HistogramBuckets.Requests);
         meter.CreateObservableUpDownCounter(
-            "mesh.request.active", () => router.InFlight, "{request}", "Requests of this node's callers that are under way.");
+            "mesh.request.active", () => router.InFlight, "{request}", "Requests in flight that callers sent through this node.");
         meter.CreateObservableUpDownCounter(
-            "mesh.request.waiting", () => router.Waiting, "{request}", "Requests under way that are at no node.");
+            "mesh.request.waiting", () => router.Waiting, "{request}", "Requests waiting for an owner or a retry.");
         meter.CreateObservableUpDownCounter(
-            "mesh.request.limit", () => router.MaxInFlight, "{request}", "How many requests may be under way.");
+            "mesh.request.limit",
+            () => router.MaxInFlight,
+            "{request}",
+            "Maximum number of requests in flight (mesh.requests.max-in-flight).");
         meter.CreateObservableCounter(
             "mesh.attempts",
             () => Calls(router).Select(calls => Labels.Of(calls.Attempts, Labels.Service, calls.Service)),
             "{attempt}",
-            "How often requests that have ended were sent to a node.");
+            "Number of times that completed requests were sent to a node, including retries.");
         meter.CreateObservableCounter(
-            "mesh.attempt.followups", () => FollowUps(router), "{attempt}", "Attempts that did not end their request, by what was done next.");
+            "mesh.attempt.followups",
+            () => FollowUps(router),
+            "{attempt}",
+            "Attempts that did not complete their request, by the step that followed.");
         meter.CreateObservableUpDownCounter(
             "mesh.retry.active",
             () => Each(router, service => router.Budgets.At(service).Retries),
             "{request}",
-            "Retries and hedges under way.");
+            "Retries and hedged requests in flight.");
         meter.CreateObservableUpDownCounter(
             "mesh.retry.limit",
             () => Each(router, service => router.Budgets.At(service).Limit),
             "{request}",
-            "How many retries and hedges may be under way now.");
+            "Current retry budget: the maximum number of retries and hedged requests in flight.");
         meter.CreateObservableCounter(
             "mesh.retry.denied",
             () => Calls(router).Select(calls => Labels.Of(calls.Denied, Labels.Service, calls.Service)),
             "{request}",
-            "Failed requests that ended because the retry budget was used up.");
+            "Failed requests that were not retried because the retry budget was exhausted.");
     }
 
     private static IEnumerable<Measurement<long>> Requests(RequestRouter router) => Calls(router).SelectMany(calls =>

@@ -10,25 +10,37 @@ internal static class ServiceMeter
     public static void Create(Meter meter, ServiceHosts hosts)
     {
         meter.CreateObservableCounter(
-            "mesh.service.requests", () => Each(hosts, host => host.Traffic.Requests), "{request}", "Requests that came to a service here.");
+            "mesh.service.requests",
+            () => Each(hosts, host => host.Traffic.Requests),
+            "{request}",
+            "Requests that the service received on this node.");
         meter.CreateObservableUpDownCounter(
-            "mesh.service.running", () => Each(hosts, host => host.Active), "{request}", "Requests that run here now.");
+            "mesh.service.running",
+            () => Each(hosts, host => host.Active),
+            "{request}",
+            "Requests that the service is running on this node.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.queue.depth",
             () => Each(hosts, host => Math.Max(0, host.Pending - host.Active)), // read at two moments
             "{request}",
-            "Requests that wait here for a place, or for their key's actor.");
+            "Requests waiting on this node for a concurrency slot or for their key.");
         meter.CreateObservableUpDownCounter(
-            "mesh.service.queue.limit", () => Each(hosts, host => host.Definition.QueueLimit), "{request}", "How many requests may wait here.");
+            "mesh.service.queue.limit",
+            () => Each(hosts, host => host.Definition.QueueLimit),
+            "{request}",
+            "Maximum number of requests that can wait for the service on this node (queue-limit).");
         meter.CreateObservableUpDownCounter(
-            "mesh.service.keys", () => Each(hosts, host => host.Keys), "{key}", "Keys that have an actor here.");
+            "mesh.service.keys", () => Each(hosts, host => host.Keys), "{key}", "Number of active keys of the service on this node.");
         meter.CreateObservableUpDownCounter(
-            "mesh.service.key.limit", () => Each(hosts, host => host.KeyLimit), "{key}", "How many keys may have an actor here.");
+            "mesh.service.key.limit",
+            () => Each(hosts, host => host.KeyLimit),
+            "{key}",
+            "Maximum number of active keys of the service on this node (key-limit).");
         meter.CreateObservableUpDownCounter(
             "mesh.service.background.running",
             () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Running ?? 0),
             "{key}",
-            "Keys that run messages, events or reminders on this node.");
+            "Keys that are running messages, events or reminders on this node.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.background.waiting",
             () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Waiting ?? 0),

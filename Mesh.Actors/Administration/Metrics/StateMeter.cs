@@ -14,11 +14,15 @@ internal static class StateMeter
             "mesh.state.commits",
             () => store.Health.Commits.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{commit}",
-            "Requests whose changes were to be stored here, by what became of that.");
+            "Attempts by this node to commit a request's changes to the state store, by outcome.");
         store.Health.Commits.Durations = meter.CreateHistogram(
-            "mesh.state.commit.duration", "s", "How long it took to store a request's changes and its reply.", null, HistogramBuckets.Requests);
+            "mesh.state.commit.duration",
+            "s",
+            "Time to commit a request's changes and its reply to the state store.", null, HistogramBuckets.Requests);
         store.Health.Commits.Sizes = meter.CreateHistogram(
-            "mesh.state.commit.size", "By", "Size of what was to be stored of a request: state, reminders, messages, reply.", null, HistogramBuckets.Sizes);
+            "mesh.state.commit.size",
+            "By",
+            "Size of a request's commit, including state, reminders, messages and the reply.", null, HistogramBuckets.Sizes);
         meter.CreateObservableUpDownCounter(
             "mesh.state.messages",
             () => backlog.Current.SelectMany(one => new[]
@@ -27,13 +31,14 @@ internal static class StateMeter
                 Labels.Of(one.Parked, Labels.Service, one.Service, Labels.State, "parked"),
             }),
             "{message}",
-            "Messages in the store that have not taken effect.");
+            "Stored messages that are waiting for delivery or are parked (dead letters).");
         meter.CreateObservableUpDownCounter(
             "mesh.state.reminders.late",
             () => backlog.Current.Select(one => Labels.Of(one.Late, Labels.Service, one.Service)),
             "{key}",
-            "Keys with a reminder that should have come 10 s ago or earlier.");
-        meter.CreateObservableGauge("mesh.state.store.up", () => UpOf(store), "{state}", "Whether the store takes what this node writes: 1 or 0.");
+            "Keys with a reminder that is at least 10 seconds overdue.");
+        meter.CreateObservableGauge(
+            "mesh.state.store.up", () => UpOf(store), "{state}", "Whether the state store accepts writes from this node: 1 or 0.");
     }
 
     private static IEnumerable<Measurement<int>> UpOf(NodeStore store) =>

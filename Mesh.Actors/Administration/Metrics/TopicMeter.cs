@@ -13,15 +13,18 @@ internal static class TopicMeter
             "mesh.topic.events",
             () => counts.Read().Where(one => one.Value.Events > 0).Select(one => Labels.Of(one.Value.Events, Labels.Topic, one.Key)),
             "{event}",
-            "Events that the keys of a topic have numbered and passed on here.");
+            "Published events that the topic's keys on this node have numbered and forwarded.");
 
         // Listeners may name any topic, so these have no label.
         meter.CreateObservableUpDownCounter(
-            "mesh.topic.listeners", () => counts.Read().Values.Sum(one => one.Listeners), "{listener}", "Listeners of this node.");
+            "mesh.topic.listeners",
+            () => counts.Read().Values.Sum(one => one.Listeners),
+            "{listener}",
+            "Number of event listeners on this node.");
         meter.CreateObservableCounter(
             "mesh.topic.listeners.cut",
             () => counts.Read().Values.Sum(one => one.CutOff),
             "{listener}",
-            "Listeners that were cut off, because they read more slowly than events came.");
+            "Event listeners that were disconnected because they did not read their events fast enough.");
     }
 }

@@ -11,22 +11,30 @@ internal static class UpstreamMeter
     public static void Create(Meter meter, UpstreamRegistry registry)
     {
         meter.CreateObservableCounter(
-            "mesh.upstream.requests", () => Requests(registry), "{request}", "HTTP requests that were forwarded, or were to be.");
+            "mesh.upstream.requests",
+            () => Requests(registry),
+            "{request}",
+            "HTTP requests for an upstream, including requests that could not be forwarded.");
         registry.Durations = meter.CreateHistogram(
-            "mesh.upstream.request.duration", "s", "How long forwarded requests took, to the end of the response's body.", null, HistogramBuckets.Requests);
+            "mesh.upstream.request.duration",
+            "s",
+            "Duration of forwarded HTTP requests, until the end of the response body.", null, HistogramBuckets.Requests);
         meter.CreateObservableCounter(
             "mesh.upstream.attempts",
             () => Calls(registry).Select(calls => Labels.Of(calls.Attempts, Labels.Upstream, calls.Service)),
             "{attempt}",
-            "How often forwarded requests were sent to an instance.");
+            "Number of times that forwarded requests were sent to an instance, including retries.");
         meter.CreateObservableUpDownCounter(
             "mesh.upstream.request.active",
             () => registry.Table.ByName.Values.Select(routes => Labels.Of(
                 routes.All.Candidates.Sum(candidate => candidate.InFlight), Labels.Upstream, routes.Name)),
             "{request}",
-            "Requests that this node has under way to instances.");
+            "Forwarded requests in flight from this node to the upstream's instances.");
         meter.CreateObservableUpDownCounter(
-            "mesh.upstream.instances", () => registry.Table.ByName.Values.SelectMany(Instances), "{instance}", "Instances, by this node's verdict.");
+            "mesh.upstream.instances",
+            () => registry.Table.ByName.Values.SelectMany(Instances),
+            "{instance}",
+            "Number of instances of the upstream, by health as this node sees it.");
     }
 
     private static IEnumerable<Measurement<long>> Requests(UpstreamRegistry registry) => Calls(registry).SelectMany(calls =>

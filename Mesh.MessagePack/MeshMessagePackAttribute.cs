@@ -6,11 +6,11 @@ using MessagePack;
 namespace Mesh;
 
 /// <summary>
-/// Lets the calls of a contract travel between nodes as MessagePack. The service goes on to take JSON, over HTTP above all.
+/// Serializes the calls of a contract with MessagePack between nodes. The service still accepts JSON, for example over HTTP.
 /// </summary>
 /// <remarks>
-/// Types need no attributes of MessagePack: members travel by name, so that they may be added and removed. With <c>[MessagePackObject]</c>
-/// and numbers for keys they take fewer bytes.
+/// Your types do not need MessagePack attributes. Members are serialized by name, so you can add and remove members. For smaller payloads,
+/// use <c>[MessagePackObject]</c> with integer keys.
 /// </remarks>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
 public sealed class MeshMessagePackAttribute : MeshFormatAttribute
@@ -45,7 +45,8 @@ public sealed class MeshMessagePackAttribute : MeshFormatAttribute
         try
         {
             var value = MessagePackSerializer.Deserialize<T>(bytes, Options, out var read);
-            return read == bytes.Length ? value : throw new FormatException($"{bytes.Length - read} bytes follow the value.");
+            return read == bytes.Length ? value : throw new FormatException(
+                $"Found {bytes.Length - read} unexpected bytes after the value.");
         }
         catch (MessagePackSerializationException fault)
         {

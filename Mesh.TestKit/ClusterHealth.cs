@@ -23,7 +23,8 @@ internal static class ClusterHealth
         {
             var seen = node.State.View.Members
                 .Select(member => $"{member.Name} ({member.Status}{(member.Reachable ? "" : ", unreachable")})");
-            return $"{node.Name} sees {(seen.Any() ? string.Join(", ", seen) : "no members")}; {string.Join(", ", names)} are wanted.";
+            return $"{node.Name} sees {(seen.Any() ? string.Join(", ", seen) : "no members")}, but the expected members are "
+                + $"{string.Join(", ", names)}.";
         }
 
         var readiness = node.State.Readiness;
@@ -35,6 +36,6 @@ internal static class ClusterHealth
 
         var waiting = node.Runtime.Services.All.OfType<KeyedHost>()
             .FirstOrDefault(host => host.Strict is { State.IsSettled: false } or { MayReadFromMemory: false });
-        return waiting is null ? null : $"{node.Name} waits for keys of '{waiting.Definition.Name}'.";
+        return waiting is null ? null : $"{node.Name} is still waiting to take over keys of '{waiting.Definition.Name}'.";
     }
 }

@@ -6,23 +6,26 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>Shows what of a contract travels between nodes and to stored reminders: its names, and the JSON of its types.</summary>
+/// <summary>
+/// Describes the parts of a contract that are sent between nodes and stored in messages and reminders: its names, and the JSON schemas of
+/// its types.
+/// </summary>
 public static class MeshContract
 {
     private static readonly JsonSerializerOptions Readable = new(ContractJson.Options) { WriteIndented = true, NewLine = "\n" };
 
     /// <summary>
-    /// Describes a contract. Compare it with a copy that you keep: a method, parameter or member that was renamed breaks those that know
-    /// its old name.
+    /// Describes a contract as JSON. Compare the result with a saved copy (a snapshot test) to detect breaking changes, such as a renamed
+    /// method, parameter or member.
     /// </summary>
     /// <typeparam name="T">The contract.</typeparam>
-    /// <returns>JSON, on many lines.</returns>
-    /// <exception cref="ArgumentException">The interface is no contract; lists every fault.</exception>
+    /// <returns>Indented JSON.</returns>
+    /// <exception cref="ArgumentException">The interface is not a valid contract. The message lists all errors.</exception>
     public static string Describe<T>()
         where T : class => Describe(Of<T>());
 
     /// <inheritdoc cref="Describe{T}()"/>
-    /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
     public static string Describe<T>(Action<JsonSerializerOptions> configureJson)
         where T : class
     {

@@ -13,21 +13,21 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Mesh;
 
 /// <summary>
-/// A cluster of real nodes in the memory of a test: without ports, and under the test's own clock. Any number of them may run in one
-/// process.
+/// An in-memory cluster of real nodes for integration tests. The cluster opens no ports, and uses the test's clock. Several clusters can
+/// run in one process at the same time.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Services, deadlines and the actors of keys follow the test's clock. When it is moved, what falls due has run by the time that
-/// <c>Advance</c> returns, up to where it waits for something else.
+/// Services, deadlines and keyed actors use the test's clock. When <c>Advance</c> returns, all work that became due has either finished or
+/// is waiting for something else.
 /// </para>
 /// <para>
-/// Heartbeats, leases and elections follow a second clock. It is stopped, except while a method of this class changes the cluster; then it
-/// advances as fast as the nodes can follow. So a busy machine makes no node suspect another.
+/// Heartbeats, leases and elections use a separate cluster clock. That clock advances only while a method of this class changes the
+/// cluster, and then as fast as the nodes can follow. A busy machine therefore never causes nodes to suspect each other.
 /// </para>
 /// <para>
-/// State, messages and reminders of typed services are in a store in the test's memory, which outlives the nodes.
-/// <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/> leaves state in the nodes, as in clusters without a store.
+/// The state, messages and reminders of typed services are in an in-memory store that survives the loss of nodes. To test a cluster without
+/// a store, set <c>mesh.state.store = memory</c> in <see cref="MeshTestOptions.Hocon"/>.
 /// </para>
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
@@ -73,11 +73,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
             configure, options, _log, Database, _work, _network, new ClusterClocks(services, _clusterTime));
     }
 
-    /// <summary>The nodes that run, by name.</summary>
+    /// <summary>The running nodes, in the order of their names.</summary>
     public IReadOnlyList<MeshTestNode> Nodes => [.. _nodes.Where(node => node.IsRunning)];
 
     /// <summary>
-    /// Sends requests from a node that has no services of its own: no crash of a test ends it, and each request crosses the network.
+    /// A client on a separate node that offers no services. The client survives when a test kills nodes, and each of its requests crosses
+    /// the simulated network.
     /// </summary>
     public MeshClient Client => ClientNode.Client;
 
@@ -96,15 +97,15 @@ public sealed class MeshTestCluster : IAsyncDisposable
 
     private MeshTestNode[] Running => [.. Nodes, ClientNode];
 
-    /// <summary>Starts a cluster; completes when each node accepts requests.</summary>
-    /// <param name="nodes">The number of nodes, 1 or more. They are called <c>node1</c>, <c>node2</c>, …</param>
+    /// <summary>Starts a cluster. The task completes when all nodes accept requests.</summary>
+    /// <param name="nodes">The number of nodes, at least 1. The nodes are named <c>node1</c>, <c>node2</c>, and so on.</param>
     /// <param name="clock">
-    /// The test's clock: a <c>FakeTimeProvider</c>, or any other. Services get it as their <see cref="TimeProvider"/>.
+    /// The test's clock, usually a <c>FakeTimeProvider</c>. Services receive it as their <see cref="TimeProvider"/>.
     /// </param>
-    /// <param name="configure">Adds the services, to each node.</param>
+    /// <param name="configure">A delegate that adds the services. It runs for each node.</param>
     /// <param name="options">Optional settings.</param>
-    /// <exception cref="MeshConfigurationException">The nodes can't start so; lists every fault.</exception>
-    /// <exception cref="TimeoutException">The cluster did not form in time. The message says what it was waiting for.</exception>
+    /// <exception cref="MeshConfigurationException">The configuration or a service is invalid. The message lists all errors.</exception>
+    /// <exception cref="TimeoutException">The cluster did not form in time. The message says what the cluster was waiting for.</exception>
     public static async Task<MeshTestCluster> StartAsync(
         int nodes, TimeProvider clock, Action<MeshBuilder> configure, MeshTestOptions? options = null)
     {
@@ -125,21 +126,23 @@ public sealed class MeshTestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the service of a key, as callers get it by <see cref="IMesh"/>.</summary>
-    /// <typeparam name="T">The contract.</typeparam>
+    /// <summary>Returns a proxy that calls a service for one key, like <see cref="IMesh.Get{T}(string)"/>.</summary>
+    /// <typeparam name="T">The contract of the service.</typeparam>
     /// <param name="key">The key.</param>
-    /// <exception cref="ArgumentException">The interface is no contract; lists every fault.</exception>
+    /// <exception cref="ArgumentException">The interface is not a valid contract. The message lists all errors.</exception>
     public T Get<T>(string key)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key);
 
     /// <inheritdoc cref="Get{T}(string)"/>
     /// <param name="key">The key.</param>
-    /// <param name="options">Settings of the calls, such as a deadline or a request id.</param>
+    /// <param name="options">The settings for the calls, such as a deadline or a request ID.</param>
     public T Get<T>(string key, RequestOptions options)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key, options);
 
-    /// <summary>Returns the events of a topic's key, from its first one on, as far as the key's node has them in memory.</summary>
-    /// <remarks>So a test can publish first, and read afterwards. The enumeration waits for further events until it is cancelled.</remarks>
+    /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
+    /// <remarks>
+    /// A test can therefore publish first and listen afterward. The enumeration waits for further events until you cancel it.
+    /// </remarks>
     /// <inheritdoc cref="IMesh.Listen{T}(string, CancellationToken)"/>
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => ClientNode.Services.GetRequiredService<IMesh>().ListenAfter<T>(key, after: 0, cancellation);
@@ -163,17 +166,17 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return services.GetValueOrDefault(service) is { Members: { IsEmpty: false } members } known
             ? Find(members[known.Ring.OwnerAt(Ring.PositionOf(key))].Name)
             : throw new ArgumentException(
-                $"No node offers '{service}'. The cluster has "
-                + $"{(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "no services")}.",
+                $"No node offers the service '{service}'. Available services: "
+                + $"{(services.Count > 0 ? string.Join(", ", services.Keys.Order()) : "none")}.",
                 nameof(service));
     }
 
     /// <summary>
-    /// Ends the node that owns a key as SIGKILL does, without notice to other nodes: nothing is saved, nothing is disposed of, and its
-    /// timers never fire. Completes when the others have found out, and the key has a new owner.
+    /// Simulates a crash (SIGKILL) of the node that owns a key. The node does not notify other nodes, saves nothing, disposes of nothing,
+    /// and fires no more timers. The task completes when the other nodes have detected the crash and the key has a new owner.
     /// </summary>
-    /// <remarks>Service code that is awaiting something at that moment continues when that completes; its answer is lost.</remarks>
-    /// <param name="service">The service's name.</param>
+    /// <remarks>Service code that is awaiting something during the crash continues to run afterward, but its reply is lost.</remarks>
+    /// <param name="service">The name of the service.</param>
     /// <param name="key">The key.</param>
     /// <returns>The node that was killed.</returns>
     /// <exception cref="ArgumentException">No node offers the service.</exception>
@@ -190,28 +193,31 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public Task<MeshTestNode> KillOwnerOf<T>(string key)
         where T : class => KillOwnerOf(NameOf<T>(), key);
 
-    /// <summary>Ends a node as SIGKILL does: see <see cref="KillOwnerOf(string, string)"/>.</summary>
-    /// <param name="name">The node's name.</param>
-    /// <exception cref="ArgumentException">No node of that name runs.</exception>
+    /// <summary>Simulates a crash (SIGKILL) of a node. For details, see <see cref="KillOwnerOf(string, string)"/>.</summary>
+    /// <param name="name">The name of the node.</param>
+    /// <exception cref="ArgumentException">No node with that name is running.</exception>
     public Task KillNode(string name)
     {
         Find(name).Kill();
-        return SettleAsync($"the death of {name}");
+        return SettleAsync($"the crash of {name}");
     }
 
-    /// <summary>Stops a node as SIGTERM does: it finishes what runs, saves, and hands its keys over.</summary>
-    /// <param name="name">The node's name.</param>
-    /// <exception cref="ArgumentException">No node of that name runs.</exception>
+    /// <summary>
+    /// Shuts a node down gracefully, like SIGTERM. The node finishes its running requests, lets its actors save their state, and hands its
+    /// keys over to other nodes.
+    /// </summary>
+    /// <param name="name">The name of the node.</param>
+    /// <exception cref="ArgumentException">No node with that name is running.</exception>
     public async Task StopNode(string name)
     {
         await StopAllAsync(Find(name)).ConfigureAwait(false);
-        await SettleAsync($"the end of {name}").ConfigureAwait(false);
+        await SettleAsync($"the shutdown of {name}").ConfigureAwait(false);
     }
 
-    /// <summary>Starts another node, or one that has ended. Completes when it has its keys.</summary>
-    /// <param name="name">The name of a node that has ended; null for a new one.</param>
-    /// <returns>The node.</returns>
-    /// <exception cref="ArgumentException">A node of that name runs, or there never was one.</exception>
+    /// <summary>Starts a new node, or restarts a node that has stopped. The task completes when the node has taken over its keys.</summary>
+    /// <param name="name">The name of the node to restart, or null to add a new node.</param>
+    /// <returns>The started node.</returns>
+    /// <exception cref="ArgumentException">The node with that name is still running, or has never existed.</exception>
     public async Task<MeshTestNode> StartNode(string? name = null)
     {
         var number = name is null ? _nodes.Length + 1 : NumberOf(name);
@@ -228,11 +234,12 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Cuts the network between two nodes. Completes when both have noticed; for the cluster to remove a node, let <see cref="Pass"/> 30 s.
+    /// Simulates a network partition between two nodes. The task completes when both nodes have detected the partition. To let the cluster
+    /// remove a node, call <see cref="Pass"/> with 30 seconds afterward.
     /// </summary>
-    /// <param name="name">The name of a node.</param>
-    /// <param name="other">The name of the other one; null for all others, and for <see cref="Client"/>.</param>
-    /// <exception cref="ArgumentException">No node of that name runs.</exception>
+    /// <param name="name">The name of the first node.</param>
+    /// <param name="other">The name of the second node, or null for all other nodes, including the node of <see cref="Client"/>.</param>
+    /// <exception cref="ArgumentException">No node with that name is running.</exception>
     public Task Cut(string name, string? other = null)
     {
         foreach (var (one, two) in PairsOf(name, other))
@@ -243,10 +250,10 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return Pass(NoticedAfter);
     }
 
-    /// <summary>Restores the network between two nodes. Completes when both have noticed.</summary>
-    /// <param name="name">The name of a node.</param>
-    /// <param name="other">The name of the other one; null for all others, and for <see cref="Client"/>.</param>
-    /// <exception cref="ArgumentException">No node of that name runs.</exception>
+    /// <summary>Ends a network partition between two nodes. The task completes when both nodes have detected the change.</summary>
+    /// <param name="name">The name of the first node.</param>
+    /// <param name="other">The name of the second node, or null for all other nodes, including the node of <see cref="Client"/>.</param>
+    /// <exception cref="ArgumentException">No node with that name is running.</exception>
     public Task Reconnect(string name, string? other = null)
     {
         foreach (var (one, two) in PairsOf(name, other))
@@ -258,15 +265,15 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <inheritdoc cref="Reconnect"/>
-    [Obsolete("Use Reconnect: no node joins the cluster by this.", DiagnosticId = FormerNames.DiagnosticId)]
+    [Obsolete("Use Reconnect. This method repairs the network, and does not add a node.", DiagnosticId = FormerNames.DiagnosticId)]
     [EditorBrowsable(EditorBrowsableState.Never)]
     public Task Join(string name, string? other = null) => Reconnect(name, other);
 
-    /// <summary>
-    /// Completes when all work that the test has started is waiting: for a timer, or for something that only the test can cause. Await it
-    /// between a call that will wait for the clock, and moving the clock: the call takes a moment to reach its service.
-    /// </summary>
-    /// <exception cref="TimeoutException">A service still runs: it may block its thread.</exception>
+    /// <summary>Waits until all work that the test has started has finished, or is waiting for a timer or for the test.</summary>
+    /// <remarks>
+    /// A call takes a moment to reach its service. If the call will wait for the clock, await this method before you advance the clock.
+    /// </remarks>
+    /// <exception cref="TimeoutException">A service is still running after the timeout. The service may be blocking its thread.</exception>
     public async Task Settle()
     {
         if (!await Task.Run(() => _work.WaitUntilQuiet(_options.Timeout)).ConfigureAwait(false))
@@ -276,11 +283,11 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     /// <summary>
-    /// Lets time pass for heartbeats, leases and elections, without moving the test's clock. Only tests that <see cref="Cut"/> the network
-    /// need it.
+    /// Advances the cluster clock, which drives heartbeats, leases and elections. The test's clock does not change. You need this method
+    /// only in tests that call <see cref="Cut"/>.
     /// </summary>
-    /// <param name="time">How much.</param>
-    /// <exception cref="TimeoutException">The nodes took too long in real time.</exception>
+    /// <param name="time">The time by which to advance the cluster clock.</param>
+    /// <exception cref="TimeoutException">The nodes needed more real time than <see cref="MeshTestOptions.Timeout"/> allows.</exception>
     public Task Pass(TimeSpan time)
     {
         var end = _clusterTime.Elapsed + time;
@@ -318,7 +325,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         _nodes = [.. Enumerable.Range(1, count).Select(number => _factory.Create(number))];
         _client = _factory.CreateClient();
         await Task.WhenAll(_nodes.Append(_client).Select(StartAsync)).ConfigureAwait(false);
-        await SettleAsync("its start").ConfigureAwait(false);
+        await SettleAsync("startup").ConfigureAwait(false);
     }
 
     private async Task StartAsync(MeshTestNode node)
@@ -369,7 +376,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         if (!_work.WaitUntilQuiet(SettleTimeout))
         {
-            _log.Add($"The clock goes on, although a service still runs after {SettleTimeout.TotalSeconds} s.");
+            _log.Add(
+                $"The test's clock continues, although a service is still running after {SettleTimeout.TotalSeconds} s. The service may be "
+                + "blocking its thread.");
         }
     }
 
@@ -383,13 +392,15 @@ public sealed class MeshTestCluster : IAsyncDisposable
     }
 
     private MeshTestNode Find(string name) => Nodes.FirstOrDefault(node => node.Name == name)
-        ?? throw new ArgumentException($"No node '{name}' runs. Those that do: {string.Join(", ", Nodes)}.", nameof(name));
+        ?? throw new ArgumentException($"No node named '{name}' is running. Running nodes: {string.Join(", ", Nodes)}.", nameof(name));
 
     private int NumberOf(string name) =>
         Enumerable.Range(1, _nodes.Length).FirstOrDefault(number => NodeFactory.NameOf(number) == name) is var number and > 0
         && !_nodes[number - 1].IsRunning
             ? number
-            : throw new ArgumentException($"'{name}' is no node that has ended.", nameof(name));
+            : throw new ArgumentException(
+                $"Cannot restart '{name}': the node is still running, or has never existed. To add a new node, omit the "
+                + "name.", nameof(name));
 
     /// <summary>Nodes block threads while they start, and the pool adds one or two a second beyond this number.</summary>
     private static void RaiseMinThreads()

@@ -7,7 +7,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh;
 
-/// <summary>One node of a <see cref="MeshTestCluster"/>, from its start to its end.</summary>
+/// <summary>One node of a <see cref="MeshTestCluster"/>. A restarted node is represented by a new object.</summary>
 public sealed class MeshTestNode
 {
     private readonly IHost _host;
@@ -18,19 +18,19 @@ public sealed class MeshTestNode
     internal MeshTestNode(string name, int port, IHost host, NodeParts parts, StartProgress progress) =>
         (Name, Port, _host, _parts, StartProgress) = (name, port, host, parts, progress);
 
-    /// <summary>The node's name: <c>node1</c>, <c>node2</c>, …</summary>
+    /// <summary>The name of the node: <c>node1</c>, <c>node2</c>, and so on.</summary>
     public string Name { get; }
 
-    /// <summary>The node's services, as its host has them.</summary>
+    /// <summary>The dependency injection container of the node's host.</summary>
     public IServiceProvider Services => _host.Services;
 
-    /// <summary>Sends requests from this node.</summary>
+    /// <summary>A client that sends requests from this node.</summary>
     public MeshClient Client => Services.GetRequiredService<MeshClient>();
 
-    /// <summary>The cluster as this node sees it.</summary>
+    /// <summary>This node's view of the cluster.</summary>
     public IMeshState State => Services.GetRequiredService<IMeshState>();
 
-    /// <summary>Whether the node runs: it was neither stopped nor killed, and did not end by itself.</summary>
+    /// <summary>Whether the node is running. The value is false after the node was stopped or killed, or has shut itself down.</summary>
     public bool IsRunning => _hasEnded == 0 && Runtime.Lifecycle.ShutdownReason is null;
 
     internal int Port { get; }

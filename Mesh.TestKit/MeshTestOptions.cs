@@ -7,19 +7,23 @@ namespace Mesh;
 /// <summary>Optional settings of a <see cref="MeshTestCluster"/>.</summary>
 public sealed class MeshTestOptions
 {
-    /// <summary>Adds what the services' constructors need, to each node.</summary>
+    /// <summary>A delegate that registers the dependencies of your services in each node's dependency injection container.</summary>
     public Action<IServiceCollection>? Services { get; init; }
 
     /// <summary>
-    /// Writes a line of the nodes' logs to the test's output, for example xunit's <c>output.WriteLine</c>: test runners show it when the
-    /// test fails.
+    /// A delegate that receives each log line of the nodes, for example xUnit's <c>output.WriteLine</c>. Test runners show this output when
+    /// a test fails.
     /// </summary>
     public Action<string>? Log { get; init; }
 
-    /// <summary>Settings of the nodes, as in their configuration files: <c>mesh.services.cart.passivate-after = 30m</c>.</summary>
+    /// <summary>
+    /// Settings for all nodes, in the HOCON format of configuration files, for example <c>mesh.services.cart.passivate-after = 30m</c>.
+    /// </summary>
     public string Hocon { get; init; } = "";
 
-    /// <summary>How long the cluster may take in real time for what a test asks of it.</summary>
+    /// <summary>
+    /// The maximum real time for each operation of the cluster, such as starting or killing a node. The default is 30 seconds.
+    /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>The clock that measures <see cref="Timeout"/> while a node starts. Only the test kit's own tests replace it.</summary>

@@ -22,5 +22,6 @@ internal static class ControlPlaneLimit
     /// <param name="limit">The largest that fits.</param>
     public static string Describe(string what, int bytes, int limit) => string.Create(
         CultureInfo.InvariantCulture,
-        $"the {what} has {bytes} bytes; the limit between actor systems is {limit}. Use HTTP, or raise {Setting} on both sides.");
+        $"the {what} is too large for ClusterClient: it has {bytes} bytes, and the maximum between actor systems is {limit}. Use HTTP, or "
+        + $"raise {Setting} on both sides.");
 }

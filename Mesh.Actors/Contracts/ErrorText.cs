@@ -10,7 +10,7 @@ namespace Mesh.Contracts;
 /// <param name="Text">A sentence or more.</param>
 internal readonly record struct ErrorText(string Code, string Text)
 {
-    public const string WantedCode = "1 to 63 lower-case letters, digits and hyphens, a letter first,";
+    public const string WantedCode = "1 to 63 lowercase letters, digits and hyphens, starting with a letter";
 
     private const string Separator = ": ";
 
@@ -21,7 +21,7 @@ internal readonly record struct ErrorText(string Code, string Text)
     /// <summary>Takes the code of a refusal from its detail; any other result has the name of its reason.</summary>
     public static ErrorText Of(in RequestResult result)
     {
-        var detail = string.IsNullOrWhiteSpace(result.Detail) ? "there is no further detail." : result.Detail;
+        var detail = string.IsNullOrWhiteSpace(result.Detail) ? "no further details are available." : result.Detail;
         var end = result.Outcome == Outcome.Refused ? detail.IndexOf(Separator, StringComparison.Ordinal) : -1;
         return end > 0 && IsCode(detail[..end]) && !string.IsNullOrWhiteSpace(detail[end..][Separator.Length..])
             ? new(detail[..end], detail[(end + Separator.Length)..])

@@ -3,46 +3,52 @@ using Mesh.Contracts;
 namespace Mesh;
 
 /// <summary>
-/// A call of a typed service that ended without its result: with an error of the service, or as <see cref="Outcome"/> and
-/// <see cref="Reason"/> say.
+/// The exception that is thrown when a call to a typed service does not return a result. <see cref="Outcome"/> and <see cref="Reason"/>
+/// describe the failure.
 /// </summary>
 /// <remarks>
-/// A service throws <see cref="Refused"/>, and its caller gets the same code and text. An exception of a call that a service doesn't catch
-/// ends its own request as <see cref="Outcome.HandlerFailed"/>: that service has run, whatever became of the call.
+/// <para>
+/// To refuse a request, a service throws the exception that <see cref="Refused"/> creates. The caller receives the same code and message.
+/// </para>
+/// <para>
+/// If a service calls another service and does not catch the exception of that call, the service's own request ends as
+/// <see cref="Outcome.HandlerFailed"/>, whatever the outcome of the nested call was.
+/// </para>
 /// </remarks>
 public class MeshException : Exception
 {
-    /// <summary>Creates an exception as a caller gets it, for tests that replace a service.</summary>
-    /// <param name="code">See <see cref="Code"/>.</param>
-    /// <param name="text">The message.</param>
-    /// <param name="outcome">How the call ended.</param>
-    /// <param name="reason">Why it ended that way.</param>
-    /// <param name="innerException">What caused it; null for nothing.</param>
-    /// <exception cref="ArgumentException">The code is invalid, or the text is empty.</exception>
+    /// <summary>Creates an exception like the one that a caller receives. Use this constructor in tests that replace a service.</summary>
+    /// <param name="code">The error code: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <param name="text">The error message.</param>
+    /// <param name="outcome">The outcome of the call.</param>
+    /// <param name="reason">The reason for the outcome.</param>
+    /// <param name="innerException">The exception that caused this exception, or null.</param>
+    /// <exception cref="ArgumentException">The code is invalid, or the message is empty.</exception>
     public MeshException(string code, string text, Outcome outcome, Reason reason, Exception? innerException = null)
         : base(text, innerException)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(text);
         if (!ErrorText.IsCode(code))
         {
-            throw new ArgumentException($"The code is \"{code}\"; {ErrorText.WantedCode} are wanted.", nameof(code));
+            throw new ArgumentException($"Invalid error code \"{code}\". The code must be {ErrorText.WantedCode}.", nameof(code));
         }
 
         (Code, Outcome, Reason) = (code, outcome, reason);
     }
 
     /// <summary>
-    /// What programs compare: the code that the service gave, or the name of <see cref="Reason"/>, such as <c>deadline-exceeded</c>.
+    /// The error code, for use in program logic. This is the code that the service passed to <see cref="Refused"/>, or otherwise the name
+    /// of the <see cref="Reason"/>, such as <c>deadline-exceeded</c>.
     /// </summary>
     public string Code { get; }
 
-    /// <summary>How the call ended. <see cref="Outcome.Refused"/> for an error of the service.</summary>
+    /// <summary>The outcome of the call. It is <see cref="Outcome.Refused"/> if the service refused the request.</summary>
     public Outcome Outcome { get; }
 
-    /// <summary>Why it ended that way.</summary>
+    /// <summary>The reason for the outcome.</summary>
     public Reason Reason { get; }
 
-    /// <summary>How long to wait before trying again, if the service had too much to do.</summary>
+    /// <summary>How long to wait before a retry if the service is overloaded or its store is unavailable; otherwise null.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
     /// <summary>The call that failed, as SERVICE/KEY/METHOD; null if this exception comes from no call.</summary>
@@ -51,11 +57,19 @@ public class MeshException : Exception
     /// <summary>Whether a service refuses its own request with it; false for the exception of a nested call.</summary>
     internal bool IsRefusal => Call is null && Outcome == Outcome.Refused;
 
-    /// <summary>Creates the exception by which a service refuses what it was asked: 422 over HTTP, and the same exception in C#.</summary>
-    /// <param name="code">What programs compare: 1 to 63 lower-case letters, digits and hyphens, a letter first. It stays the same when the
-    /// text changes.</param>
-    /// <param name="text">What people read: the value found and the value wanted. Callers get the first 400 characters.</param>
-    /// <exception cref="ArgumentException">The code is invalid, or the text is empty.</exception>
+    /// <summary>
+    /// Creates the exception that a service throws to refuse a request. A .NET caller receives a <see cref="MeshException"/> with the same
+    /// code and message. An HTTP caller receives status 422.
+    /// </summary>
+    /// <param name="code">
+    /// The error code that callers compare: 1 to 63 lowercase letters, digits and hyphens, starting with a letter. Keep the code stable
+    /// when you change the message.
+    /// </param>
+    /// <param name="text">
+    /// The error message. It should name the invalid value and the allowed values. Keep it within 400 characters, because a longer message
+    /// may be truncated.
+    /// </param>
+    /// <exception cref="ArgumentException">The code is invalid, or the message is empty.</exception>
     public static MeshException Refused(string code, string text) => new(code, text, Outcome.Refused, Reason.Unprocessable);
 
     /// <summary>Creates the exception of a call that ended without a reply.</summary>
@@ -66,7 +80,7 @@ public class MeshException : Exception
             error.Code,
             result.Outcome == Outcome.Refused
                 ? error.Text
-                : $"{call} ended as {result.Outcome}, {result.Reason}: {error.Text}",
+                : $"Call to {call} failed ({result.Outcome}, {result.Reason}): {error.Text}",
             result.Outcome,
             result.Reason)
         {
@@ -78,7 +92,8 @@ public class MeshException : Exception
     /// <summary>Creates the exception for a reply that the caller can't read.</summary>
     internal static MeshException Unreadable(string call, Exception fault) => new(
         "unreadable-reply",
-        $"{call} was answered, but not with a result of this contract: {fault.Message}",
+        $"Cannot read the reply of {call}. The method ran, but its result does not match the caller's contract. Check that caller and "
+        + $"service use compatible versions of the contract. Cause: {fault.Message}",
         Outcome.Replied,
         Reason.Malformed,
         fault)

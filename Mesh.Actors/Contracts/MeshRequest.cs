@@ -4,22 +4,24 @@ using Mesh.Contracts;
 namespace Mesh;
 
 /// <summary>
-/// A request that actor code sends to the routing actor, on its own node (<c>/user/mesh/router</c>) or through a
-/// <c>ClusterClient</c>. The reply is a <see cref="RequestResult"/>.
+/// A request that an Akka.NET actor sends to Mesh's routing actor, either on its own node (<c>/user/mesh/router</c>) or through a
+/// <c>ClusterClient</c>. The routing actor replies with a <see cref="RequestResult"/>.
 /// </summary>
-/// <param name="Service">The service's name.</param>
-/// <param name="Key">1 to 1,024 bytes of UTF-8, or null.</param>
-/// <param name="Payload">The bytes to send; they must not change before the reply.</param>
+/// <param name="Service">The name of the service.</param>
+/// <param name="Key">The key (1 to 1,024 bytes of UTF-8), or null for a request without a key.</param>
+/// <param name="Payload">The bytes to send. Do not modify them until the reply arrives.</param>
 public sealed record MeshRequest(string Service, string? Key, ReadOnlyMemory<byte> Payload)
 {
     /// <summary>Optional settings of the request.</summary>
     public RequestOptions Options { get; init; }
 
     /// <summary>
-    /// The request's trace context, for a request that also crosses to another node, for example through a <c>ClusterClient</c>.
-    /// Null uses the activity that was current when the request was created, on the same node only. Nodes of the previous version
-    /// can't read a request with a trace context: set it only when all nodes run this version.
+    /// The trace context of the request. Set it if the message travels to another process, for example through a <c>ClusterClient</c>.
     /// </summary>
+    /// <remarks>
+    /// If the value is null, Mesh uses the activity that was current when the request was created, but only on the same node. A node whose
+    /// release does not have this property cannot read a request with a trace context. Upgrade all nodes before you set it.
+    /// </remarks>
     public ActivityContext? Trace { get; init; }
 
     /// <summary>

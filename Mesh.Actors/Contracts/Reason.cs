@@ -1,108 +1,118 @@
 namespace Mesh;
 
-/// <summary>Why a request ended with its outcome. The numbers are part of the wire protocol: append, never renumber.</summary>
+/// <summary>
+/// The reason for the <see cref="Outcome"/> of a request. The numeric values are part of the wire protocol, and never change.
+/// </summary>
 public enum Reason : byte
 {
-    /// <summary>Nothing to explain: the handler answered.</summary>
+    /// <summary>The request succeeded.</summary>
     None = 0,
 
-    /// <summary><see cref="Outcome.Refused"/>: the payload does not parse.</summary>
+    /// <summary>The payload cannot be parsed. The outcome is <see cref="Outcome.Refused"/>.</summary>
     Malformed = 1,
 
-    /// <summary><see cref="Outcome.Refused"/>: the payload parses, but asks for something that can't be done.</summary>
+    /// <summary>The payload is well-formed, but the handler cannot process it. The outcome is <see cref="Outcome.Refused"/>.</summary>
     Unprocessable = 2,
 
-    /// <summary><see cref="Outcome.HandlerFailed"/>: the handler threw.</summary>
+    /// <summary>The handler threw an exception. The outcome is <see cref="Outcome.HandlerFailed"/>.</summary>
     HandlerThrew = 3,
 
-    /// <summary><see cref="Outcome.HandlerFailed"/>: the reply is larger than the payload limit.</summary>
+    /// <summary>The reply exceeds the payload limit. The outcome is <see cref="Outcome.HandlerFailed"/>.</summary>
     ReplyTooLarge = 4,
 
     /// <summary>
-    /// <see cref="Outcome.Rejected"/>: a bounded queue is full. See <see cref="RequestResult.RetryAfter"/>.
+    /// A queue or a mailbox is full. The outcome is <see cref="Outcome.Rejected"/>. Retry after <see cref="RequestResult.RetryAfter"/>.
     /// </summary>
+    /// <remarks>If the request sent a message to a full mailbox, its method has run, and Mesh has discarded its changes.</remarks>
     Overloaded = 5,
 
-    /// <summary><see cref="Outcome.Rejected"/>: the node takes no new work because it is leaving.</summary>
+    /// <summary>The node is leaving the cluster, and accepts no new requests. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     Draining = 6,
 
-    /// <summary><see cref="Outcome.Rejected"/>: the deadline passed before the handler began.</summary>
+    /// <summary>The deadline passed before the handler started. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     Expired = 7,
 
-    /// <summary><see cref="Outcome.Rejected"/>: the payload is larger than the limit.</summary>
+    /// <summary>The payload exceeds the size limit. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     TooLarge = 8,
 
-    /// <summary><see cref="Outcome.Rejected"/>: this request has brought down nodes, and is not sent to another one.</summary>
+    /// <summary>
+    /// Nodes were lost while they ran this request, so Mesh does not send it to another node. The outcome is
+    /// <see cref="Outcome.Rejected"/>.
+    /// </summary>
     Poisonous = 9,
 
-    /// <summary><see cref="Outcome.Rejected"/>: no member offers a service of that name.</summary>
+    /// <summary>No node in the cluster offers the service. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     UnknownService = 10,
 
     /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the key is empty, longer than 1,024 bytes of UTF-8, or not valid UTF-16.
+    /// The key is empty, is longer than 1,024 bytes of UTF-8, or is not valid UTF-16. The outcome is <see cref="Outcome.Rejected"/>.
     /// </summary>
     InvalidKey = 11,
 
     /// <summary>
-    /// <see cref="Outcome.Unreachable"/>: no member that offers the service is available, or this node is in no cluster.
+    /// No node that offers the service is available, or the calling node has not joined a cluster. The outcome is
+    /// <see cref="Outcome.Unreachable"/>.
     /// </summary>
     NoCandidate = 12,
 
     /// <summary>
-    /// <see cref="Outcome.Unreachable"/>: the key's owner can't reach a majority of voters; <see cref="Outcome.Unknown"/>: it
-    /// lost that majority while the request ran there.
+    /// The key's owner cannot reach a quorum (a majority of the voters). The outcome is <see cref="Outcome.Unreachable"/>, or
+    /// <see cref="Outcome.Unknown"/> if the owner lost the quorum while it ran the request.
     /// </summary>
     NoLease = 13,
 
-    /// <summary><see cref="Outcome.Unknown"/>: the request was sent, but its deadline passed without a reply.</summary>
+    /// <summary>The request was sent, but no reply arrived before the deadline. The outcome is <see cref="Outcome.Unknown"/>.</summary>
     DeadlineExceeded = 14,
 
-    /// <summary><see cref="Outcome.Unknown"/>: the connection was lost while the request was in flight.</summary>
+    /// <summary>The connection was lost while the request was in flight. The outcome is <see cref="Outcome.Unknown"/>.</summary>
     ConnectionLost = 15,
 
     /// <summary>
-    /// <see cref="Outcome.Unknown"/>: the caller cancelled while the request was in flight, or the key's actor was stopped while
-    /// the handler kept running; <see cref="Outcome.Rejected"/>: the caller cancelled before the request was sent.
+    /// The request was canceled. The outcome is <see cref="Outcome.Rejected"/> if the caller canceled before the request was sent. The
+    /// outcome is <see cref="Outcome.Unknown"/> if the caller canceled later, or if the key's actor was stopped while its handler was still
+    /// running.
     /// </summary>
     Cancelled = 16,
 
-    /// <summary><see cref="Outcome.Rejected"/>: the requested deadline is zero, negative or above the limit.</summary>
+    /// <summary>The requested deadline is zero, negative or above the maximum. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     InvalidDeadline = 17,
 
-    /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the service keeps an actor for each key, and the request has no key.
-    /// </summary>
+    /// <summary>The service requires a key, but the request has no key. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     KeyRequired = 18,
 
     /// <summary>
-    /// <see cref="Outcome.Unreachable"/>: the key is moving to another node, and did not arrive before the deadline.
+    /// The key is moving to another node, and the move did not finish before the deadline. The outcome is
+    /// <see cref="Outcome.Unreachable"/>.
     /// </summary>
     Moved = 19,
 
     /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the request id was used for another service, key or payload within its window.
+    /// The request ID was recently used with a different service, key or payload. The outcome is <see cref="Outcome.Rejected"/>.
     /// </summary>
     RequestIdReused = 20,
 
-    /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the request id is not 1 to 128 visible ASCII characters.
-    /// </summary>
+    /// <summary>The request ID is not 1 to 128 visible ASCII characters. The outcome is <see cref="Outcome.Rejected"/>.</summary>
     InvalidRequestId = 21,
 
     /// <summary>
-    /// <see cref="Outcome.Rejected"/>: a keyed actor waits for the request, and the request needs the same actor: neither could go on.
+    /// The request would deadlock, because it calls a key that is waiting for the result of this request. The outcome is
+    /// <see cref="Outcome.Rejected"/>.
     /// </summary>
     CallCycle = 22,
 
     /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the service has no method of that name. A node with an older version of the service may not have
-    /// it yet.
+    /// The service has no method with the requested name, for example because the node runs an older version of the service. The outcome is
+    /// <see cref="Outcome.Rejected"/>.
     /// </summary>
     UnknownMethod = 23,
 
-    /// <summary>
-    /// <see cref="Outcome.Rejected"/>: the state of the key can't be loaded or stored now, and what the request changed is dropped. See
-    /// <see cref="RequestResult.RetryAfter"/>. <see cref="Outcome.Unknown"/>: whether it was stored could not be found out in time.
-    /// </summary>
+    /// <summary>The key's state cannot be loaded from the store or saved to the store.</summary>
+    /// <remarks>
+    /// <para>
+    /// If the outcome is <see cref="Outcome.Rejected"/>, the method may have run, but Mesh has discarded its changes. Retry after
+    /// <see cref="RequestResult.RetryAfter"/>.
+    /// </para>
+    /// <para>If the outcome is <see cref="Outcome.Unknown"/>, Mesh could not determine in time whether the changes were stored.</para>
+    /// </remarks>
     StoreUnavailable = 24,
 }

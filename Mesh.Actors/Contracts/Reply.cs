@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>A handler's reply: a payload, or a refusal of the input.</summary>
+/// <summary>The reply of a handler. A reply either contains a payload or refuses the request.</summary>
 public readonly record struct Reply
 {
     private Reply(Reason reason, ReadOnlyMemory<byte> payload, string? detail)
@@ -15,28 +15,30 @@ public readonly record struct Reply
     /// </summary>
     internal Outcome? Outcome { get; init; }
 
-    /// <summary>A reply without a payload.</summary>
+    /// <summary>A successful reply without a payload.</summary>
     public static Reply Empty => default;
 
-    /// <summary><see cref="Mesh.Reason.None"/> for a payload, otherwise why the input was refused.</summary>
+    /// <summary>The reason why the request was refused, or <see cref="Mesh.Reason.None"/> for a successful reply.</summary>
     public Reason Reason { get; }
 
-    /// <summary>The reply's bytes. They must not change after the handler has returned them.</summary>
+    /// <summary>The bytes of the reply. Do not modify them after the handler has returned.</summary>
     public ReadOnlyMemory<byte> Payload { get; }
 
-    /// <summary>An explanation for people: the refused value, what was found and what was expected.</summary>
+    /// <summary>The error message of a refusal, or null. It should name the invalid value and the allowed values.</summary>
     public string? Detail { get; }
 
     /// <summary>How long to wait before trying again; zero where that doesn't help.</summary>
     internal TimeSpan RetryAfter { get; private init; }
 
-    /// <summary>Creates a reply with a payload.</summary>
+    /// <summary>Creates a successful reply with a payload.</summary>
     public static Reply With(ReadOnlyMemory<byte> payload) => new(Reason.None, payload, null);
 
-    /// <summary>Refuses a payload that does not parse (400 over HTTP).</summary>
+    /// <summary>Creates a reply that refuses a payload that cannot be parsed. An HTTP caller receives status 400.</summary>
     public static Reply Malformed(string detail) => new(Reason.Malformed, default, detail);
 
-    /// <summary>Refuses a payload that parses but asks for something that can't be done (422 over HTTP).</summary>
+    /// <summary>
+    /// Creates a reply that refuses a well-formed payload that the handler cannot process. An HTTP caller receives status 422.
+    /// </summary>
     public static Reply Unprocessable(string detail) => new(Reason.Unprocessable, default, detail);
 
     /// <summary>Says that the service did not run.</summary>

@@ -2,20 +2,24 @@ using Mesh.Contracts;
 
 namespace Mesh;
 
-/// <summary>A request, as its handler receives it.</summary>
-/// <param name="Service">The service that the request was sent to.</param>
-/// <param name="Key">The key: 1 to 1,024 bytes of UTF-8; null for a request without one.</param>
-/// <param name="Payload">The caller's bytes. The handler owns them, and may keep them.</param>
-/// <param name="TimeLeft">The time to the caller's deadline when the handler was called; above zero.</param>
+/// <summary>A request that a handler receives.</summary>
+/// <param name="Service">The name of the service that the request was sent to.</param>
+/// <param name="Key">The key (1 to 1,024 bytes of UTF-8), or null for a request without a key.</param>
+/// <param name="Payload">The bytes that the caller sent. The handler owns them, and may keep them.</param>
+/// <param name="TimeLeft">The time that remained until the caller's deadline when the handler was called. It is always positive.</param>
 public readonly record struct Request(string Service, string? Key, ReadOnlyMemory<byte> Payload, TimeSpan TimeLeft)
 {
-    /// <summary>The id that the caller gave the request; null for none.</summary>
+    /// <summary>The request ID that the caller set, or null.</summary>
     public string? RequestId { get; init; }
 
     /// <summary>
-    /// A fencing token. Under strict affinity it grows each time keys of the service move to another node: a store that refuses
-    /// writes with a lower term than it has seen can't be overwritten by a node that was frozen. 0 otherwise.
+    /// A fencing token. With strict affinity, the value increases each time keys of the service move to another node. Otherwise the value
+    /// is 0.
     /// </summary>
+    /// <remarks>
+    /// If you save data in your own database, reject writes whose term is lower than the highest term that the database has seen. A node
+    /// that was frozen then cannot overwrite newer data.
+    /// </remarks>
     public long Term { get; init; }
 
     /// <summary>The id that all attempts share on all nodes, the caller's or a generated one; null for none.</summary>

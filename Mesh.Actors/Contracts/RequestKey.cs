@@ -2,20 +2,20 @@ using System.Text;
 
 namespace Mesh;
 
-/// <summary>The rules for keys: 1 to 1,024 bytes of UTF-8.</summary>
+/// <summary>Validates keys. A key must be 1 to 1,024 bytes of UTF-8.</summary>
 public static class RequestKey
 {
-    /// <summary>The longest key, in bytes of UTF-8.</summary>
+    /// <summary>The maximum length of a key, in bytes of UTF-8.</summary>
     public const int MaxBytes = 1024;
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
-    /// <summary>Returns what is wrong with a key, as a sentence; null for a valid key.</summary>
+    /// <summary>Validates a key. Returns an error message, or null if the key is valid.</summary>
     public static string? FaultOf(string key)
     {
         if (key.Length == 0)
         {
-            return "the key is empty; 1 to 1,024 bytes of UTF-8 are wanted.";
+            return "the key is empty. A key must be 1 to 1,024 bytes of UTF-8.";
         }
 
         if (key.Length <= MaxBytes / 3 && !key.AsSpan().ContainsAnyInRange('\uD800', '\uDFFF'))
@@ -26,11 +26,11 @@ public static class RequestKey
         try
         {
             var bytes = Strict.GetByteCount(key);
-            return bytes <= MaxBytes ? null : $"the key has {bytes} bytes; 1 to 1,024 bytes of UTF-8 are wanted.";
+            return bytes <= MaxBytes ? null : $"the key has {bytes} bytes. A key must be 1 to 1,024 bytes of UTF-8.";
         }
         catch (EncoderFallbackException fault)
         {
-            return $"the key has an unpaired surrogate at index {fault.Index}; valid Unicode is wanted.";
+            return $"the key has an unpaired surrogate at index {fault.Index}. A key must be valid Unicode.";
         }
     }
 }

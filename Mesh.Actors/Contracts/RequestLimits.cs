@@ -1,10 +1,10 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.requests</c> section.</summary>
-/// <param name="DefaultDeadline">The deadline of requests that set none.</param>
-/// <param name="MaxDeadline">The longest deadline that a request may set.</param>
-/// <param name="MaxPayloadBytes">The largest payload of a request and of a reply.</param>
-/// <param name="MaxInFlight">How many requests this node's callers may have in flight.</param>
-/// <param name="Retry">When failed requests are retried.</param>
+/// <summary>The limits for requests, from the configuration section <c>mesh.requests</c>.</summary>
+/// <param name="DefaultDeadline">The deadline of a request that does not set its own.</param>
+/// <param name="MaxDeadline">The maximum deadline that a request may set.</param>
+/// <param name="MaxPayloadBytes">The maximum size of the payload of a request or a reply.</param>
+/// <param name="MaxInFlight">The maximum number of requests that callers on this node may have in flight.</param>
+/// <param name="Retry">The settings for retries of failed requests.</param>
 public sealed record RequestLimits(
     TimeSpan DefaultDeadline, TimeSpan MaxDeadline, int MaxPayloadBytes, int MaxInFlight, RetryOptions Retry);

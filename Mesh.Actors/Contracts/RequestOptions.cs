@@ -2,28 +2,35 @@ using Mesh.Contracts;
 
 namespace Mesh;
 
-/// <summary>Optional settings of a request. The default value sets none.</summary>
+/// <summary>Optional settings of a request. With the default value, the request uses the configured defaults.</summary>
 public readonly record struct RequestOptions
 {
-    /// <summary>The longest <see cref="RequestId"/>.</summary>
+    /// <summary>The maximum length of a <see cref="RequestId"/>, in characters.</summary>
     public const int MaxRequestIdLength = 128;
 
     /// <summary>
-    /// How long the caller waits at most: above zero, up to <c>mesh.requests.max-deadline</c>. Null
-    /// uses <c>mesh.requests.default-deadline</c>.
+    /// The maximum time that the caller waits (a timeout). It must be positive, and at most <c>mesh.requests.max-deadline</c>.
     /// </summary>
+    /// <remarks>
+    /// If the value is null, the request uses <c>mesh.requests.default-deadline</c>. For a service with stored state, the default is 20
+    /// seconds, or that setting if it is longer.
+    /// </remarks>
     public TimeSpan? Deadline { get; init; }
 
     /// <summary>
-    /// Whether the request may safely run twice, so that it can be sent to a second node when the first one becomes
-    /// suspect. Null uses the service's own setting.
+    /// Whether the request can safely run twice. Mesh may resend an idempotent request to a second node when the first node becomes
+    /// suspect. If the value is null, the setting of the service applies.
     /// </summary>
     public bool? Idempotent { get; init; }
 
     /// <summary>
-    /// The caller's id of the request: 1 to 128 visible ASCII characters, unique for each request and the same for its retries. A
-    /// node that has seen the id within a minute does not run the request again. Null for none.
+    /// An idempotency key of 1 to 128 visible ASCII characters, or null. Use a new ID for each request, and the same ID when you retry that
+    /// request.
     /// </summary>
+    /// <remarks>
+    /// A node that has seen the ID within <c>mesh.requests.dedup-window</c> (one minute by default) returns the first reply, and does not
+    /// run the request again. A service with stored state returns the first successful reply from any node for at least five minutes.
+    /// </remarks>
     public string? RequestId { get; init; }
 
     /// <summary>
@@ -46,7 +53,7 @@ public readonly record struct RequestOptions
     /// <summary>The request on whose behalf this one is sent, if that may be retried; null for none.</summary>
     internal CallingRequest? Caller { get; init; }
 
-    /// <summary>Whether a text is a valid request id.</summary>
+    /// <summary>Returns whether a string is a valid request ID: 1 to 128 visible ASCII characters.</summary>
     public static bool IsRequestId(string id)
     {
         ArgumentNullException.ThrowIfNull(id);

@@ -1,29 +1,34 @@
 namespace Mesh;
 
-/// <summary>The result of a request. Each request has exactly one, whatever happens to it.</summary>
+/// <summary>The result of a request. Each request has exactly one result, even if it fails.</summary>
 public readonly record struct RequestResult
 {
-    /// <summary>How the request ended.</summary>
+    /// <summary>The outcome of the request.</summary>
     public required Outcome Outcome { get; init; }
 
-    /// <summary>Why the request ended that way; <see cref="Reason.None"/> when the handler replied.</summary>
+    /// <summary>The reason for the outcome, or <see cref="Reason.None"/> if the request succeeded.</summary>
     public Reason Reason { get; init; }
 
-    /// <summary>The handler's reply; empty unless <see cref="Outcome"/> is <see cref="Outcome.Replied"/>.</summary>
+    /// <summary>
+    /// The bytes of the handler's reply. The payload is empty unless <see cref="Outcome"/> is <see cref="Outcome.Replied"/>.
+    /// </summary>
     public ReadOnlyMemory<byte> Payload { get; init; }
 
-    /// <summary>An explanation for people that names the value at fault; null when the handler replied.</summary>
+    /// <summary>The error message, or null if the request succeeded.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>The name of the node that replied, or that was tried last; null when none was tried.</summary>
+    /// <summary>The name of the node that replied or that was tried last, or null if no node was tried.</summary>
     public string? Node { get; init; }
 
-    /// <summary>How many times the request was sent to a node; zero or more.</summary>
+    /// <summary>The number of times that the request was sent to a node. The number can be zero.</summary>
     public int Attempts { get; init; }
 
-    /// <summary>How long to wait before trying again, when <see cref="Reason"/> is <see cref="Reason.Overloaded"/>.</summary>
+    /// <summary>
+    /// How long to wait before a retry, or null. Mesh suggests a time for temporary failures, such as <see cref="Reason.Overloaded"/> and
+    /// <see cref="Reason.StoreUnavailable"/>.
+    /// </summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>Whether the handler ran and replied.</summary>
+    /// <summary>Whether the request succeeded, which means that the handler ran and replied.</summary>
     public bool IsReplied => Outcome == Outcome.Replied;
 }

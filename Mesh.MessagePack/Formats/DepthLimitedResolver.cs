@@ -50,15 +50,17 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
         {
             if (_depth >= MaxDepth)
             {
-                throw new MessagePackSerializationException($"A {typeof(T).Name} is nested more than {MaxDepth} deep, or contains itself.");
+                throw new MessagePackSerializationException(
+                    $"Cannot serialize {typeof(T).Name}: the value is nested more than {MaxDepth} levels deep, or contains a reference "
+                    + "cycle.");
             }
 
             if (MayBeDerived && value is not null && value.GetType() != typeof(T) && !value.GetType().Assembly.IsDynamic)
             {
                 throw new MeshException(
                     "derived-type",
-                    $"{value.GetType().Name} would come back as {typeof(T).Name}, without members of its own; "
-                    + $"make {typeof(T).Name} abstract, and add [Union(0, typeof({value.GetType().Name}))] and [JsonDerivedType] to it.",
+                    $"{value.GetType().Name} would be deserialized as {typeof(T).Name}, and would lose its own members. Make "
+                    + $"{typeof(T).Name} abstract, and add [Union(0, typeof({value.GetType().Name}))] and [JsonDerivedType] to it.",
                     Outcome.HandlerFailed,
                     Reason.HandlerThrew);
             }
@@ -67,7 +69,7 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
             {
                 throw new MeshException(
                     "derived-type",
-                    $"{value.GetType().Name} would come back as null; add [Union({Union.Count}, typeof({value.GetType().Name}))] and "
+                    $"{value.GetType().Name} would be deserialized as null. Add [Union({Union.Count}, typeof({value.GetType().Name}))] and "
                     + $"[JsonDerivedType] to {typeof(T).Name}.",
                     Outcome.HandlerFailed,
                     Reason.HandlerThrew);
@@ -87,6 +89,7 @@ internal sealed class DepthLimitedResolver : IFormatterResolver
         public T Deserialize(ref MessagePackReader reader, MessagePackSerializerOptions options) => Union is null || reader.IsNil
             ? inner.Deserialize(ref reader, options)
             : inner.Deserialize(ref reader, options)
-                ?? throw new MessagePackSerializationException($"A {typeof(T).Name} is of a derived type that no [Union] names here.");
+                ?? throw new MessagePackSerializationException(
+                    $"Cannot deserialize {typeof(T).Name}: the value has a derived type that no [Union] attribute lists in this version.");
     }
 }

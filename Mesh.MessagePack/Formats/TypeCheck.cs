@@ -25,7 +25,7 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
 
     /// <summary>Returns a sentence for each fault that no earlier call has returned.</summary>
     /// <param name="type">The type.</param>
-    /// <param name="what">What has this type, for example "its result".</param>
+    /// <param name="what">What has this type, for example "the result".</param>
     public IEnumerable<string> FaultsOf(Type type, string what)
     {
         var faults = new List<string>();
@@ -49,7 +49,7 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
 
         if (faults.Count == before && WhyNot(type) is { } reason)
         {
-            faults.Add($"{what} is a {NameOf(type)}, which MessagePack can't carry: {reason}");
+            faults.Add($"{what} has the type {NameOf(type)}, which MessagePack cannot serialize: {reason}");
         }
 
         if (faults.Count > before || type.IsEnum || type.IsDefined(typeof(MessagePackFormatterAttribute)))
@@ -79,12 +79,12 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
     {
         if (!type.IsVisible)
         {
-            return "it is not public.";
+            return "the type is not public. Make it public.";
         }
 
         if (!IsOfFramework(type) && HasLostConverter(type))
         {
-            return "it has [JsonConverter], which MessagePack doesn't know; add [MessagePackFormatter].";
+            return "the type has [JsonConverter], which MessagePack ignores. Add [MessagePackFormatter].";
         }
 
         foreach (var sample in new[] { EmptyArray, EmptyMap })
@@ -120,8 +120,8 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
             .Select(derived => derived.DerivedType).Where(derived => derived != type && !known.Contains(derived)))
         {
             faults.Add(
-                $"{NameOf(missing)} would come back as {NameOf(type)}, or not at all; add [Union({known.Count}, "
-                + $"typeof({NameOf(missing)}))] to {NameOf(type)}{(type.IsAbstract ? "" : ", and make that abstract")}.");
+                $"{NameOf(missing)} would be deserialized as {NameOf(type)}, or not at all. Add [Union({known.Count}, "
+                + $"typeof({NameOf(missing)}))] to {NameOf(type)}{(type.IsAbstract ? "" : ", and make that type abstract")}.");
         }
 
         foreach (var derived in known)
@@ -135,7 +135,9 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
         var members = MembersOf(type).ToArray();
         if (IsOpaque(type, members))
         {
-            faults.Add($"{NameOf(type)} would come back empty: MessagePack can set none of its members. Add [MessagePackFormatter].");
+            faults.Add(
+                $"{NameOf(type)} would be deserialized as empty, because MessagePack cannot set any of its members. Add "
+                + "[MessagePackFormatter].");
             return;
         }
 
@@ -148,15 +150,16 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
             {
                 if (member.IsDefined(typeof(JsonIncludeAttribute)) && !isIgnored)
                 {
-                    faults.Add($"{path} has [JsonInclude], but MessagePack loses what is not public; make it public, "
-                        + "or add [IgnoreMember] if it may be lost.");
+                    faults.Add(
+                        $"{path} has [JsonInclude], but MessagePack does not serialize non-public members. Make it public, or add "
+                        + "[IgnoreMember] if the value is not needed.");
                 }
             }
             else if (member.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always })
             {
                 if (!isIgnored)
                 {
-                    faults.Add($"{path} has [JsonIgnore], and MessagePack would carry it; add [IgnoreMember].");
+                    faults.Add($"{path} has [JsonIgnore], but MessagePack would still serialize it. Add [IgnoreMember].");
                 }
             }
             else if (!isIgnored)
@@ -173,23 +176,24 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
         if (!isRead && member is PropertyInfo property
             && (IsStored(property) || (property.CanWrite && property.IsDefined(typeof(JsonIncludeAttribute)))))
         {
-            faults.Add($"{path} would be lost: MessagePack can't set it. Give it a public set or init, or a parameter of the constructor.");
+            faults.Add(
+                $"{path} would be lost, because MessagePack cannot set it. Add a public set or init accessor, or a constructor parameter.");
         }
         else if (parameters.Any(HasOwnDefault))
         {
             faults.Add(
-                $"{path} would lose its default when a caller doesn't send it: MessagePack doesn't know those of constructor parameters. "
-                + "Make it an init property.");
+                $"{path} would lose its default value when a caller omits it, because MessagePack ignores the defaults of constructor "
+                + "parameters. Make it an init property.");
         }
         else if (isRead && member.IsDefined(typeof(JsonPropertyNameAttribute)) && !HasKey(type, member))
         {
             faults.Add(
-                $"{path} has [JsonPropertyName], which MessagePack doesn't know: renamed, it would be lost. Remove that, or add "
-                + $"[MessagePackObject] to {NameOf(type)} and [Key] to its members.");
+                $"{path} has [JsonPropertyName], which MessagePack ignores, so renaming the member would lose its value. Remove the "
+                + $"attribute, or add [MessagePackObject] to {NameOf(type)} and [Key] to its members.");
         }
         else if (isRead && HasLostConverter(member))
         {
-            faults.Add($"{path} has [JsonConverter], which MessagePack doesn't know; add [MessagePackFormatter].");
+            faults.Add($"{path} has [JsonConverter], which MessagePack ignores. Add [MessagePackFormatter].");
         }
         else if (!member.IsDefined(typeof(MessagePackFormatterAttribute)))
         {
@@ -209,8 +213,8 @@ internal sealed class TypeCheck(MessagePackSerializerOptions options)
             if (numbered.FirstOrDefault(member => IsFor(parameter, member.Name)) is { } meant && meant != given)
             {
                 faults.Add(
-                    $"{NameOf(type)}.{meant.Name} would get the value of {NameOf(type)}.{given.Name}; let the parameters of the constructor "
-                    + "have the order of the numbers in [Key].");
+                    $"{NameOf(type)}.{meant.Name} would get the value of {NameOf(type)}.{given.Name}. Put the constructor parameters in "
+                    + "the order of their [Key] numbers.");
                 return;
             }
         }

@@ -38,7 +38,7 @@ internal sealed class MemoryTransport : Akka.Remote.Transport.Transport, IContro
     {
         if (_node.Network.FindControlPlane(_port, remoteAddress.Port ?? 0) is not { } peer)
         {
-            throw new InvalidAssociationException($"No connection to {remoteAddress}: it can't be reached");
+            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: the node is unreachable");
         }
 
         var (near, far) = MemoryAssociation.Pair(_node.Network, Address, peer.Address);

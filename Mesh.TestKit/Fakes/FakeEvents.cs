@@ -6,7 +6,8 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>
-/// Keeps the events and subscriptions of a service that a test creates with <c>new</c>. It refuses the events that a node refuses.
+/// A fake <see cref="IEvents"/> for unit tests that create a service with <c>new</c>. It records events and subscriptions, and validates
+/// event types, keys and sizes as a node does.
 /// </summary>
 public sealed class FakeEvents : IEvents
 {
@@ -15,16 +16,16 @@ public sealed class FakeEvents : IEvents
     private readonly string _key;
     private readonly JsonSerializerOptions _json;
 
-    /// <summary>Creates the events of a key, which has published none.</summary>
+    /// <summary>Creates a fake with no events and no subscriptions.</summary>
     /// <param name="key">The key of the request.</param>
     public FakeEvents(string key)
         : this(key, ContractJson.Options)
     {
     }
 
-    /// <summary>Creates the events of a key, for types that need more than the default JSON.</summary>
+    /// <summary>Creates a fake for event types that need custom JSON options.</summary>
     /// <param name="key">The key of the request.</param>
-    /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
     public FakeEvents(string key, Action<JsonSerializerOptions> configureJson)
         : this(key, ContractJson.With(configureJson))
     {
@@ -33,10 +34,10 @@ public sealed class FakeEvents : IEvents
     private FakeEvents(string key, JsonSerializerOptions json) =>
         (_key, _json) = (key ?? throw new ArgumentNullException(nameof(key)), json);
 
-    /// <summary>What was published, in its order.</summary>
+    /// <summary>The published events, in the order of publication.</summary>
     public IReadOnlyList<PublishedEvent> Published => [.. _published];
 
-    /// <summary>What the key has subscribed to, each as <c>order-placed/anna</c>, sorted.</summary>
+    /// <summary>The topic keys to which the service has subscribed, sorted. Each entry has the form <c>order-placed/anna</c>.</summary>
     public IReadOnlyList<string> Subscriptions
     {
         get
@@ -68,7 +69,7 @@ public sealed class FakeEvents : IEvents
     public void Unsubscribe<T>(string key)
         where T : notnull => Change<T>(key, _subscriptions.Remove);
 
-    /// <summary>Returns what was published, one line for each event: <c>order-placed/anna {"total":9}</c>.</summary>
+    /// <summary>Returns the published events, one on each line, for example <c>order-placed/anna {"total":9}</c>.</summary>
     public override string ToString() => string.Join('\n', Published);
 
     private void Change<T>(string key, Func<string, bool> change)
@@ -81,22 +82,22 @@ public sealed class FakeEvents : IEvents
     }
 }
 
-/// <summary>An event that a service has published.</summary>
+/// <summary>An event that a service has published to a <see cref="FakeEvents"/>.</summary>
 public sealed class PublishedEvent
 {
     private readonly string _json;
 
     internal PublishedEvent(string topic, string key, object value, string json) => (Topic, Key, Value, _json) = (topic, key, value, json);
 
-    /// <summary>The topic's name.</summary>
+    /// <summary>The name of the topic.</summary>
     public string Topic { get; }
 
-    /// <summary>The topic's key.</summary>
+    /// <summary>The topic key.</summary>
     public string Key { get; }
 
     /// <summary>The object that was published.</summary>
     public object Value { get; }
 
-    /// <summary>Returns for example <c>order-placed/anna {"total":9}</c>.</summary>
+    /// <summary>Returns the topic, the key and the JSON of the event, for example <c>order-placed/anna {"total":9}</c>.</summary>
     public override string ToString() => $"{Topic}/{Key} {_json}";
 }

@@ -4,7 +4,10 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>Keeps the messages of a service that a test creates with <c>new</c>. It refuses what a node refuses.</summary>
+/// <summary>
+/// A fake <see cref="IMessages"/> for unit tests that create a service with <c>new</c>. It records messages, and validates them as a node
+/// does.
+/// </summary>
 public sealed class FakeMessages : IMessages
 {
     /// <summary>As much as a node takes by default: <c>mesh.requests.max-payload</c>.</summary>
@@ -12,14 +15,14 @@ public sealed class FakeMessages : IMessages
 
     private readonly RequestMessages _messages;
 
-    /// <summary>Creates the messages of a request, which has sent none.</summary>
+    /// <summary>Creates a fake with no messages.</summary>
     public FakeMessages()
         : this(ContractJson.Options)
     {
     }
 
-    /// <summary>Creates the messages of a request, for contracts whose types need more than the default JSON.</summary>
-    /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    /// <summary>Creates a fake for contracts that need custom JSON options.</summary>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
     public FakeMessages(Action<JsonSerializerOptions> configureJson)
         : this(ContractJson.With(configureJson))
     {
@@ -28,7 +31,7 @@ public sealed class FakeMessages : IMessages
     private FakeMessages(JsonSerializerOptions json) =>
         _messages = new(new RequestAccess(isReadOnly: false), MaxBytes, static _ => null, json);
 
-    /// <summary>What was sent, in its order.</summary>
+    /// <summary>The sent messages, in the order of sending.</summary>
     public IReadOnlyList<SentMessage> Sent =>
         [.. _messages.TakeAll()
             .Select(sent => new SentMessage(sent.To.Service, sent.To.Key, sent.Method, Encoding.UTF8.GetString(sent.Body)))];
@@ -37,17 +40,17 @@ public sealed class FakeMessages : IMessages
     public IMailbox<T> To<T>(string key)
         where T : class => _messages.To<T>(key);
 
-    /// <summary>Returns what was sent, one line for each message: <c>account/ben deposit {"cents":100}</c>.</summary>
+    /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
 }
 
-/// <summary>A message that a service has sent.</summary>
-/// <param name="Service">The name of the service that gets it.</param>
-/// <param name="Key">The key that gets it.</param>
-/// <param name="Method">The method that it calls, by its name in the contract.</param>
-/// <param name="Arguments">The arguments as a JSON object.</param>
+/// <summary>A message that a service has sent through a <see cref="FakeMessages"/>.</summary>
+/// <param name="Service">The name of the receiving service.</param>
+/// <param name="Key">The receiving key.</param>
+/// <param name="Method">The name of the called method, as callers send it, for example <c>deposit</c>.</param>
+/// <param name="Arguments">The arguments, as a JSON object.</param>
 public sealed record SentMessage(string Service, string Key, string Method, string Arguments)
 {
-    /// <summary>Returns for example <c>account/ben deposit {"cents":100}</c>.</summary>
+    /// <summary>Returns the receiver, the method and the arguments, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => $"{Service}/{Key} {Method} {Arguments}";
 }

@@ -4,8 +4,11 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>Keeps the reminders of a service that a test creates with <c>new</c>. It refuses what a node refuses.</summary>
-/// <typeparam name="T">The service's contract.</typeparam>
+/// <summary>
+/// A fake <see cref="IReminders{T}"/> for unit tests that create a service with <c>new</c>. It records reminders, and validates them as a
+/// node does.
+/// </summary>
+/// <typeparam name="T">The contract of the service.</typeparam>
 public sealed class FakeReminders<T> : IReminders<T>
     where T : class
 {
@@ -13,18 +16,18 @@ public sealed class FakeReminders<T> : IReminders<T>
     private readonly TimeProvider _clock;
     private RequestReminders _reminders;
 
-    /// <summary>Creates the reminders of a key, which has none.</summary>
+    /// <summary>Creates a fake with no reminders.</summary>
     /// <param name="clock">The test's clock.</param>
-    /// <exception cref="ArgumentException">The interface is no contract; lists every fault.</exception>
+    /// <exception cref="ArgumentException">The interface is not a valid contract. The message lists all errors.</exception>
     public FakeReminders(TimeProvider clock)
         : this(clock, ContractJson.Options)
     {
     }
 
-    /// <summary>Creates the reminders of a key, for a contract whose types need more than the default JSON.</summary>
+    /// <summary>Creates a fake for a contract that needs custom JSON options.</summary>
     /// <param name="clock">The test's clock.</param>
-    /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
-    /// <exception cref="ArgumentException">The interface is no contract; lists every fault.</exception>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    /// <exception cref="ArgumentException">The interface is not a valid contract. The message lists all errors.</exception>
     public FakeReminders(TimeProvider clock, Action<JsonSerializerOptions> configureJson)
         : this(clock, ContractJson.With(configureJson))
     {
@@ -51,23 +54,26 @@ public sealed class FakeReminders<T> : IReminders<T>
     /// <inheritdoc/>
     public bool Cancel(string name) => Real.Cancel(name);
 
-    /// <summary>Does what a node does when a reminder is due: removes it, and makes its call. The test's clock may say any time.</summary>
-    /// <remarks>If the call throws, the reminders are those from before it: a node would try again.</remarks>
-    /// <param name="name">The reminder's name.</param>
-    /// <param name="service">The service that gets the call.</param>
-    /// <exception cref="ArgumentException">There is no reminder of that name.</exception>
+    /// <summary>
+    /// Runs a reminder now, regardless of its due time. Like a node, this method removes the reminder and calls the service.
+    /// </summary>
+    /// <remarks>If the call throws, the fake restores the previous reminders, because a node would retry the reminder.</remarks>
+    /// <param name="name">The name of the reminder.</param>
+    /// <param name="service">The service object to call.</param>
+    /// <exception cref="ArgumentException">No reminder with that name exists.</exception>
     public async Task Fire(string name, T service)
     {
         ArgumentNullException.ThrowIfNull(service);
         if (!_reminders.Current.All.TryGetValue(name, out var reminder))
         {
             throw new ArgumentException(
-                $"There is no reminder '{name}'. There is: {(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
+                $"The reminder '{name}' does not exist. Existing reminders: "
+                + $"{(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
         }
 
         var method = _contract.Find(reminder.Method)!;
         var arguments = ArgumentReader.Read(method, JsonMarshal.GetRawUtf8Value(reminder.Arguments), out var fault)
-            ?? throw new ArgumentException($"The reminder '{name}' can't be read: {fault}", nameof(name));
+            ?? throw new ArgumentException($"Cannot read the arguments of the reminder '{name}': {fault}", nameof(name));
         var before = _reminders.Current;
         Cancel(name);
         try

@@ -5,22 +5,22 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>
-/// The state of a key, for a test that creates a service with <c>new</c>. What the service has left is in <see cref="Value"/>.
+/// A fake <see cref="IState{T}"/> for unit tests that create a service with <c>new</c>. After a call, <see cref="Value"/> contains the
+/// resulting state.
 /// </summary>
 /// <remarks>
-/// It is one object, also after a method that throws; a node would go on with the state from before. Tests with a
-/// <see cref="MeshTestCluster"/> show that.
+/// Unlike a node, the fake does not roll back changes when a method throws. To test a rollback, use a <see cref="MeshTestCluster"/>.
 /// </remarks>
-/// <typeparam name="T">See <see cref="IState{T}"/>.</typeparam>
+/// <typeparam name="T">The state type.</typeparam>
 public sealed class FakeState<T> : IState<T>
     where T : class, new()
 {
     private T? _value;
 
-    /// <summary>Creates the state of a key.</summary>
-    /// <param name="value">What the key has; null for nothing yet.</param>
+    /// <summary>Creates a fake with an optional initial state.</summary>
+    /// <param name="value">The initial state, or null for a key without state.</param>
     /// <exception cref="ArgumentException">
-    /// JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.
+    /// <typeparamref name="T"/> does not survive a round trip through JSON, so a node would refuse the service.
     /// </exception>
     [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released like this, before the one below.")]
     public FakeState(T? value = null)
@@ -28,11 +28,11 @@ public sealed class FakeState<T> : IState<T>
     {
     }
 
-    /// <summary>Creates the state of a key, for types that need more than the default JSON.</summary>
-    /// <param name="value">What the key has; null for nothing yet.</param>
-    /// <param name="configureJson">What the nodes give to <see cref="MeshBuilder.ConfigureJson"/>.</param>
+    /// <summary>Creates a fake for a state type that needs custom JSON options.</summary>
+    /// <param name="value">The initial state, or null for a key without state.</param>
+    /// <param name="configureJson">The delegate that your application passes to <see cref="MeshBuilder.ConfigureJson"/>.</param>
     /// <exception cref="ArgumentException">
-    /// JSON can't bring back a <typeparamref name="T"/> as it was, so that no node would take the service.
+    /// <typeparamref name="T"/> does not survive a round trip through JSON, so a node would refuse the service.
     /// </exception>
     public FakeState(T? value, Action<JsonSerializerOptions> configureJson)
         : this(value, ContractJson.With(configureJson))
@@ -66,6 +66,8 @@ public sealed class FakeState<T> : IState<T>
     /// <inheritdoc/>
     public void Clear() => _value = null;
 
-    /// <summary>Removes the state, and sets <see cref="IsKeyDeleted"/>. Fake reminders and events are separate objects, and do not change.</summary>
+    /// <summary>
+    /// Removes the state, and sets <see cref="IsKeyDeleted"/>. Fake reminders and events are separate objects, and do not change.
+    /// </summary>
     public void DeleteKey() => (_value, IsKeyDeleted) = (null, true);
 }

@@ -69,7 +69,7 @@ internal sealed class MemoryNetwork(PendingWork work)
         var to = member.Address.Port!.Value;
         if (IsCut(from, to) || RefusesDataConnection(member.Name) || _dataPlanes.GetValueOrDefault(to) is not { } serve)
         {
-            throw new IOException($"{member.Name} can't be reached");
+            throw new IOException($"{member.Name} is unreachable");
         }
 
         var (near, far) = MemoryConnection.Pair(work, from, to);

@@ -102,7 +102,7 @@ public sealed class PageTests : BunitContext
 
     [Fact]
     public void ALongKeyIsRefusedInTheWordsOfTheApi() => Assert.Contains(
-        "The key has 1025 bytes; 1 to 1,024 bytes of UTF-8 are wanted.",
+        "The key has 1025 bytes. A key must be 1 to 1,024 bytes of UTF-8.",
         At($"/?key={new string('k', 1025)}").Find("#key-answer").TextContent, StringComparison.Ordinal);
 
     [Fact]

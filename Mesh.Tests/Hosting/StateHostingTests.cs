@@ -44,7 +44,7 @@ public sealed class StateHostingTests : IDisposable
 
     [Fact]
     public void AKeyRemindsOnlyItself() => Assert.Contains(
-        "Stranger takes IReminders<IAccount>; IReminders<ICounter> is wanted",
+        "Stranger takes IReminders<IAccount>, but a service can set reminders only for itself. Use IReminders<ICounter>",
         Assert.Single(ServiceClass.Read(typeof(ICounter), typeof(Stranger)).Faults),
         StringComparison.Ordinal);
 

@@ -38,25 +38,25 @@ public sealed class ContractReaderTests
         Assert.True(ServiceContract.Of(typeof(Elsewhere.IDescribed)).Contract!.Find("count")!.IsReadOnly);
 
     [Theory]
-    [InlineData(typeof(INamesNothing), "INamesNothing is no contract")]
+    [InlineData(typeof(INamesNothing), "INamesNothing is not a service contract")]
     [InlineData(typeof(IGeneric<int>), "ok")]
-    [InlineData(typeof(Order), "Order is no contract")]
-    [InlineData(typeof(IBadName), "IBadName: names the service \"Bad Name\"")]
-    [InlineData(typeof(IEmpty), "IEmpty: has no methods")]
-    [InlineData(typeof(IProperty), "IProperty.Total: is a property")]
-    [InlineData(typeof(IEvent), "IEvent.Changed: is an event")]
-    [InlineData(typeof(IReturns), "IReturns.Now: returns Int32", "Task or ValueTask")]
-    [InlineData(typeof(IGenericMethod), "IGenericMethod.Take: is generic")]
+    [InlineData(typeof(Order), "Order is not a service contract")]
+    [InlineData(typeof(IBadName), "IBadName: the service name \"Bad Name\" is invalid")]
+    [InlineData(typeof(IEmpty), "IEmpty: the contract has no methods")]
+    [InlineData(typeof(IProperty), "IProperty.Total: a contract cannot have a property")]
+    [InlineData(typeof(IEvent), "IEvent.Changed: a contract cannot have an event")]
+    [InlineData(typeof(IReturns), "IReturns.Now: the method returns Int32", "must return Task", "ValueTask")]
+    [InlineData(typeof(IGenericMethod), "IGenericMethod.Take: a contract cannot have a generic method")]
     [InlineData(typeof(IReference), "IReference.Take:", "count", "by reference")]
-    [InlineData(typeof(ISpan), "ISpan.Take: its parameter bytes is a ReadOnlySpan<Byte>")]
-    [InlineData(typeof(ITwoTokens), "ITwoTokens.Take: has two cancellation tokens")]
-    [InlineData(typeof(IOverloads), "IOverloads.Add(Int32) and IOverloads.AddAsync(String): have one name, \"add\"")]
-    [InlineData(typeof(IBadMethodName), "IBadMethodName.Take: is named \"a b\"")]
-    [InlineData(typeof(ICases), "ICases.Take:", "upper and lower case", "sku and SKU")]
-    [InlineData(typeof(IInherits), "IInherits.Dispose (of IDisposable): returns Void")]
-    [InlineData(typeof(ITuple), "ITuple.Take: its result is a tuple")]
-    [InlineData(typeof(IEndless), "IEndless.All: returns a stream without [ReadOnly]")]
-    [InlineData(typeof(IAction), "IAction.Take: its parameter change is a Action")]
+    [InlineData(typeof(ISpan), "ISpan.Take: the parameter bytes has the type ReadOnlySpan<Byte>")]
+    [InlineData(typeof(ITwoTokens), "ITwoTokens.Take: the method has two cancellation tokens")]
+    [InlineData(typeof(IOverloads), "IOverloads.Add(Int32) and IOverloads.AddAsync(String): these methods have the same name, \"add\"")]
+    [InlineData(typeof(IBadMethodName), "IBadMethodName.Take: the method name \"a b\" is invalid")]
+    [InlineData(typeof(ICases), "ICases.Take:", "differ only in case", "sku and SKU")]
+    [InlineData(typeof(IInherits), "IInherits.Dispose (inherited from IDisposable): the method returns Void")]
+    [InlineData(typeof(ITuple), "ITuple.Take: the result is a tuple")]
+    [InlineData(typeof(IEndless), "IEndless.All: a method that returns a stream must have [ReadOnly]")]
+    [InlineData(typeof(IAction), "IAction.Take: the parameter change has the type Action")]
     public void AFaultNamesTheMethodAndTheReason(Type type, params string[] fault)
     {
         var (contract, faults) = ServiceContract.Of(type);
@@ -75,9 +75,9 @@ public sealed class ContractReaderTests
     [Fact]
     public void AllFaultsAreFoundAtOnce() => Mentions.Each(
         ServiceContract.Of(typeof(IWrong)).Faults,
-        ["IWrong.First", "returns Void", "Task or ValueTask", "IAsyncEnumerable"],
+        ["IWrong.First", "returns Void", "must return Task", "ValueTask", "IAsyncEnumerable"],
         ["IWrong.Second", "result is a tuple", "record"],
-        ["IWrong.Second", "parameter what", "an object"]);
+        ["IWrong.Second", "parameter what", "the type object"]);
 
     public sealed record Order(string Sku, int Count);
 

@@ -12,9 +12,9 @@ namespace Mesh.Tests.TypedServices;
 public sealed class DerivedTypeTests
 {
     [Theory]
-    [InlineData(typeof(Result<int>), "Success<Int32>", "come back as Result<Int32>", "[JsonDerivedType(")]
-    [InlineData(typeof(List<Result<string>>), "Success<String>", "come back as Result<String>")]
-    [InlineData(typeof(Note), "Boxed", "come back as Note")]
+    [InlineData(typeof(Result<int>), "Success<Int32>", "be deserialized as Result<Int32>", "[JsonDerivedType(")]
+    [InlineData(typeof(List<Result<string>>), "Success<String>", "be deserialized as Result<String>")]
+    [InlineData(typeof(Note), "Boxed", "be deserialized as Note")]
     public void GenericOnesAreFoundBeforeThereIsData(Type type, params string[] fault) =>
         Mentions.Any(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it"), fault);
 
@@ -29,14 +29,14 @@ public sealed class DerivedTypeTests
         var fault = Assert.Throws<MeshException>(() => JsonSerializer.Serialize(new List<Exported> { new(), new Elsewhere() }, ContractJson.Options));
 
         Assert.Equal(("derived-type", Outcome.HandlerFailed), (fault.Code, fault.Outcome));
-        Mentions.All(fault.Message, "Elsewhere", "come back as Exported", "[JsonDerivedType(typeof(Elsewhere), \"name\")] to Exported");
+        Mentions.All(fault.Message, "Elsewhere", "be deserialized as Exported", "[JsonDerivedType(typeof(Elsewhere), \"name\")] to Exported");
     }
 
     [Fact]
     public void SoIsOneThatABaseDoesNotNameAmongOthers()
     {
         Assert.StartsWith(
-            "Unnamed would come back as Partly",
+            "Unnamed would be deserialized as Partly",
             Assert.Throws<MeshException>(() => JsonSerializer.Serialize<Partly>(new Unnamed(), ContractJson.Options)).Message,
             StringComparison.Ordinal);
         Assert.Equal("""{"$type":"named"}""", JsonSerializer.Serialize<Known>(new Named(), ContractJson.Options));

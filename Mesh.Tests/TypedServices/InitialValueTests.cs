@@ -38,9 +38,9 @@ public sealed class InitialValueTests
         Assert.Equal("{}", JsonSerializer.Serialize(new OffAtFirst(), ContractJson.Options));
 
     [Theory]
-    [InlineData(typeof(AddsToTags), "AddsToTags.Tags has elements from the start")]
-    [InlineData(typeof(AddsToAll), "AddsToAll.Tags has elements from the start")]
-    [InlineData(typeof(AddsToSettings), "AddsToSettings.Inner has a value in mail from the start")]
+    [InlineData(typeof(AddsToTags), "AddsToTags.Tags has initial elements")]
+    [InlineData(typeof(AddsToAll), "AddsToAll.Tags has initial elements")]
+    [InlineData(typeof(AddsToSettings), "AddsToSettings.Inner has an initial value in mail")]
     [InlineData(typeof(HiddenCondition), "HiddenCondition.Count is a field")]
     public void WhatJsonWouldOnlyAddToIsRefused(Type type, string fault) =>
         Assert.StartsWith(fault, Assert.Single(new JsonTypeCheck(ContractJson.Options).FaultsOf(type, "it")), StringComparison.Ordinal);

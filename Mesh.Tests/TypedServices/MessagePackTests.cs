@@ -52,14 +52,14 @@ public sealed class MessagePackTests
 
     [Fact]
     public void WhatFollowsAValueIsAFault() =>
-        Assert.Equal("1 bytes follow the value.", Assert.Throws<FormatException>(() => Format.Read<int>(new byte[] { 1, 2 })).Message);
+        Assert.Equal("Found 1 unexpected bytes after the value.", Assert.Throws<FormatException>(() => Format.Read<int>(new byte[] { 1, 2 })).Message);
 
     [Fact]
     public void DepthIsLimitedInBothDirections()
     {
         var ring = new Link();
         ring.Next = ring;
-        Assert.Contains("or contains itself", Assert.ThrowsAny<Exception>(() => Write(ring)).GetBaseException().Message, StringComparison.Ordinal);
+        Assert.Contains("or contains a reference cycle", Assert.ThrowsAny<Exception>(() => Write(ring)).GetBaseException().Message, StringComparison.Ordinal);
 
         byte[] deep = [.. Enumerable.Repeat<byte[]>([0x81, 0xa4, .. "Next"u8], 100_000).SelectMany(one => one), 0xc0];
         Assert.Throws<FormatException>(() => Format.Read<Link>(deep));
@@ -75,7 +75,7 @@ public sealed class MessagePackTests
         var fault = Assert.Throws<MeshException>(() => Write(new List<Bottle> { new(), new Flask { Name = "x" } }));
 
         Assert.Equal("derived-type", fault.Code);
-        Mentions.All(fault.Message, "Flask", "come back as Bottle");
+        Mentions.All(fault.Message, "Flask", "be deserialized as Bottle");
     }
 
     [Fact]
@@ -136,21 +136,21 @@ public sealed class MessagePackTests
     }
 
     [Theory]
-    [InlineData(typeof(Animal), "Cat", "come back as Animal", "[Union(0, typeof(Cat))] to Animal", "abstract")]
-    [InlineData(typeof(Vehicle), "Car", "come back as Vehicle", "[Union(0, typeof(Car))] to Vehicle.")]
+    [InlineData(typeof(Animal), "Cat", "be deserialized as Animal", "[Union(0, typeof(Cat))] to Animal", "abstract")]
+    [InlineData(typeof(Vehicle), "Car", "be deserialized as Vehicle", "[Union(0, typeof(Car))] to Vehicle.")]
     [InlineData(typeof(PrivateSetter), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(Included), "Included.Count has [JsonInclude]")]
     [InlineData(typeof(Heir), "Heir.Count has [JsonInclude]")]
     [InlineData(typeof(Guarded), "Guarded.Count would be lost")]
     [InlineData(typeof(Ignored), "Ignored.Cached has [JsonIgnore]")]
-    [InlineData(typeof(Hidden), "Hidden", "can't carry", "not public")]
-    [InlineData(typeof(HalfNumbered), "HalfNumbered", "can't carry")]
-    [InlineData(typeof(HashSet<Money>), "HashSet", "can't carry")]
-    [InlineData(typeof(System.Text.Json.JsonElement), "JsonElement", "can't carry")]
+    [InlineData(typeof(Hidden), "Hidden", "cannot serialize", "not public")]
+    [InlineData(typeof(HalfNumbered), "HalfNumbered", "cannot serialize")]
+    [InlineData(typeof(HashSet<Money>), "HashSet", "cannot serialize")]
+    [InlineData(typeof(System.Text.Json.JsonElement), "JsonElement", "cannot serialize")]
     [InlineData(typeof(List<Dictionary<string, PrivateSetter>>), "PrivateSetter.Count would be lost")]
     [InlineData(typeof(Parcel), "Parcel.Priority would lose its default")]
     [InlineData(typeof(Renamed), "Renamed.Name has [JsonPropertyName]")]
-    [InlineData(typeof(Sku), "Sku", "can't carry", "[JsonConverter]")]
+    [InlineData(typeof(Sku), "Sku", "cannot serialize", "[JsonConverter]")]
     [InlineData(typeof(Tagged), "Tagged.Tag has [JsonConverter]")]
     public void WhatWouldBeLostIsNamed(Type type, params string[] fault)
     {
@@ -164,7 +164,7 @@ public sealed class MessagePackTests
         var (contract, faults) = ServiceContract.Of(typeof(IZoo));
 
         Assert.Null(contract);
-        Assert.StartsWith("IZoo.Feed: Cat would come back as Animal", Assert.Single(faults), StringComparison.Ordinal);
+        Assert.StartsWith("IZoo.Feed: Cat would be deserialized as Animal", Assert.Single(faults), StringComparison.Ordinal);
     }
 
     private static byte[] Write<T>(T value)

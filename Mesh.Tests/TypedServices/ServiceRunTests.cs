@@ -48,7 +48,7 @@ public sealed class ServiceRunTests
 
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => notes.HandleAsync(Call(method), state, default).AsTask());
 
-        Mentions.All(fault.Message, "state can't be changed", "[ReadOnly]");
+        Mentions.All(fault.Message, "state cannot be changed", "[ReadOnly]");
         Assert.Equal("0", System.Text.Encoding.UTF8.GetString((await notes.HandleAsync(Call("count"), state, default)).Payload.Span));
     }
 

@@ -44,11 +44,11 @@ public sealed class TypedCallTests
     [InlineData("""{"text":"a","count":2,"share":null,"day":"Friday","part":{"names":[]}}""")]
     [InlineData("""{"part":{"names":[]},"DAY":5,"COUNT":"2","more":{"a":[1]},"text":"a"}""")]
     [InlineData("", "text is missing", "take", "text (String), count (Int32), share (Double?), day (DayOfWeek), part (Part).")]
-    [InlineData("[]", "no JSON object", "take takes")]
-    [InlineData("{", "no JSON object: ")]
+    [InlineData("[]", "must be a JSON object", "take takes")]
+    [InlineData("{", "not a valid JSON object: ")]
     [InlineData("""{"text":null}""", "text is null", "type String")]
-    [InlineData("""{"text":"a","count":"two"}""", "count can't be read", "type Int32")]
-    [InlineData("""{"part":{"names":[7]}}""", "part.names[0] can't be read", "type Part")]
+    [InlineData("""{"text":"a","count":"two"}""", "count cannot be read", "type Int32")]
+    [InlineData("""{"part":{"names":[7]}}""", "part.names[0] cannot be read", "type Part")]
     public void AFaultNamesTheArgument(string json, params string[] expected)
     {
         var arguments = ArgumentReader.Read(Method, Encoding.UTF8.GetBytes(json), out var fault);

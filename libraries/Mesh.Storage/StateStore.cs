@@ -64,7 +64,8 @@ internal sealed class StateStore : IAsyncDisposable
     public JobMonitor Jobs { get; }
 
     /// <summary>The store's operator functions. They neither wait nor retry.</summary>
-    public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException("This store has nothing for operators.");
+    public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException(
+        "This store does not support administrative operations.");
 
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
     /// <exception cref="StoreRefusedException">It can't be used: the message says what to do.</exception>
@@ -270,7 +271,7 @@ internal sealed class StateStore : IAsyncDisposable
         {
             return Interlocked.Increment(ref _reading) <= _options.MaxWaiting || isUrgent
                 ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, giveUp), _options, giveUp).ConfigureAwait(false)
-                : throw new StoreUnavailableException($"{_options.MaxWaiting} read from the store already.");
+                : throw new StoreUnavailableException($"The store is overloaded: {_options.MaxWaiting} reads are already waiting.");
         }
         finally
         {

@@ -137,7 +137,7 @@ public abstract class ArchiveContract : StoreTest
         StoredItem[] items = [new KeyItem(Key("anna"), new(0, 0, Json("2"), null)), new KeyItem(Key("carl"), new(5, 0, Json("3"), null))];
 
         var refusal = await Assert.ThrowsAsync<StoreRefusedException>(() => Archive.ImportAsync(items, ImportMode.Add));
-        Assert.Contains("account/anna is stored already", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("account/anna already exists in the store", refusal.Message, StringComparison.Ordinal);
         Assert.Equal(("1", null), (await ReadAsync("anna"), await ReadAsync("carl")));
 
         Assert.Equal([Key("anna")], await Archive.ImportAsync(items, ImportMode.Replace));

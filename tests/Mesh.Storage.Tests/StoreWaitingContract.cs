@@ -25,7 +25,7 @@ public abstract class StoreWaitingContract : StoreTest
             var result = await Store.CommitAsync(new KeyCommit { Before = late }, default);
 
             Assert.Equal(CommitOutcome.Unavailable, result.Outcome);
-            Mentions.All(result.Detail, "account/late", "2 wait", "busy");
+            Mentions.All(result.Detail, "account/late", "2 operations are already waiting", "busy");
         }
 
         Assert.All(await Task.WhenAll(commits), outcome => Assert.Equal(CommitOutcome.Committed, outcome));

@@ -39,7 +39,7 @@ public sealed class FakeTests
         Assert.Empty(_state.Value.Lines);
         Assert.Empty(_reminders.All);
         var unknown = await Assert.ThrowsAsync<ArgumentException>(() => _reminders.Fire("expiry", _basket));
-        Assert.StartsWith("There is no reminder 'expiry'. There is: none.", unknown.Message, StringComparison.Ordinal);
+        Assert.StartsWith("The reminder 'expiry' does not exist. Existing reminders: none.", unknown.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -12,7 +12,7 @@ public sealed class OddValueTests
 {
     [Theory]
     [InlineData("average", "average of the result", "NaN", "[JsonNumberHandling(")]
-    [InlineData("tags", "parts[0].tags of the result", "ImmutableArray without a value", "[]")]
+    [InlineData("tags", "parts[0].tags of the result", "uninitialized ImmutableArray", "[]")]
     [InlineData("cycle", "parts[0].parts[0] of the result", "refers to an object")]
     public async Task AResultThatCantBeWrittenNamesTheMember(string what, params string[] text)
     {

@@ -36,7 +36,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() =>
             MeshTestCluster.StartAsync(1, TimeProvider.System, mesh => mesh.AddService<ITrips, TripsService>()));
 
-        Assert.Contains(" If NodaTime has a converter for it, add that with mesh.ConfigureJson.", fault.Message, StringComparison.Ordinal);
+        Assert.Contains(" If NodaTime provides a JSON converter for the type, register that converter with mesh.ConfigureJson.", fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class OwnJsonTests(ITestOutputHelper output)
         Assert.Equal(chain, await chains.Show());
 
         var fault = await Assert.ThrowsAsync<ArgumentException>(async () => await chains.Keep(Enumerable.Range(0, 100).Aggregate(chain, (next, _) => new() { Next = next })));
-        Assert.StartsWith("the argument chain has more than the 200 levels", fault.Message, StringComparison.Ordinal);
+        Assert.StartsWith("the argument chain exceeds the maximum JSON depth of 200 levels", fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -8,13 +8,14 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
 
     /// <summary>The caller cancelled; the handler may have started.</summary>
     public static AttemptReply Cancelled { get; } =
-        new(Outcome.Unknown, Reason.Cancelled, default, "the request was cancelled while it was under way.");
+        new(Outcome.Unknown, Reason.Cancelled, default, "the request was canceled while it was in progress. The handler may have run.");
 
     /// <summary>
     /// The handler stopped when it was cancelled at the deadline; the caller may notice the deadline a moment later.
     /// </summary>
     public static AttemptReply DeadlineExceeded { get; } =
-        new(Outcome.Unknown, Reason.DeadlineExceeded, default, "the deadline passed while the request was under way.");
+        new(Outcome.Unknown, Reason.DeadlineExceeded, default, "the deadline passed while the request was in progress. The handler may "
+            + "have run.");
 
     public static AttemptReply Replied(ReadOnlyMemory<byte> payload) => new(Outcome.Replied, Reason.None, payload, null);
 
@@ -32,8 +33,8 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
     public static AttemptReply Thrown(MeshException fault) => fault switch
     {
         { Call: { } call, Outcome: Outcome.Refused } =>
-            Failed(Reason.HandlerThrew, $"its call {call} ended as Refused, {ErrorText.Join(fault.Code, fault.Message)}"),
-        { Call: not null } => Failed(Reason.HandlerThrew, $"its call {fault.Message}"),
+            Failed(Reason.HandlerThrew, $"uncaught error: Call to {call} failed (Refused): {ErrorText.Join(fault.Code, fault.Message)}"),
+        { Call: not null } => Failed(Reason.HandlerThrew, $"uncaught error: {fault.Message}"),
         { Outcome: Outcome.Refused } => new(Outcome.Refused, Reason.Unprocessable, default, ErrorText.Join(fault.Code, fault.Message)),
         _ => Failed(Reason.HandlerThrew, $"the handler threw {fault.GetType().Name}, {ErrorText.Join(fault.Code, fault.Message)}"),
     };
@@ -50,6 +51,7 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
             ? Replied(reply.Payload)
             : Failed(
                 Reason.ReplyTooLarge,
-                $"the reply has {reply.Payload.Length} bytes; the limit is {maxPayloadBytes} (mesh.requests.max-payload).");
+                $"the reply is too large: it has {reply.Payload.Length} bytes, and the maximum is {maxPayloadBytes}. Return less data, or "
+                + "raise mesh.requests.max-payload.");
     }
 }

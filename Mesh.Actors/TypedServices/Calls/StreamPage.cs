@@ -39,7 +39,7 @@ internal static class StreamPage
             items.Add(format.Read<T>(part));
         }
 
-        throw new FormatException("A part of a stream is wanted.");
+        throw new FormatException("The reply is not a valid page of a stream.");
     }
 }
 

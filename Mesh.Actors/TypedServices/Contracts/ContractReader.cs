@@ -34,28 +34,31 @@ internal sealed class ContractReader
         var attribute = _type.GetCustomAttribute<MeshServiceAttribute>(inherit: false);
         if (attribute is null || !_type.IsInterface || _type.ContainsGenericParameters)
         {
-            return new(null, [$"{NameOf(_type)} is no contract: an interface with [MeshService(\"name\")] is wanted."]);
+            return new(null, [$"{NameOf(_type)} is not a service contract. A contract must be an interface with [MeshService(\"name\")]."]);
         }
 
         if (!NameRules.IsService(attribute.Name))
         {
             Fault(
                 NameOf(_type),
-                $"names the service \"{attribute.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
+                $"the service name \"{attribute.Name}\" is invalid. It must be 1 to 63 lowercase letters, digits and hyphens, starting "
+                + "with a letter.");
         }
 
         if (Format is { } one && !NameRules.IsService(one.Name))
         {
             Fault(
                 NameOf(_type),
-                $"has a format named \"{one.Name}\"; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first.");
+                $"the format name \"{one.Name}\" is invalid. It must be 1 to 63 lowercase letters, digits and hyphens, starting with a "
+                + "letter.");
         }
 
         if (_formats.Length > 1)
         {
             Fault(
                 NameOf(_type),
-                $"has {_formats.Length} formats: {string.Join(" and ", _formats.Select(format => format.Name))}; one at most is wanted.");
+                $"the contract has {_formats.Length} formats: {string.Join(" and ", _formats.Select(format => format.Name))}. Keep only "
+                + "one format attribute.");
         }
 
         var methods = new[] { _type }.Concat(_type.GetInterfaces())
@@ -66,7 +69,7 @@ internal sealed class ContractReader
             .ToImmutableArray();
         if (methods.IsEmpty && _faults.Count == 0)
         {
-            Fault(NameOf(_type), "has no methods.");
+            Fault(NameOf(_type), "the contract has no methods. Add at least one method.");
         }
 
         CheckNames(methods);
@@ -79,10 +82,10 @@ internal sealed class ContractReader
         {
             case PropertyInfo or EventInfo:
                 Fault(
-                    PathOf(member), $"is {(member is EventInfo ? "an event" : "a property")}, which no call can carry; make it a method.");
+                    PathOf(member), $"a contract cannot have {(member is EventInfo ? "an event" : "a property")}. Use a method instead.");
                 return null;
             case MethodInfo { IsStatic: true, IsAbstract: true }:
-                Fault(PathOf(member), "is static abstract; a service is called by its key.");
+                Fault(PathOf(member), "a contract cannot have a static abstract method. Use an instance method instead.");
                 return null;
             case MethodInfo { IsStatic: false, IsSpecialName: false } method:
                 return ReadMethod(method);
@@ -96,7 +99,7 @@ internal sealed class ContractReader
         var (path, before) = (PathOf(method), _faults.Count);
         if (method.IsGenericMethodDefinition)
         {
-            Fault(path, "is generic; a call can't carry types.");
+            Fault(path, "a contract cannot have a generic method. Use concrete types instead.");
             return null;
         }
 
@@ -114,7 +117,7 @@ internal sealed class ContractReader
             }
             else if (cancellation >= 0)
             {
-                Fault(path, "has two cancellation tokens; a call has one.");
+                Fault(path, "the method has two cancellation tokens. Keep only one.");
             }
             else
             {
@@ -124,7 +127,8 @@ internal sealed class ContractReader
 
         foreach (var twice in parameters.GroupBy(one => one.Name, StringComparer.OrdinalIgnoreCase).Where(same => same.Count() > 1))
         {
-            Fault(path, $"has parameters that differ only in upper and lower case: {string.Join(" and ", twice.Select(one => one.Name))}.");
+            Fault(path, "the method has parameters whose names differ only in case: "
+                + $"{string.Join(" and ", twice.Select(one => one.Name))}. Rename one of them.");
         }
 
         var names = NamesOf(method, path);
@@ -152,28 +156,30 @@ internal sealed class ContractReader
         var isStream = ContractMethod.IsStreamType(type);
         if (!isStream && definition != typeof(Task<>) && definition != typeof(ValueTask<>))
         {
-            Fault(path, $"returns {NameOf(type)}; Task or ValueTask is wanted, with a result or without, or IAsyncEnumerable.");
+            Fault(path, $"the method returns {NameOf(type)}. It must return Task, Task<T>, ValueTask, ValueTask<T> or "
+                + "IAsyncEnumerable<T>.");
             return null;
         }
 
         if (isStream && !method.IsDefined(typeof(ReadOnlyAttribute)))
         {
-            Fault(path, "returns a stream without [ReadOnly]; it would keep its key from other calls as long as it is read.");
+            Fault(path, "a method that returns a stream must have [ReadOnly]. Otherwise the stream would block all other calls to its "
+                + "key.");
         }
 
         var result = type.GenericTypeArguments[0];
-        CheckType(result, path, "its result");
+        CheckType(result, path, "the result");
         return result;
     }
 
     private ContractParameter? ReadParameter(ParameterInfo parameter, string path)
     {
-        var (type, what) = (parameter.ParameterType, $"its parameter {parameter.Name}");
+        var (type, what) = (parameter.ParameterType, $"the parameter {parameter.Name}");
         if (type.IsByRef || type.IsPointer || type.IsByRefLike)
         {
             Fault(path, type.IsByRef
-                ? $"{what} is passed by reference (ref, in or out), which ends at this process."
-                : $"{what} is a {NameOf(type)}, which ends at this process; an array or a list can travel.");
+                ? $"{what} is passed by reference (ref, in or out), which a remote call does not support. Pass it by value."
+                : $"{what} has the type {NameOf(type)}, which cannot be sent to another process. Use an array or a list.");
             return null;
         }
 
@@ -238,7 +244,8 @@ internal sealed class ContractReader
         ImmutableArray<string> names = [named.Name, .. named.OtherNames];
         foreach (var name in names.Where(name => !IsMethodName(name)))
         {
-            Fault(path, $"is named \"{name}\"; 1 to {MaxNameLength} letters, digits, hyphens and underscores are wanted.");
+            Fault(path, $"the method name \"{name}\" is invalid. It must be 1 to {MaxNameLength} letters, digits, hyphens and "
+                + "underscores.");
         }
 
         return names;
@@ -256,13 +263,13 @@ internal sealed class ContractReader
         foreach (var same in taken)
         {
             var all = string.Join(" and ", same.Select(method => $"{PathOf(method.Info)}({Parameters(method.Info)})"));
-            Fault(all, $"have one name, \"{same.Key}\"; give one another with [MeshMethod(\"name\")].");
+            Fault(all, $"these methods have the same name, \"{same.Key}\". Rename one of them with [MeshMethod(\"name\")].");
         }
 
         foreach (var same in methods.GroupBy(method => method.On?.Topic.Name).Where(same => same.Key is not null && same.Count() > 1))
         {
             var all = string.Join(" and ", same.Select(method => PathOf(method.Info)));
-            Fault(all, $"take the events of '{same.Key}'; one method is wanted.");
+            Fault(all, $"these methods handle the same topic, '{same.Key}'. Keep [On] on only one of them.");
         }
     }
 
@@ -274,7 +281,7 @@ internal sealed class ContractReader
     private string PathOf(MemberInfo member) =>
         member.DeclaringType == _type
             ? $"{NameOf(_type)}.{member.Name}"
-            : $"{NameOf(_type)}.{member.Name} (of {NameOf(member.DeclaringType!)})";
+            : $"{NameOf(_type)}.{member.Name} (inherited from {NameOf(member.DeclaringType!)})";
 
     private static string NameOf(Type type) => TypeNames.Of(type);
 }

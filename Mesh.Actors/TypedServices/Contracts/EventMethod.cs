@@ -46,14 +46,15 @@ internal sealed record EventMethod(Topic Topic, bool ByRequest, bool TakesEnvelo
         var envelope = typeof(MeshEvent<>).MakeGenericType(on.EventType);
         var (topic, why) = Topic.Read(on.EventType, json);
         why = method.IsDefined(typeof(ReadOnlyAttribute))
-            ? $"has [On<{name}>] and [ReadOnly]; a method that may change something is wanted."
+            ? $"the method has both [On<{name}>] and [ReadOnly]. An event handler cannot be read-only. Remove [ReadOnly]."
             : taken is not [var type] || (type != on.EventType && type != envelope)
-                ? $"has [On<{name}>], and takes ({string.Join(", ", taken.Select(TypeNames.Of))}); "
-                    + $"one {name} or one MeshEvent<{name}> is wanted."
+                ? $"the method has [On<{name}>], but its parameters are ({string.Join(", ", taken.Select(TypeNames.Of))}). It must take "
+                    + $"one {name} or one MeshEvent<{name}>."
             : why ?? topic!.FaultOfTaking(on.EventType);
         if (on.AllKeysTo is { } key && !NameRules.IsService(key))
         {
-            why ??= $"has AllKeysTo = \"{key}\"; the key must be 1 to 63 lower-case letters, digits and hyphens, starting with a letter.";
+            why ??= $"AllKeysTo = \"{key}\" is invalid. The key must be 1 to 63 lowercase letters, digits and hyphens, starting with a "
+                + "letter.";
         }
 
         if (why is not null)

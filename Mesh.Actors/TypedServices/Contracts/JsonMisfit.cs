@@ -10,7 +10,7 @@ internal static class JsonMisfit
     private const int MaxValueLength = 40;
     private const int MaxNames = 8;
 
-    /// <summary>Returns a sentence such as <c>status is "Paused"; Ready or Running is wanted.</c></summary>
+    /// <summary>Returns a sentence such as <c>status is "Paused", but must be Ready or Running.</c></summary>
     /// <param name="json">The JSON.</param>
     /// <param name="type">The type that it should have.</param>
     /// <param name="fault">What the serializer has thrown.</param>
@@ -27,12 +27,12 @@ internal static class JsonMisfit
             var (name, found, wanted) = Find(path, document.RootElement, type);
             return found is { } value && wanted is not null
                 && fault.Message.StartsWith("The JSON value could not", StringComparison.Ordinal)
-                ? $"{name} is {Shorten(value.GetRawText())}; {Describe(wanted)} is wanted."
+                ? $"{name} is {Shorten(value.GetRawText())}, but must be {Describe(wanted)}."
                 : $"{name}: {Brief(fault)}";
         }
         catch (JsonException)
         {
-            return $"it is no JSON: {Brief(fault)}";
+            return $"the data is not valid JSON: {Brief(fault)}";
         }
     }
 
@@ -57,7 +57,7 @@ internal static class JsonMisfit
             wanted = wanted is null ? null : TypeAt(type.Options.GetTypeInfo(Nullable.GetUnderlyingType(wanted) ?? wanted), step);
         }
 
-        return (path.Length > "$.".Length ? path.TrimStart('$').TrimStart('.') : "it", found, wanted);
+        return (path.Length > "$.".Length ? path.TrimStart('$').TrimStart('.') : "the value", found, wanted);
     }
 
     private static Type? TypeAt(JsonTypeInfo type, string step) => type.Kind switch
@@ -95,7 +95,7 @@ internal static class JsonMisfit
         }
 
         var names = Enum.GetNames(value);
-        return names.Length > MaxNames ? $"a name of {TypeNames.Of(value)}"
+        return names.Length > MaxNames ? $"a member of the enum {TypeNames.Of(value)}"
             : names.Length > 1 ? $"{string.Join(", ", names[..^1])} or {names[^1]}"
             : string.Concat(names);
     }

@@ -23,13 +23,13 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         typeof(System.Collections.Immutable.IImmutableStack<>),
     ];
 
-    private const string Remedy = " add that with mesh.ConfigureJson.";
+    private const string Remedy = " register that converter with mesh.ConfigureJson.";
 
     private readonly HashSet<(Type Type, bool IsDerived)> _checked = [];
 
     /// <summary>Returns a sentence for each fault that no earlier call has returned.</summary>
     /// <param name="type">The type.</param>
-    /// <param name="what">What has this type, for example "its result".</param>
+    /// <param name="what">What has this type, for example "the result".</param>
     public IEnumerable<string> FaultsOf(Type type, string what)
     {
         var faults = new List<string>();
@@ -46,14 +46,15 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         var type = JsonMembers.WithoutNull(declared) ?? declared;
         if (type == typeof(object))
         {
-            faults.Add($"{what} is an object, which comes back without its type; name the type.");
+            faults.Add($"{what} has the type object, so JSON cannot restore its actual type. Use a concrete type.");
             return;
         }
 
         if (ContractMethod.IsStreamType(type))
         {
             faults.Add(
-                $"{what} is a {TypeNames.Of(type)}, which JSON has no place for; a method returns a stream itself, and a list can travel.");
+                $"{what} has the type {TypeNames.Of(type)}, which JSON cannot serialize. Use a list, or return the stream directly from a "
+                + "method.");
             return;
         }
 
@@ -65,11 +66,11 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         var (name, before) = (TypeNames.Of(type), faults.Count);
         if (type.IsAssignableTo(typeof(ITuple)) && type.IsValueType)
         {
-            faults.Add($"{what} is a tuple, whose members JSON drops; declare a record.");
+            faults.Add($"{what} is a tuple, and JSON does not serialize the members of a tuple. Use a record.");
         }
         else if (TryDescribe(type, out var json) is { } unreadable)
         {
-            faults.Add($"{what} is a {name}, which can't be read from JSON: {unreadable}{SuggestRemedy(type, json)}");
+            faults.Add($"{what} has the type {name}, which cannot be read from JSON: {unreadable}{SuggestRemedy(type, json)}");
         }
         else
         {
@@ -81,7 +82,7 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             var isForeign = home is not null && type.Assembly != home && !JsonMembers.IsOfFramework(type);
             if (isForeign && !faults[before].EndsWith(Remedy, StringComparison.Ordinal))
             {
-                faults[before] += $" If {type.Assembly.GetName().Name} has a converter for it,{Remedy}";
+                faults[before] += $" If {type.Assembly.GetName().Name} provides a JSON converter for the type,{Remedy}";
             }
 
             _checked.Remove((type, isDerived)); // another method that has it is at fault, too
@@ -155,14 +156,16 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             case JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary:
                 if (type.IsGenericType && Reversed.Contains(type.GetGenericTypeDefinition()))
                 {
-                    faults.Add($"{what} is a {name}, which comes back in another order; a list keeps it.");
+                    faults.Add($"{what} has the type {name}, whose order changes when it is read from JSON. Use a list.");
                 }
 
                 if (!JsonMembers.IsOfFramework(type) && type
                     .GetProperties(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly)
                     .FirstOrDefault(property => property.SetMethod is not null && property.GetIndexParameters().Length == 0) is { } own)
                 {
-                    faults.Add($"{name}.{own.Name} would be lost: JSON keeps only the elements of a collection.");
+                    faults.Add(
+                        $"{name}.{own.Name} would be lost, because JSON serializes only the elements of a collection. Use a record that "
+                        + "contains the collection and the property.");
                 }
 
                 Check(json.ElementType!, $"an element of {name}", faults);
@@ -175,7 +178,8 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         var (type, name) = (json.Type, TypeNames.Of(json.Type));
         if (JsonMembers.IsOfFramework(type) && !type.IsAssignableTo(typeof(ITuple)) && !IsPair(type))
         {
-            faults.Add($"{what} is a {name}, which is no data for JSON; declare a record with what it has to say.");
+            faults.Add(
+                $"{what} has the type {name}, a framework type that JSON cannot restore. Use a record with the values that you need.");
             return;
         }
 
@@ -187,14 +191,14 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
         var fields = options.IncludeFields ? [] : type.GetFields(BindingFlags.Public | BindingFlags.Instance);
         foreach (var field in fields.Where(field => !HiddenFields.IsMarked(field)))
         {
-            faults.Add($"{name}.{field.Name} is a field, which would be lost; make it a property, or add [JsonInclude].");
+            faults.Add($"{name}.{field.Name} is a field, and would be lost in JSON. Make it a property, or add [JsonInclude].");
         }
 
         foreach (var hidden in HiddenFields.LostOf(json))
         {
             faults.Add(
-                $"{name}.{hidden} is not public and would be lost: no property that JSON can set has what is in it. Let one have it, "
-                + "or add [JsonIgnore] if it may be lost.");
+                $"{name}.{hidden} is not public, and would be lost in JSON. Expose its value through a property that JSON can set, or add "
+                + "[JsonIgnore] if the value is not needed.");
         }
 
         foreach (var property in json.Properties.Where(property => property.Get is not null))
@@ -209,12 +213,14 @@ internal sealed class JsonTypeCheck(JsonSerializerOptions options, Assembly? hom
             if (property is { Set: null, AssociatedParameter: null } && !isPopulated && member is not null && IsStored(member))
             {
                 faults.Add(
-                    $"{name}.{member.Name} would be lost: nothing can set it when it is read. Give it a public set or init, "
-                    + "or a parameter of the constructor; or add [JsonIgnore] if the constructor computes it.");
+                    $"{name}.{member.Name} would be lost, because JSON cannot set it. Add a public set or init accessor, or a constructor "
+                    + "parameter. If the constructor computes the value, add [JsonIgnore].");
             }
             else if (InitialValues.FaultOfPopulated(json, property) is { } fault)
             {
-                faults.Add($"{name}.{member?.Name ?? property.Name} {fault}; let it begin empty, or don't let JSON populate it.");
+                faults.Add(
+                    $"{name}.{member?.Name ?? property.Name} {fault}. Initialize the member as empty, or do not use "
+                    + "JsonObjectCreationHandling.Populate.");
             }
             else if (property is { CustomConverter: null }
                 && (property.Set is not null || property.AssociatedParameter is not null || isPopulated))

@@ -1,14 +1,17 @@
 namespace Mesh;
 
-/// <summary>Makes an interface the contract of a service, which callers get from <see cref="IMesh.Get{T}(string)"/>.</summary>
+/// <summary>
+/// Marks an interface as the contract of a typed service. Callers obtain a proxy for the contract from <see cref="IMesh.Get{T}(string)"/>.
+/// </summary>
 /// <remarks>
-/// Its methods return <see cref="Task"/> or <see cref="ValueTask"/>, with or without a result. The names of methods and parameters and the
-/// JSON of their types are what nodes and HTTP clients exchange: renaming one is a change for all callers.
+/// The methods of a contract return <see cref="Task"/> or <see cref="ValueTask"/>, with or without a result. A read-only method can also
+/// return an <see cref="IAsyncEnumerable{T}"/>. Nodes and HTTP clients exchange the names of methods and parameters, and the JSON of their
+/// types. Renaming any of these affects all callers.
 /// </remarks>
-/// <param name="name">The service's name: 1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
+/// <param name="name">The name of the service: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
 [AttributeUsage(AttributeTargets.Interface, Inherited = false)]
 public sealed class MeshServiceAttribute(string name) : Attribute
 {
-    /// <summary>The service's name.</summary>
+    /// <summary>The name of the service.</summary>
     public string Name { get; } = name;
 }

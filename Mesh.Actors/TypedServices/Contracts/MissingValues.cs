@@ -64,13 +64,13 @@ internal static class MissingValues
         var hasNull = member.PropertyType.IsValueType || member.IsSetNullable; // a value type has its default
         return Find(owner, member.Name) switch
         {
-            null when !hasNull && member.AssociatedParameter is { HasDefaultValue: false } => $"{path} is missing; {Wanted()}",
-            { ValueKind: JsonValueKind.Null } when !hasNull => $"{path} is null; {Wanted()}",
+            null when !hasNull && member.AssociatedParameter is { HasDefaultValue: false } => $"{path} is missing. {Wanted()}",
+            { ValueKind: JsonValueKind.Null } when !hasNull => $"{path} is null. {Wanted()}",
             { } value => FaultOf(value, member.PropertyType, path, options),
             null => null,
         };
 
-        string Wanted() => $"a value of type {TypeNames.Of(member.PropertyType)} is wanted.";
+        string Wanted() => $"It must be a value of type {TypeNames.Of(member.PropertyType)}.";
     }
 
     /// <summary>Finds a member by its name, in any case, as the serializer does: the last one counts.</summary>

@@ -1,13 +1,13 @@
 namespace Mesh;
 
-/// <summary>Marks a method of a contract that changes nothing.</summary>
+/// <summary>Marks a method of a contract as read-only.</summary>
 /// <remarks>
 /// <para>
-/// Its calls may be repeated on another node. In a service with state they wait for no other call of their key: they see the state that the
-/// last finished call left, and can't change it.
+/// Mesh may retry a read-only call on another node. In a service with state, a read-only call does not wait for other calls to its key. The
+/// call sees the state after the last completed call, and cannot change that state.
 /// </para>
 /// <para>
-/// Where it collides with the attribute of <c>System.ComponentModel</c>, add <c>using ReadOnlyAttribute = Mesh.ReadOnlyAttribute;</c>.
+/// If the name conflicts with the attribute in <c>System.ComponentModel</c>, add <c>using ReadOnlyAttribute = Mesh.ReadOnlyAttribute;</c>.
 /// </para>
 /// </remarks>
 [AttributeUsage(AttributeTargets.Method)]

@@ -37,7 +37,8 @@ internal abstract class Topic(string name, Type type)
     /// <summary>Says why the topic's events can't be taken as a type, or returns null.</summary>
     public string? FaultOfTaking(Type taken) => taken == type
         ? null
-        : $"{TypeNames.Of(taken)} is one kind of the events of '{name}'; {TypeNames.Of(type)} is wanted, which is all of them.";
+        : $"{TypeNames.Of(taken)} is only one of the event types of the topic '{name}'. Subscribe or listen to the base type "
+            + $"{TypeNames.Of(type)} instead.";
 
     /// <summary>Returns an event as JSON.</summary>
     public abstract byte[] Write(object value);
@@ -48,20 +49,20 @@ internal abstract class Topic(string name, Type type)
         var given = type.GetCustomAttribute<MeshTopicAttribute>(inherit: false);
         if (given is null && (type.IsGenericType || type.IsArray || type.Assembly == typeof(object).Assembly))
         {
-            return (null, $"{TypeNames.Of(type)} names no topic; a record of your own is wanted for events. "
-                + "Pass the event as its own type, and give a generic type a topic with [MeshTopic(\"name\")].");
+            return (null, $"{TypeNames.Of(type)} is not a valid event type, because it has no topic name. Declare your own record for the "
+                + "event, and pass the event as that type. If the type is generic, add [MeshTopic(\"name\")].");
         }
 
         var name = given is null ? JsonNamingPolicy.KebabCaseLower.ConvertName(type.DeclaringType?.Name + type.Name) : given.Name;
         if (name is null || !NameRules.IsService(name))
         {
-            return (null, $"The topic of {TypeNames.Of(type)} is \"{name}\"; a [MeshTopic] with 1 to 63 lower-case letters, digits and "
-                + "hyphens is wanted, a letter first.");
+            return (null, $"The topic name \"{name}\" of {TypeNames.Of(type)} is invalid. Use [MeshTopic] to set a name of 1 to 63 "
+                + "lowercase letters, digits and hyphens, starting with a letter.");
         }
 
-        var faults = new JsonTypeCheck(json, type.Assembly).FaultsOf(type, "an event").ToArray();
+        var faults = new JsonTypeCheck(json, type.Assembly).FaultsOf(type, "the event").ToArray();
         return faults.Length > 0
-            ? (null, $"{TypeNames.Of(type)} can't be published: {string.Join(' ', faults)}")
+            ? (null, $"{TypeNames.Of(type)} cannot be published: {string.Join(' ', faults)}")
             : ((Topic)Activator.CreateInstance(typeof(Topic<>).MakeGenericType(type), name, json)!, null);
     }
 
@@ -102,7 +103,7 @@ internal sealed class Topic<T>(string name, JsonSerializerOptions json) : Topic(
 
         try
         {
-            var read = new MeshEvent<T>(key, live.Number, _json.Read(live.Value.Span) ?? throw new JsonException("It is null."));
+            var read = new MeshEvent<T>(key, live.Number, _json.Read(live.Value.Span) ?? throw new JsonException("The event is null."));
             live.Shared = IsImmutable ? read : null;
             return read;
         }
@@ -110,7 +111,8 @@ internal sealed class Topic<T>(string name, JsonSerializerOptions json) : Topic(
         {
             throw new MeshException(
                 "unreadable-event",
-                $"Event {live.Number} of {Name}/{key} is no {TypeNames.Of(Type)}: {fault.Message}",
+                $"Cannot read event {live.Number} of {Name}/{key} as {TypeNames.Of(Type)}. Check that publisher and listener use "
+                + $"compatible event types. Cause: {fault.Message}",
                 Outcome.Replied,
                 Reason.Malformed,
                 fault);

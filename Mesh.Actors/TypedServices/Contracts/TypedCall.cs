@@ -33,7 +33,7 @@ internal static class TypedCall
         var nameBytes = Encoding.UTF8.GetByteCount(method);
         if (nameBytes > byte.MaxValue)
         {
-            throw new ArgumentException($"The method's name has {nameBytes} bytes; at most {byte.MaxValue} are wanted.", nameof(method));
+            throw new ArgumentException($"The method name has {nameBytes} bytes. The maximum is {byte.MaxValue}.", nameof(method));
         }
 
         var payload = new byte[NameAt + nameBytes + arguments.Length];

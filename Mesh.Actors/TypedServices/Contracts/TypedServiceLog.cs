@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about the code of services and their stored data: 2360 to 2379 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about the code of services and their stored data: 2360 to 2379 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TypedServiceLog
 {
     [LoggerMessage(

@@ -1,42 +1,50 @@
 namespace Mesh;
 
-/// <summary>Publishes events, and subscribes to them: a parameter of the constructor of a typed service.</summary>
+/// <summary>Publishes events and subscribes to them (publish/subscribe). A typed service takes this interface in its constructor.</summary>
 /// <remarks>
-/// An event's type names its topic (<see cref="MeshTopicAttribute"/>), and a topic has keys, as a service has. Events and subscriptions
-/// leave with the request's changes: if its method throws, none does. With a store, an event takes effect once in each subscribing key,
-/// and those of one topic's key in their order. Without one, events and subscriptions are lost with the node that has them.
+/// <para>
+/// The type of an event determines its topic (see <see cref="MeshTopicAttribute"/>). Like a service, a topic has keys. Events and
+/// subscriptions are committed together with the request's other changes. If the method throws, they are discarded.
+/// </para>
+/// <para>
+/// With a store, each subscribing key receives an event as a message, with the guarantees of <see cref="IMessages"/>. The events of one
+/// topic key arrive in order, but later events overtake a failed event unless the subscriber uses strict message order.
+/// </para>
+/// <para>Without a store, undelivered events and subscriptions are lost when the node that holds them stops.</para>
 /// </remarks>
 public interface IEvents
 {
-    /// <summary>Publishes an event under the key of the request.</summary>
-    /// <typeparam name="T">The event's type.</typeparam>
-    /// <param name="value">The event; at most 64 KiB as JSON.</param>
-    /// <exception cref="ArgumentException">The type can't be that of events, the key is too long, or the event too large.</exception>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
+    /// <summary>Publishes an event. The topic key is the key of the current request.</summary>
+    /// <typeparam name="T">The event type.</typeparam>
+    /// <param name="value">The event. Its maximum size is 64 KiB of JSON.</param>
+    /// <exception cref="ArgumentException">The type is not a valid event type, the key is too long, or the event is too large.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void Publish<T>(T value)
         where T : notnull;
 
-    /// <summary>Publishes an event under any key.</summary>
+    /// <summary>Publishes an event to the specified topic key.</summary>
     /// <inheritdoc cref="Publish{T}(T)"/>
-    /// <param name="key">The topic's key: 1 to 900 bytes of UTF-8.</param>
-    /// <param name="value">The event; at most 64 KiB as JSON.</param>
+    /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="value">The event. Its maximum size is 64 KiB of JSON.</param>
     void Publish<T>(string key, T value)
         where T : notnull;
 
     /// <summary>
-    /// Lets the key of the request get the events of a topic's key, by the method that has <see cref="OnAttribute{T}"/>. With a store it
-    /// gets all that are published after this request has ended. To subscribe twice is the same as once.
+    /// Subscribes the key of the current request to a topic key. Mesh delivers the events to the method that has
+    /// <see cref="OnAttribute{T}"/>. With a store, the key receives all events that are published after this request has ended. Subscribing
+    /// again has no further effect.
     /// </summary>
-    /// <typeparam name="T">The events' type.</typeparam>
+    /// <typeparam name="T">The event type.</typeparam>
     /// <param name="key">
-    /// The topic's key: 1 to 900 bytes of UTF-8. There are no wildcards; for all keys, use <see cref="OnAttribute{T}.AllKeysTo"/>.
+    /// The topic key: 1 to 900 bytes of UTF-8. Wildcards are not supported. To receive the events of all keys, use
+    /// <see cref="OnAttribute{T}.AllKeysTo"/>.
     /// </param>
-    /// <exception cref="ArgumentException">The key is invalid, or the service has no method for such events.</exception>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
+    /// <exception cref="ArgumentException">The key is invalid, or the service has no method for this event type.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void Subscribe<T>(string key)
         where T : notnull;
 
-    /// <summary>Ends a subscription, if there is one. Events that were published before still come.</summary>
+    /// <summary>Ends a subscription, if it exists. Events that were published earlier are still delivered.</summary>
     /// <inheritdoc cref="Subscribe{T}"/>
     void Unsubscribe<T>(string key)
         where T : notnull;

@@ -1,16 +1,16 @@
 namespace Mesh;
 
 /// <summary>
-/// Names the topic of an event's type. Without it the topic of <c>OrderPlaced</c> and of <c>Order.Placed</c> is <c>order-placed</c>.
+/// Sets the topic name of an event type. By default, the topic of both <c>OrderPlaced</c> and <c>Order.Placed</c> is <c>order-placed</c>.
 /// </summary>
 /// <remarks>
-/// Subscriptions are stored by this name: a type that has it may be renamed. Types that derive from this one, and that it names with
-/// <c>[JsonDerivedType]</c>, are events of the same topic; subscribers and listeners take the base.
+/// Mesh stores subscriptions by topic name, so you can safely rename a type that has this attribute. Derived types that the type lists with
+/// <c>[JsonDerivedType]</c> belong to the same topic. Subscribers and listeners use the base type.
 /// </remarks>
-/// <param name="name">The topic's name: 1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
+/// <param name="name">The name of the topic: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Struct | AttributeTargets.Interface, Inherited = false)]
 public sealed class MeshTopicAttribute(string name) : Attribute
 {
-    /// <summary>The topic's name.</summary>
+    /// <summary>The name of the topic.</summary>
     public string Name { get; } = name;
 }

@@ -1,13 +1,13 @@
 namespace Mesh;
 
-/// <summary>Tells a listener that the next event does not follow its last one. The listener should load its state again.</summary>
+/// <summary>Describes a gap in the events that a listener receives. After a gap, the listener should reload its state.</summary>
 public sealed record MissedEvents
 {
-    /// <summary>The number of the last event that the listener has.</summary>
+    /// <summary>The number of the last event that the listener has received.</summary>
     public required long Last { get; init; }
 
     /// <summary>
-    /// The number after which the events continue. If it is less than <see cref="Last"/>, the numbers of the topic's key have started again.
+    /// The number after which the events continue. If it is less than <see cref="Last"/>, the numbers of the topic key have restarted.
     /// </summary>
     public required long After { get; init; }
 }

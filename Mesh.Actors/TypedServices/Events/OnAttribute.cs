@@ -3,24 +3,26 @@ using Mesh.TypedServices;
 namespace Mesh;
 
 /// <summary>
-/// Lets a method of a contract take events: those of a topic's key go to the service's key of the same name, and to the keys that have
-/// subscribed by <see cref="IEvents.Subscribe{T}"/>.
+/// Marks a method of a contract as an event handler. The events of a topic key are delivered to the service key with the same name, and to
+/// all keys that have called <see cref="IEvents.Subscribe{T}"/>.
 /// </summary>
 /// <remarks>
-/// The method has one parameter, a <typeparamref name="T"/> or a <see cref="MeshEvent{T}"/>, and may have a cancellation token. Its
-/// service has one writer for each key, as with <see cref="IState{T}"/>.
+/// The method takes one <typeparamref name="T"/> or one <see cref="MeshEvent{T}"/>, and optionally a cancellation token. Like a service
+/// with <see cref="IState{T}"/>, the service runs the requests that change a key one at a time.
 /// </remarks>
-/// <typeparam name="T">The events' type.</typeparam>
+/// <typeparam name="T">The event type.</typeparam>
 [AttributeUsage(AttributeTargets.Method, Inherited = false)]
 public sealed class OnAttribute<T> : Attribute, IOnAttribute
     where T : notnull
 {
-    /// <summary>Whether only keys that have subscribed get events, and not the key of the same name.</summary>
+    /// <summary>
+    /// Whether only keys that have subscribed receive events. If true, the key with the same name is not subscribed automatically.
+    /// </summary>
     public bool ByRequest { get; set; }
 
     /// <summary>
-    /// The one key of the service that gets the events of all keys of the topic, instead of the key of the same name: 1 to 63 lower-case
-    /// letters, digits and hyphens, starting with a letter. Other keys can still subscribe to single keys of the topic.
+    /// The service key that receives the events of all keys of the topic, instead of the key with the same name. It must be 1 to 63
+    /// lowercase letters, digits and hyphens, starting with a letter. Other keys can still subscribe to individual topic keys.
     /// </summary>
     public string? AllKeysTo { get; set; }
 

@@ -19,10 +19,10 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     /// <summary>Says what is wrong with a topic's name or its key, or returns null.</summary>
     public string? Fault() =>
         !NameRules.IsService(Topic)
-            ? "the topic's name is invalid; 1 to 63 lower-case letters, digits and hyphens are wanted, a letter first."
+            ? "the topic name is invalid. It must be 1 to 63 lowercase letters, digits and hyphens, starting with a letter."
         : Key.Length == 0 || Encoding.UTF8.GetByteCount(Key) > MaxBytes
-            ? $"the topic's key has {Encoding.UTF8.GetByteCount(Key)} bytes; 1 to {MaxBytes} bytes of UTF-8 are wanted."
-        : Key.Contains('\0') ? "the topic's key has the character U+0000; a key without it is wanted."
+            ? $"the topic key has {Encoding.UTF8.GetByteCount(Key)} bytes. It must be 1 to {MaxBytes} bytes of UTF-8."
+        : Key.Contains('\0') ? "the topic key contains the character U+0000, which is not allowed."
         : RequestKey.FaultOf(Key);
 
     /// <exception cref="ArgumentException">The key is invalid.</exception>
@@ -30,7 +30,7 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     {
         ArgumentNullException.ThrowIfNull(key);
         var made = new TopicKey(topic, key);
-        return made.Fault() is { } fault ? throw new ArgumentException($"'{topic}' can't have this key: {fault}", nameof(key)) : made;
+        return made.Fault() is { } fault ? throw new ArgumentException($"Invalid key for the topic '{topic}': {fault}", nameof(key)) : made;
     }
 
     /// <summary>Reads what <see cref="ToString"/> has written; null if it is none.</summary>

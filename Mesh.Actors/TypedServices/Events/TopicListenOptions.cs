@@ -1,14 +1,17 @@
 namespace Mesh;
 
-/// <summary>Where a listener begins, and what it does when it has missed events.</summary>
+/// <summary>Options for a listener: its starting position, and a callback for missed events.</summary>
 public sealed record TopicListenOptions
 {
-    /// <summary>The number of the last event that the listener has; 0 for none, or null for the events from now on.</summary>
+    /// <summary>
+    /// The number of the last event that the listener has received. Use 0 to start with the oldest available event, or null to receive only
+    /// new events.
+    /// </summary>
     public long? After { get; init; }
 
     /// <summary>
-    /// Called when events cannot be delivered because the key's node does not have them any more, even if no further event follows. The
-    /// enumeration waits for the callback, and ends with its exception.
+    /// A callback that runs when events cannot be delivered because the topic key's node no longer has them, even if no further event
+    /// follows. The enumeration waits for the callback. If the callback throws, the enumeration ends with that exception.
     /// </summary>
     public Func<MissedEvents, ValueTask>? OnMissed { get; init; }
 }

@@ -2,23 +2,35 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about topics: 2330 to 2339 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about topics: 2330 to 2339 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TopicLog
 {
     [LoggerMessage(
         2330,
         LogLevel.Warning,
-        "There is no store: events on their way are lost when a node ends, and subscriptions by request also when nodes "
-        + "join. Set mesh.state.postgres if events must take effect")]
+        "Events are not stored, because this node has no store. Undelivered events are lost when a node stops. Subscriptions made with "
+        + "Subscribe can also be lost when nodes join or leave. If events must not be lost, set mesh.state.postgres")]
     public static partial void EventsInMemory(this ILogger log);
 
-    [LoggerMessage(2331, LogLevel.Error, "An event for {Method} of '{Service}' to '{Key}' is dropped after {Tries} tries: {Why}")]
+    [LoggerMessage(
+        2331,
+        LogLevel.Error,
+        "Event dropped after {Tries} attempts: {Method} of '{Service}' will not receive it for key '{Key}'. Fix the cause, or configure a "
+        + "store to keep failed events. Cause: {Why}")]
     public static partial void EventDropped(this ILogger log, string service, string method, string key, int tries, string why);
 
-    [LoggerMessage(2332, LogLevel.Warning, "Listeners of '{Topic}' wait for their topic: {Why}")]
+    [LoggerMessage(
+        2332,
+        LogLevel.Warning,
+        "Listeners of '{Topic}' are not receiving events, because a topic key does not answer. The listeners resume automatically. Cause: "
+        + "{Why}")]
     public static partial void ListenersWait(this ILogger log, string topic, string why);
 
-    [LoggerMessage(2333, LogLevel.Warning, "A listener of '{Topic}' is cut off: it reads more slowly than events come")]
+    [LoggerMessage(
+        2333,
+        LogLevel.Warning,
+        "Listener disconnected: a listener of '{Topic}' reads events more slowly than they are published. Do less work for each event, or "
+        + "handle the events in a service method with [On]")]
     public static partial void ListenerCutOff(this ILogger log, string topic);
 
     [LoggerMessage(
@@ -29,7 +41,10 @@ internal static partial class TopicLog
     public static partial void EventsNotTaken(this ILogger log, string service, string topic);
 
     [LoggerMessage(
-        2335, LogLevel.Warning, "An event for {Method} of '{Service}' failed for key '{Key}', and is tried again in {Pause}: {Why}")]
+        2335,
+        LogLevel.Warning,
+        "Event delivery failed: {Method} of '{Service}' failed for key '{Key}', and is retried in {Pause}. Later events for the key wait. "
+        + "If the failure persists, fix the cause: {Why}")]
     public static partial void EventFailed(this ILogger log, string service, string method, string key, TimeSpan pause, string why);
 
     [LoggerMessage(

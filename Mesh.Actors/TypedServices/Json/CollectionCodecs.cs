@@ -84,7 +84,7 @@ internal sealed class DictionaryCodec<TDictionary, TValue>(StringCodec keys, Jso
         foreach (var (key, item) in value)
         {
             output.Append(before);
-            keys.Write(output, key ?? throw new ArgumentException("A key is null.", nameof(value)));
+            keys.Write(output, key ?? throw new ArgumentException("The dictionary contains a null key.", nameof(value)));
             output.Append(':');
             values.Write(output, item);
             before = ',';

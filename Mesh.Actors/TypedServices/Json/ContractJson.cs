@@ -26,8 +26,9 @@ internal static class ContractJson
     /// <summary>Returns why options can't be used; null if they can.</summary>
     public static string? FaultOf(JsonSerializerOptions options) => options.ReferenceHandler is null
         ? null
-        : "ConfigureJson sets a ReferenceHandler, by which objects would come back without members; leave it null, "
-            + "and let one of two objects that refer to each other have [JsonIgnore] there, or the other's id.";
+        : "ConfigureJson sets a ReferenceHandler, which Mesh does not support, because objects would lose their members. Leave "
+            + "ReferenceHandler null. To break a reference cycle, add [JsonIgnore] to one of the references, or replace that reference "
+            + "with an id.";
 
     /// <summary>Returns the serializer's metadata of a type.</summary>
     public static JsonTypeInfo<T> TypeOf<T>(this JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));

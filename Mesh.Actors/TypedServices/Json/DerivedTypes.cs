@@ -52,11 +52,11 @@ internal static class DerivedTypes
     public static string FaultOf(Type derived, Type declared)
     {
         var (name, known) = (TypeNames.Of(derived), TypeNames.Of(declared));
-        return $"{name} would come back as {known}, without members of its own; add [JsonDerivedType(typeof({name}), "
-            + $"\"name\")] to {known}, or "
+        return $"{name} would be deserialized as {known}, and would lose its own members. Add [JsonDerivedType(typeof({name}), \"name\")] "
+            + $"to {known}, or "
             + (declared.IsGenericType || derived.IsGenericType
-                ? "let one sealed type have all members: JSON can't name generic types for every T."
-                : $"seal {known} and don't derive from it.");
+                ? "use one sealed type with all members, because the attribute cannot list a generic type for every T."
+                : $"seal {known} and remove its derived types.");
     }
 
     /// <exception cref="MeshException">The object is of a derived type that was not generated at run time.</exception>

@@ -64,10 +64,10 @@ internal static class InitialValues
         return type.Kind switch
         {
             JsonTypeInfoKind.Enumerable or JsonTypeInfoKind.Dictionary when !IsFixed(value) && ((IEnumerable)value).Cast<object?>().Any() =>
-                "has elements from the start, which would come back each time that it is read",
+                "has initial elements, which would be added again each time the member is deserialized",
             JsonTypeInfoKind.Object
                 when type.Properties.FirstOrDefault(part => IsConditional(part) && !IsDefault(part, value)) is { } part =>
-                $"has a value in {part.Name} from the start, which would come back when JSON leaves it out",
+                $"has an initial value in {part.Name}, which would return whenever the JSON omits that value",
             _ => null,
         };
     }

@@ -35,12 +35,12 @@ internal static class UnwritableValue
         }
 
         string Deep() =>
-            $"{what} has more than the {DepthOf(type.Options)} levels of objects within objects that JSON may have; raise MaxDepth with "
-            + "mesh.ConfigureJson, or keep them in a list, each with the id of the one that it belongs to.";
+            $"{what} exceeds the maximum JSON depth of {DepthOf(type.Options)} levels. Raise MaxDepth with mesh.ConfigureJson, or keep the "
+            + "objects in a flat list in which each object has the id of its parent.";
 
         string Unknown() =>
-            $"{what} can't be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]} "
-            + "Exclude the member with [JsonIgnore], or register a converter for its type with mesh.ConfigureJson.";
+            $"{what} cannot be written as JSON: {fault.GetType().Name}: {fault.Message.Split(" Path:")[0]} Exclude the member with "
+            + "[JsonIgnore], or register a converter for its type with mesh.ConfigureJson.";
     }
 
     /// <summary>
@@ -61,21 +61,21 @@ internal static class UnwritableValue
         if (value is double or float)
         {
             return !double.IsFinite(Convert.ToDouble(value, null)) && !at.TakesNames(declared.Options)
-                ? $"{at} is {value}, which JSON has no number for; add "
-                    + "[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] to "
-                    + "the member, or let it be nullable and null."
+                ? $"{at} is {value}, which is not a valid JSON number. Add "
+                    + "[JsonNumberHandling(JsonNumberHandling.AllowNamedFloatingPointLiterals)] to the member, or make the member "
+                    + "nullable and use null."
                 : null;
         }
 
         if (IsArrayWithoutValue(value))
         {
-            return $"{at} is an ImmutableArray without a value; let it begin with [].";
+            return $"{at} is an uninitialized ImmutableArray. Initialize it with [].";
         }
 
         if (owners.Exists(owner => ReferenceEquals(owner, value)))
         {
-            return $"{at} refers to an object that it belongs to, and JSON has no end then; add [JsonIgnore] to the member, "
-                + "or let it have the object's id.";
+            return $"{at} refers to an object that contains it, and JSON cannot serialize a reference cycle. Add [JsonIgnore] to the "
+                + "member, or replace the reference with an id.";
         }
 
         owners.Add(value);

@@ -19,7 +19,8 @@ internal sealed class ActorState<T> : IState<T>, IActorState
 
     private IState<T> OfRequest => _ofRequest
         ?? throw new InvalidOperationException(
-            "An actor has its state only while HandleAsync runs: not in its constructor, OnActivate or OnMessage.");
+            "The state of a keyed actor is available only while HandleAsync runs. Do not use it in the constructor, OnActivate or "
+            + "OnMessage.");
 
     /// <inheritdoc/>
     public void Clear() => OfRequest.Clear();

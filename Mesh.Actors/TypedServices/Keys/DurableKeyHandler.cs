@@ -52,7 +52,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler
     /// <inheritdoc/>
     public Reply RefuseForStore()
     {
-        const string Detail = "the request before it waits for the store, which does not answer.";
+        const string Detail = "the store is not responding, and an earlier request for this key is still waiting for it.";
         _context.Store.Health.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
         return StoreReplies.Unavailable(Detail);
     }

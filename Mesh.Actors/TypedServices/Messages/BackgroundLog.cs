@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about messages, events and reminders that wait or fail: 2380 to 2399 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about background work that waits or fails: 2380 to 2399 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class BackgroundLog
 {
     [LoggerMessage(

@@ -3,32 +3,50 @@ using System.Runtime.CompilerServices;
 
 namespace Mesh;
 
-/// <summary>Sends messages to other keys: a parameter of the constructor of a typed service whose node has a store.</summary>
+/// <summary>
+/// Sends one-way messages to other keys. A typed service takes this interface in its constructor. Messages require a store.
+/// </summary>
 /// <remarks>
-/// Messages are stored together with the request's changes: if its method throws, none leaves. Each takes effect once, whatever fails, and
-/// those from one key to another one in their order. Nothing waits for them, and what their methods return is dropped.
+/// <para>
+/// Mesh commits messages together with the request's other changes (a transactional outbox). If the method throws, no message is sent. The
+/// sender does not wait for delivery, and the result of the receiving method is discarded.
+/// </para>
+/// <para>
+/// The receiving method can run more than once, but Mesh commits its changes only once, even if nodes or connections fail. Its calls to
+/// Mesh services with stored state also take effect once. Other side effects, such as a call to a payment API, can be repeated.
+/// </para>
+/// <para>
+/// Messages from one key to another key arrive in order. If the receiving method fails, Mesh retries the message, and later messages
+/// overtake it unless the service uses strict message order. After ten failed attempts, the message is parked (a dead letter).
+/// </para>
 /// </remarks>
 [SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]
 public interface IMessages
 {
     /// <summary>Returns the mailbox of a key.</summary>
-    /// <typeparam name="T">The contract of the key's service.</typeparam>
-    /// <param name="key">1 to 1,024 bytes of UTF-8.</param>
-    /// <exception cref="ArgumentException">The interface is not a contract, or the key is invalid.</exception>
+    /// <typeparam name="T">The contract of the receiving service.</typeparam>
+    /// <param name="key">The receiving key: 1 to 1,024 bytes of UTF-8.</param>
+    /// <exception cref="ArgumentException">The interface is not a valid contract, or the key is invalid.</exception>
     IMailbox<T> To<T>(string key)
         where T : class;
 }
 
-/// <summary>The mailbox of one key.</summary>
-/// <typeparam name="T">The contract of the key's service.</typeparam>
+/// <summary>Sends messages to one key.</summary>
+/// <typeparam name="T">The contract of the receiving service.</typeparam>
 [SuppressMessage("Naming", "CA1716", Justification = "Call is a keyword of Visual Basic only at the start of a statement.")]
 public interface IMailbox<out T>
     where T : class
 {
-    /// <summary>Sends a call, such as <c>account => account.Deposit(100)</c>.</summary>
-    /// <param name="call">Calls one method, which may change state. Its arguments are stored as JSON; a cancellation token is not.</param>
-    /// <exception cref="ArgumentException">It calls no method, or several, or one that only reads.</exception>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
+    /// <summary>Sends a method call as a message, for example <c>account => account.Deposit(100)</c>.</summary>
+    /// <param name="call">
+    /// A lambda that calls exactly one method that is not read-only. Mesh stores the arguments as JSON, except for a cancellation token.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// The lambda calls no method, several methods or a read-only method, or the arguments are too large.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">
+    /// The request has ended, its method is read-only, it sends too many messages, or the receiving service has no store.
+    /// </exception>
     [OverloadResolutionPriority(1)] // an async lambda fits Func<T, Task>, too
     void Send(Func<T, ValueTask> call);
 

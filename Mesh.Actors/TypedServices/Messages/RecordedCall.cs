@@ -71,38 +71,39 @@ internal class CallRecorder : DispatchProxy
     public RecordedCall End(bool isCompleted)
     {
         _hasEnded = true;
-        return !isCompleted ? throw Fault("The lambda waits for something else than the call", "await that before, and pass it on")
-            : _recorded ?? throw Fault("The lambda makes no call", "one is wanted");
+        return !isCompleted ? throw Fault("the lambda awaits something other than the call", "Await the value before the lambda")
+            : _recorded ?? throw Fault("the lambda makes no call", "Call exactly one method of the contract");
     }
 
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
         if (!_methods.TryGetValue(targetMethod!, out var called))
         {
-            throw Fault($"{targetMethod!.Name} returns a stream", "a method that changes something is wanted");
+            throw Fault($"{targetMethod!.Name} returns a stream", "Call a method that is not [ReadOnly]");
         }
 
         var method = called.Method;
         if (method.IsReadOnly)
         {
-            throw Fault($"{method.Info.Name} is [ReadOnly], and nobody would get its result", "a method that changes something is wanted");
+            throw Fault($"{method.Info.Name} is [ReadOnly], so the call would have no effect", "Call a method that is not [ReadOnly]");
         }
 
         if (_recorded is { } first || _hasEnded)
         {
-            throw Fault($"The lambda calls {method.Name} after {_recorded?.Method ?? "it has ended"}", "one call is wanted for each");
+            throw Fault($"the lambda calls {method.Name} after {_recorded?.Method ?? "it has returned"}", "Make one call in each lambda");
         }
 
         if (method.Parameters.FirstOrDefault(parameter => !parameter.AllowsNull && args![parameter.Position] is null) is { } missing)
         {
-            throw Fault($"{missing.Name} of {method.Info.Name} is null", $"a {TypeNames.Of(missing.Type)} is wanted");
+            throw Fault($"{missing.Name} of {method.Info.Name} is null", $"Pass a value of type {TypeNames.Of(missing.Type)}");
         }
 
         _recorded = new(method.Name, method.Arguments.Write(default, args!));
         return called.Returned;
     }
 
-    private ArgumentException Fault(string what, string wanted) => new($"{what} ({TypeNames.Of(_contract.Type)}); {wanted}.");
+    private ArgumentException Fault(string what, string wanted) => new(
+        $"Invalid message or reminder for {TypeNames.Of(_contract.Type)}: {what}. {wanted}.");
 
     /// <summary>Returns a task of the type that has ended, with the default result if it has one.</summary>
     private static object CompletedOf(Type task)

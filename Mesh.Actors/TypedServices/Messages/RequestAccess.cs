@@ -14,18 +14,21 @@ internal sealed class RequestAccess(bool isReadOnly)
     {
         if (_hasEnded)
         {
-            throw new InvalidOperationException("The request that this was for has ended; the next one gets its own.");
+            throw new InvalidOperationException(
+                "Cannot use messages, reminders or events after their request has ended. Each request receives its own objects, so do not "
+                + "keep them or pass them to background work.");
         }
     }
 
-    /// <param name="what">What is about to be done, for example "Reminders can't be set".</param>
+    /// <param name="what">What is about to be done, for example "Reminders cannot be changed".</param>
     /// <exception cref="InvalidOperationException">The request has ended, or only reads.</exception>
     public void ThrowIfReadOnly(string what)
     {
         ThrowIfEnded();
         if (isReadOnly)
         {
-            throw new InvalidOperationException($"{what} by a method that its contract marks as [ReadOnly].");
+            throw new InvalidOperationException(
+                $"{what} by a [ReadOnly] method. Remove [ReadOnly] from the method in the contract, or use another method.");
         }
     }
 }

@@ -30,7 +30,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
 
         var to = new DurableKey(contract.Name, key);
         return (RequestKey.FaultOf(key) ?? to.Fault()) is { } fault
-            ? throw new ArgumentException($"No message can be sent to this key: {fault}", nameof(key))
+            ? throw new ArgumentException($"Cannot send a message to this key: {fault}", nameof(key))
             : new Mailbox<T>(this, to);
     }
 
@@ -45,7 +45,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
 
     /// <summary>Adds a message.</summary>
     /// <param name="message">The message.</param>
-    /// <param name="what">What a method that only reads is told, for example "Messages can't be sent".</param>
+    /// <param name="what">What a method that only reads is told, for example "Messages cannot be sent".</param>
     public void Add(OutgoingMessage message, string what)
     {
         lock (_sent)
@@ -71,7 +71,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
             throw new InvalidOperationException(fault);
         }
 
-        Add(new OutgoingMessage(to, call.Method, call.Arguments), "Messages can't be sent");
+        Add(new OutgoingMessage(to, call.Method, call.Arguments), "Messages cannot be sent");
     }
 
     private sealed class Mailbox<T>(RequestMessages messages, DurableKey to) : IMailbox<T>

@@ -3,25 +3,42 @@ using System.Runtime.CompilerServices;
 
 namespace Mesh;
 
-/// <summary>Calls to the key itself at a later time: a parameter of the constructor of a typed service whose node has a store.</summary>
+/// <summary>
+/// Schedules method calls to the current key (reminders). A typed service takes this interface in its constructor. Reminders require a
+/// store.
+/// </summary>
 /// <remarks>
-/// Reminders are stored together with the request's changes. Each takes effect once, within about a second of its time, whichever node has
-/// the key then. If nodes or the store are away at that time, it comes as soon as they are back.
+/// <para>
+/// Mesh commits reminders together with the request's other changes. A reminder normally runs within about a second of its due time, on the
+/// node that owns the key at that time. If the nodes or the store are unavailable, the reminder runs when they are available again. A
+/// reminder does not repeat. For recurring work, set the reminder again in its method.
+/// </para>
+/// <para>
+/// If the method fails, Mesh retries the reminder until it succeeds. The method can therefore run more than once, but Mesh commits its
+/// changes only once. Its calls to Mesh services with stored state also take effect once. Other side effects, such as a call to a payment
+/// API, can be repeated.
+/// </para>
 /// </remarks>
-/// <typeparam name="T">The contract of the service that takes it.</typeparam>
+/// <typeparam name="T">The contract of the service itself.</typeparam>
 [SuppressMessage("Naming", "CA1716", Justification = "Set is a keyword of Visual Basic only inside of properties.")]
 public interface IReminders<out T>
     where T : class
 {
-    /// <summary>When each reminder of the key is due, by name.</summary>
+    /// <summary>The due times of the key's reminders, by name.</summary>
     IReadOnlyDictionary<string, DateTimeOffset> All { get; }
 
-    /// <summary>Sets a reminder, such as <c>Set("expiry", time, cart => cart.Expire())</c>. It replaces the one of that name.</summary>
-    /// <param name="name">Its name; 1 to 100 characters.</param>
-    /// <param name="due">When to call. A time that is over means at once.</param>
-    /// <param name="call">Calls one method, which may change state. Its arguments are stored as JSON; a cancellation token is not.</param>
-    /// <exception cref="ArgumentException">The name is invalid, or it calls no method, or several, or one that only reads.</exception>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
+    /// <summary>
+    /// Sets a reminder, for example <c>Set("expiry", time, cart => cart.Expire())</c>. It replaces an existing reminder with the same name.
+    /// </summary>
+    /// <param name="name">The name of the reminder: 1 to 100 characters.</param>
+    /// <param name="due">The time at which to call the method. If the time is in the past, the reminder is due immediately.</param>
+    /// <param name="call">
+    /// A lambda that calls exactly one method that is not read-only. Mesh stores the arguments as JSON, except for a cancellation token.
+    /// </param>
+    /// <exception cref="ArgumentException">
+    /// The name is invalid, or the lambda calls no method, several methods or a read-only method.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     [OverloadResolutionPriority(1)] // an async lambda fits Func<T, Task>, too
     void Set(string name, DateTimeOffset due, Func<T, ValueTask> call);
 
@@ -34,9 +51,11 @@ public interface IReminders<out T>
         Set(name, due, service => new ValueTask(call(service).AsTask()));
 
     /// <inheritdoc cref="Set(string, DateTimeOffset, Func{T, ValueTask})"/>
-    /// <param name="name">Its name; 1 to 100 characters.</param>
-    /// <param name="after">How long from now; zero or more.</param>
-    /// <param name="call">Calls one method, which may change state. Its arguments are stored as JSON; a cancellation token is not.</param>
+    /// <param name="name">The name of the reminder: 1 to 100 characters.</param>
+    /// <param name="after">The delay until the method is called. It must not be negative.</param>
+    /// <param name="call">
+    /// A lambda that calls exactly one method that is not read-only. Mesh stores the arguments as JSON, except for a cancellation token.
+    /// </param>
     [OverloadResolutionPriority(1)]
     void Set(string name, TimeSpan after, Func<T, ValueTask> call);
 
@@ -48,7 +67,7 @@ public interface IReminders<out T>
     void Set<TResult>(string name, TimeSpan after, Func<T, ValueTask<TResult>> call) =>
         Set(name, after, service => new ValueTask(call(service).AsTask()));
 
-    /// <summary>Removes a reminder, and returns whether there was one of that name.</summary>
-    /// <exception cref="InvalidOperationException">The request has ended, or its method only reads.</exception>
+    /// <summary>Cancels a reminder. Returns true if a reminder with that name existed.</summary>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     bool Cancel(string name);
 }

@@ -50,7 +50,7 @@ internal sealed class ReminderSet
         var read = JsonSerializer.Deserialize<Dictionary<string, StoredReminder>>(json, ContractJson.Options);
         if (read is null || !read.Values.All(reminder => reminder is { Method: not null, Arguments.ValueKind: JsonValueKind.Object }))
         {
-            throw new JsonException("The reminders have no methods, or no arguments.");
+            throw new JsonException("A stored reminder has no method or no arguments.");
         }
 
         var metadata = read.TryGetValue(KeyMetadata.EntryName, out var entry) ? KeyMetadata.FromEntry(entry) : null;

@@ -103,7 +103,7 @@ internal abstract class RequestReminders
         {
             lock (_gate)
             {
-                _access.ThrowIfReadOnly("Reminders can't be changed");
+                _access.ThrowIfReadOnly("Reminders cannot be changed");
                 var before = _current;
                 _current = change(before);
                 return _current != before;
@@ -116,7 +116,8 @@ internal abstract class RequestReminders
             if (name.Length is 0 or > MaxNameLength || RequestKey.FaultOf(name) is not null)
             {
                 throw new ArgumentException(
-                    $"The reminder's name has {name.Length} characters; 1 to {MaxNameLength} of valid Unicode are wanted.", nameof(name));
+                    $"Invalid reminder name of {name.Length} characters. The name must be 1 to {MaxNameLength} characters of valid "
+                    + "Unicode.", nameof(name));
             }
         }
     }

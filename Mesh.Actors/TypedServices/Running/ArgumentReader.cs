@@ -68,7 +68,7 @@ internal static class ArgumentReader
             {
                 if (parameter.IsRequired)
                 {
-                    fault = $"{parameter.Name} is missing; {method.Name} takes {Describe(method)}.";
+                    fault = $"the argument {parameter.Name} is missing. {method.Name} takes {Describe(method)}.";
                     return null;
                 }
 
@@ -76,7 +76,7 @@ internal static class ArgumentReader
             }
             else if (argument is null && !parameter.AllowsNull)
             {
-                fault = $"{parameter.Name} is null; {Describe(parameter)} is wanted.";
+                fault = $"the argument {parameter.Name} is null. It must be {Describe(parameter)}.";
                 return null;
             }
         }
@@ -98,7 +98,7 @@ internal static class ArgumentReader
         {
             if (!reader.Read() || reader.TokenType != JsonTokenType.StartObject)
             {
-                return $"the arguments are no JSON object; {method.Name} takes {Describe(method)}.";
+                return $"the arguments must be a JSON object. {method.Name} takes {Describe(method)}.";
             }
 
             for (var next = 0; reader.Read() && reader.TokenType == JsonTokenType.PropertyName; next++)
@@ -123,8 +123,8 @@ internal static class ArgumentReader
         {
             var path = (fault as JsonException)?.Path is { Length: > 1 } inner ? inner[1..] : "";
             return current is null
-                ? $"the arguments are no JSON object: {Brief(fault)}"
-                : $"{current.Name}{path} can't be read; {Describe(current)} is wanted. {Brief(fault)}";
+                ? $"the arguments are not a valid JSON object: {Brief(fault)}"
+                : $"the argument {current.Name}{path} cannot be read. {current.Name} must be {Describe(current)}. {Brief(fault)}";
         }
     }
 
@@ -134,7 +134,7 @@ internal static class ArgumentReader
         {
             if (!ByteParts.TryTake(ref parts, out var name) || !ByteParts.TryTake(ref parts, out var value))
             {
-                return $"the arguments end in the middle of a value; {method.Name} takes {Describe(method)}.";
+                return $"the arguments are truncated in the middle of a value. {method.Name} takes {Describe(method)}.";
             }
 
             if (Find(method, name.Span, next) is { } parameter)
@@ -145,7 +145,7 @@ internal static class ArgumentReader
                 }
                 catch (FormatException fault)
                 {
-                    return $"{parameter.Name} can't be read; {Describe(parameter)} is wanted. {fault.Message}";
+                    return $"the argument {parameter.Name} cannot be read. It must be {Describe(parameter)}. {fault.Message}";
                 }
             }
         }
@@ -185,6 +185,6 @@ internal static class ArgumentReader
     private static string Describe(ContractParameter parameter) => $"a value of type {TypeNames.Of(parameter.Type)}";
 
     private static string Describe(ContractMethod method) => method.Parameters.IsEmpty
-        ? "none"
+        ? "no arguments"
         : string.Join(", ", method.Parameters.Select(parameter => $"{parameter.Name} ({TypeNames.Of(parameter.Type)})"));
 }

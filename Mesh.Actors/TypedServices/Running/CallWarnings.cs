@@ -28,7 +28,8 @@ internal sealed class CallWarnings(NodeContext node)
             _waitsByService[service] = (first, now);
             if (now - first >= AlarmDelay)
             {
-                node.Alarms.Raise(AlarmKind, service, $"Messages, reminders or events of {service} wait for another version: {why}");
+                node.Alarms.Raise(AlarmKind, service, $"Messages, reminders or events of {service} are waiting for a version of the "
+                    + $"service that can run them: {why}");
             }
         }
     }

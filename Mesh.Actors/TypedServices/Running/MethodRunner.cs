@@ -53,7 +53,8 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
     {
         if (_openStreams.IsFull)
         {
-            return Reply.Rejected(Reason.Overloaded, $"too many streams of '{contract.Name}' are read from this node already.");
+            return Reply.Rejected(Reason.Overloaded, $"too many streams of '{contract.Name}' are open on this node. Retry later, and "
+                + "dispose of streams that you no longer read.");
         }
 
         var state = call.State;

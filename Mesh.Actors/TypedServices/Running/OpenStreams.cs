@@ -39,7 +39,8 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
         {
             return next.IsStop ? Reply.Empty : Reply.Unprocessable(ErrorText.Join(
                 "stream-lost",
-                "that part is not here: it was read already, its node has ended, its key has moved, or nobody read the stream for a minute."));
+                "the stream is no longer available. The page was already read, the node stopped, the key moved, or the stream was idle "
+                + "for a minute. Call the method again to restart the stream."));
         }
 
         stream.Expiry?.Dispose();

@@ -8,8 +8,8 @@ internal sealed class RequestScope
     /// <summary>Returns the request's <see cref="MeshKey"/>, <see cref="IState{T}"/> or similar.</summary>
     /// <exception cref="InvalidOperationException">The scope does not belong to a request that has such an object.</exception>
     public object Resolve(Type type) => Request?.Find(type) ?? throw new InvalidOperationException(
-        $"There is a {TypeNames.Of(type)} only in the scope of a request to a typed service. "
-        + "Use the class that needs it only as a scoped or transient dependency of such a service.");
+        $"{TypeNames.Of(type)} is available only in the scope of a request to a typed service. Use the class that needs it only as a "
+        + "scoped or transient dependency of such a service.");
 }
 
 /// <summary>Supplies the objects that belong to one request.</summary>

@@ -71,8 +71,8 @@ internal sealed record ServiceClass(
         if (type.IsAbstract || chosen is null)
         {
             found.Add(
-                $"{TypeNames.Of(type)} can't be created: a class with one public constructor is wanted, or with one that has "
-                + "[ActivatorUtilitiesConstructor].");
+                $"Cannot create {TypeNames.Of(type)}. A service must be a non-abstract class with one public constructor, or with a "
+                + "constructor that has [ActivatorUtilitiesConstructor].");
             return (null, [.. found]);
         }
 
@@ -82,11 +82,13 @@ internal sealed record ServiceClass(
         found.AddRange(requestTypes
             .Where(parameter => IsReminders(parameter) && parameter.GenericTypeArguments[0] != contract)
             .Select(parameter =>
-                $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}; IReminders<{TypeNames.Of(contract)}> is wanted: a key "
-                + "reminds itself."));
+                $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}, but a service can set reminders only for itself. Use "
+                + $"IReminders<{TypeNames.Of(contract)}>."));
         found.AddRange(type.GetMethods()
             .Where(method => method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().Any())
-            .Select(method => $"{TypeNames.Of(type)}.{method.Name} has [On]; it is wanted on the method of {TypeNames.Of(contract)}."));
+            .Select(method =>
+                $"{TypeNames.Of(type)}.{method.Name} has [On], which has no effect on a class. Move the attribute to the method of "
+                + $"{TypeNames.Of(contract)}."));
         found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
         return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault(), requestTypes), []);
     }

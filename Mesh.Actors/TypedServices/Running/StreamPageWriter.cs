@@ -50,7 +50,7 @@ internal abstract class StreamPageWriter<T>
             Page.Write("{\"items\":["u8);
         }
 
-        protected override ReadOnlySpan<byte> Write(T item) => _json.Write(item, "an item");
+        protected override ReadOnlySpan<byte> Write(T item) => _json.Write(item, "a stream item");
 
         protected override void Add(ReadOnlySpan<byte> item)
         {

@@ -50,7 +50,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
     {
         if (!TypedCall.TryRead(request.Payload.Span, out var name, out var formatName, out var argumentBytes))
         {
-            return new(CreateUnknownMethodReply("the request names no method."));
+            return new(CreateUnknownMethodReply(
+                "the payload is not a method call. Call a typed service through IMesh, or name a method in the URL."));
         }
 
         if (Contract.Find(name) is not { } method)
@@ -67,13 +68,13 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         {
             var accepted = method.Format is null ? "JSON" : $"JSON and {method.Format.Name}";
             return new(CreateUnknownMethodReply(
-                $"its caller sends '{Encoding.UTF8.GetString(formatName)}', and here it takes {accepted}. "
-                + "Another node may have a newer version of the service."));
+                $"the caller uses the format '{Encoding.UTF8.GetString(formatName)}', but this node accepts only {accepted}. Another node "
+                + "may have a newer version of the service."));
         }
 
         if (request.Key is null && instances.NeedsKey)
         {
-            return new(Reply.Rejected(Reason.KeyRequired, $"'{Contract.Name}' works for a key; a key is wanted."));
+            return new(Reply.Rejected(Reason.KeyRequired, $"the service '{Contract.Name}' requires a key, but the request has no key."));
         }
 
         if (HotReload.ChangedType is { } changedType)
@@ -119,7 +120,8 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var arguments = method.On!.ArgumentsOf(method.Parameters[0], delivery);
         if (arguments is null)
         {
-            return new(Reply.Malformed(ErrorText.Join("bad-arguments", $"an event of '{topic}' is wanted, with key and value.")));
+            return new(Reply.Malformed(ErrorText.Join("bad-arguments", $"the payload is not a valid event of '{topic}'. An event must have "
+                + "a key and a value.")));
         }
 
         var payload = TypedCall.ToPayload(method.Name, arguments);
@@ -148,7 +150,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
     private Reply RejectUnknownMethod(in Request request, string name)
     {
-        var detail = $"there is no method '{name}' here. Another node may have a newer version of the service.";
+        var detail = $"the service has no method '{name}' on this node. Another node may have a newer version of the service.";
         if (!request.Kind.IsDeferred())
         {
             return CreateUnknownMethodReply(detail);

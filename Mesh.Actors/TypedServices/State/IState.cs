@@ -1,46 +1,50 @@
 namespace Mesh;
 
 /// <summary>
-/// The state of a key: a parameter of the constructor of a typed service, which then has one writer for each key, or of a
-/// <see cref="KeyedActor"/>.
+/// The state of a key. A typed service or a <see cref="KeyedActor"/> takes this interface in its constructor. The requests that change the
+/// key then run one at a time.
 /// </summary>
 /// <remarks>
 /// <para>
-/// A request's changes take effect when it has succeeded. If its method throws, or is cancelled, the key keeps the state from before.
-/// Methods with <see cref="ReadOnlyAttribute"/> see what the last successful request left.
+/// The changes of a request take effect when the request succeeds. If the method throws or is canceled, the key keeps its previous state. A
+/// method with <see cref="ReadOnlyAttribute"/> sees the state after the last successful request.
 /// </para>
 /// <para>
-/// State outlives nodes that have a store (<c>mesh.state</c>): a request's changes are stored before its caller gets the reply. Nodes that
-/// only their own machine can reach have one by default.
+/// With a store (<c>mesh.state</c>), state survives the loss of a node, because Mesh commits the changes before it replies to the caller.
+/// Nodes that are reachable only from their own machine use an SQLite store by default. That default store can lose the last minute of
+/// changes in a power failure. To prevent that, set <c>mesh.state.store = sqlite</c>, or use PostgreSQL.
 /// </para>
 /// <para>
-/// Without one, state is in the memory of the node that owns the key. It is lost when that node ends, and when the key moves to another one
-/// because nodes join or leave; not while the node merely can't reach the others. A key with state stays in memory until
-/// <see cref="Clear"/>, or until it had no request for the service's <c>forget-after</c>.
+/// Without a store, state is in the memory of the node that owns the key. The state is lost when that node stops, and when the key moves
+/// because nodes join or leave. The state is not lost merely because the node cannot reach other nodes. It stays in memory until you call
+/// <see cref="Clear"/>, or until the key has had no request for the service's <c>forget-after</c> time.
 /// </para>
 /// <para>
-/// Sealed records whose members are immutable cost nothing to protect. State of any other type is copied through JSON for each request that
-/// uses it.
+/// For the best performance, use a sealed record with immutable members. Mesh copies state of any other type through JSON for each request
+/// that uses it.
 /// </para>
 /// </remarks>
-/// <typeparam name="T">A class that JSON brings back as it was; this is checked when the node starts.</typeparam>
+/// <typeparam name="T">The state type. It must survive a round trip through JSON, which the node checks at startup.</typeparam>
 public interface IState<T>
     where T : class, new()
 {
-    /// <summary>The state; a new <typeparamref name="T"/> if there is none.</summary>
-    /// <exception cref="InvalidOperationException">It is assigned by a method with <see cref="ReadOnlyAttribute"/>, or used after its
-    /// request has ended.</exception>
+    /// <summary>Gets or sets the state. If the key has no state, the value is a new <typeparamref name="T"/>.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// A method with <see cref="ReadOnlyAttribute"/> sets the state, or the request has ended.
+    /// </exception>
     T Value { get; set; }
 
-    /// <summary>Removes the state. The key keeps its reminders and subscriptions; <see cref="DeleteKey"/> removes those as well.</summary>
-    /// <exception cref="InvalidOperationException">See <see cref="Value"/>.</exception>
+    /// <summary>
+    /// Removes the state. The key keeps its reminders and subscriptions. To remove those as well, call <see cref="DeleteKey"/>.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void Clear();
 
-    /// <summary>Removes the state, cancels all reminders of the key, and ends its subscriptions, in the request's one commit.</summary>
+    /// <summary>Removes the state, cancels all reminders of the key, and ends its subscriptions, as part of the request's commit.</summary>
     /// <remarks>
-    /// State, reminders and subscriptions that the request adds afterwards are kept. Messages and events that are already on their way
-    /// to the key are still delivered, and find empty state.
+    /// State, reminders and subscriptions that the request adds afterward are kept. Messages and events that were already sent to the key
+    /// are still delivered, and their methods see empty state.
     /// </remarks>
-    /// <exception cref="InvalidOperationException">See <see cref="Value"/>.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void DeleteKey() => Clear();
 }

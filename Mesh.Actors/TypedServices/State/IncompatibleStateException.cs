@@ -35,8 +35,9 @@ internal sealed class IncompatibleStateException : MeshException
             part.Path.Length > 0 ? part.Path : "the state", string.Join(", ", part.Unknown.Select(member => member.Name)));
         return new(
             "store-unavailable",
-            $"a newer version has stored {names} of {place}, and after this change nobody could tell what that belongs to. "
-            + "Nothing is changed. A node with that version can do it. Versions recognise objects by a member Id, or one with [Key].",
+            $"cannot change the state: a newer version stored {names} in {place}, and this change could lose that data or assign it to the "
+            + "wrong object. Nothing was stored. Retry after the upgrade. To avoid this error, give objects in lists an Id member or a "
+            + "member with [Key].",
             Outcome.Rejected,
             Reason.StoreUnavailable);
     }

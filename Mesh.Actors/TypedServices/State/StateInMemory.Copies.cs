@@ -29,7 +29,7 @@ internal sealed partial class StateInMemory<T>
 
         try
         {
-            var state = known.Read(json) ?? throw new JsonException("It is null.");
+            var state = known.Read(json) ?? throw new JsonException("The stored state is null.");
             return new(known)
             {
                 _kept = IsImmutable ? state : known.Write(state), // as this version writes it, so that changes are detected

@@ -158,13 +158,17 @@ internal sealed partial class StateInMemory<T> : KeyState
         }
 
         private static InvalidOperationException ChangedByReader() =>
-            new("The state can't be changed by a method that its contract marks as [ReadOnly].");
+            new(
+                "The state cannot be changed by a [ReadOnly] method. Remove [ReadOnly] from the method in the contract, or use another "
+                + "method.");
 
         private void ThrowIfEnded()
         {
             if (_hasEnded)
             {
-                throw new InvalidOperationException("The request that this state was for has ended; the next one gets its own.");
+                throw new InvalidOperationException(
+                    "Cannot use the state after its request has ended. Each request receives its own IState, so do not keep it or pass it "
+                    + "to background work.");
             }
         }
     }

@@ -17,10 +17,11 @@ internal static class StateParameters
     {
         if (states.Length > 1)
         {
-            yield return $"{TypeNames.Of(taker)} takes {states.Length} IState; a key has one state, which may have many members.";
+            yield return $"{TypeNames.Of(taker)} takes {states.Length} IState parameters, but a key has only one state. Combine the states "
+                + "into one type.";
         }
 
-        foreach (var fault in states.SelectMany(state => new JsonTypeCheck(json, taker.Assembly).FaultsOf(state, "its state")))
+        foreach (var fault in states.SelectMany(state => new JsonTypeCheck(json, taker.Assembly).FaultsOf(state, "the state")))
         {
             yield return $"{TypeNames.Of(taker)}: {fault}";
         }

@@ -19,8 +19,8 @@ internal sealed class UnreadableState(DurableKey key, byte[] json, JsonTypeInfo 
     /// Returns the exception for a method that reads the state: a new one each time, since throwing modifies an exception.
     /// </summary>
     public IncompatibleStateException ToException() => IncompatibleStateException.OfUnreadable(
-        $"The stored state does not fit {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Nodes with the version that "
-        + $"wrote it can read it. A method that assigns or clears the state without reading it replaces it, and so does \"{DropCommand}\".",
+        $"Cannot read the stored state as {TypeNames.Of(type.Type)}: {JsonMisfit.Describe(json, type, fault)} Deploy the version that "
+        + $"wrote the state. To discard the state, assign or clear it in a method without reading it, or run \"{DropCommand}\".",
         fault);
 
     private string DropCommand => key.Key.Length <= MaxKeyLength ? $"pbm state drop {key.Service} {key.Key}" : "pbm state drop SERVICE KEY";

@@ -34,7 +34,8 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     public bool IsOpen => _shared is not null;
 
     /// <summary>The open store.</summary>
-    public StateStore Store => _shared?.Store ?? throw new InvalidOperationException("The store is opened when the node starts.");
+    public StateStore Store => _shared?.Store ?? throw new InvalidOperationException(
+        "The store is not open, because the node has not started or has stopped.");
 
     /// <summary>Why the last attempt to open the store failed; null if the node is not waiting for its store.</summary>
     public string? WaitReason => _waitReason;
@@ -159,7 +160,8 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            return exception is StoreUnavailableException ? exception.Message.TrimEnd('.') : "another node of this process is opening it";
+            return exception is StoreUnavailableException ? exception.Message.TrimEnd('.') : "another node in this process is still "
+                + "opening the store";
         }
     }
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Log events about the configuration and maintenance of the store: 2340 to 2359 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about the configuration and maintenance of the store: 2340 to 2359 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class StoreLog
 {
     [LoggerMessage(2340, LogLevel.Error, "Rejecting requests for '{Service}'. The node keeps running because the quorum needs it. {Reason}")]

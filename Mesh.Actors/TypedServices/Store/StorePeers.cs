@@ -17,8 +17,8 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
             return null;
         }
 
-        return $"'{service}' can get no messages: its nodes keep nothing of its keys in a store. It needs IState, "
-            + "IMessages or IReminders, and mesh.state.postgres or mesh.state.directory.";
+        return $"Cannot send a message to '{service}', because the service does not use a store. The service must take IState, IMessages "
+            + "or IReminders, and its nodes need mesh.state.postgres or mesh.state.directory.";
     }
 
     /// <summary>

@@ -70,7 +70,7 @@ internal sealed class StoreSharing
         }
         catch (OperationCanceledException)
         {
-            throw new StoreUnavailableException("The node is still announcing itself to other clusters that may use its store.");
+            throw new StoreUnavailableException("The node is still checking whether other clusters use its store. Retry later.");
         }
     }
 }

@@ -93,7 +93,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         using var file = new TemporaryFile(all);
 
         Assert.Equal(
-            new(1, "", "pbm: account/anna is stored already. Nothing was imported.\n"), await RunAsync($"import {file.Path}"));
+            new(1, "", "pbm: The key account/anna already exists in the store. Nothing was imported.\n"), await RunAsync($"import {file.Path}"));
         Assert.Equal("Stored: 2 keys, 3 messages.\n", await OutputAsync($"import {file.Path} --replace"));
 
         Assert.Equal(WithoutVersions(all), WithoutVersions(await OutputAsync("export")));

@@ -49,7 +49,7 @@ public sealed class StateLineTests
     [InlineData("""{"service":"account","key":"a","stat":{}}""", "member \"stat\"", "later version")]
     [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "reminders", "nobody could run")]
     [InlineData("""{"service":"account","key":"\u0000"}""", "key", "can't be stored")]
-    [InlineData("""{"service":"account","key":"\ud800"}""", "half a surrogate pair")]
+    [InlineData("""{"service":"account","key":"\ud800"}""", "unpaired surrogate")]
     [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "has no \"due\"", "a time")]
     public void EveryOtherLineIsRefusedWithItsFault(string line, params string[] fault) =>
         Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, fault);

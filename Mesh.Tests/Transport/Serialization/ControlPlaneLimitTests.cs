@@ -33,7 +33,7 @@ public sealed class ControlPlaneLimitTests : IDisposable
 
         Assert.Equal((Outcome.HandlerFailed, Reason.ReplyTooLarge, "node1"), (arrived.Outcome, arrived.Reason, arrived.Node));
         Assert.Equal(0, arrived.Payload.Length);
-        Assert.Contains($"the limit between actor systems is {Limit}", arrived.Detail, StringComparison.Ordinal);
+        Assert.Contains($"the maximum between actor systems is {Limit}", arrived.Detail, StringComparison.Ordinal);
         Assert.Equal(Limit, Pass(result with { Payload = new byte[Limit] }).Payload.Length);
     }
 

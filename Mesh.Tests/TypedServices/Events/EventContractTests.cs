@@ -12,19 +12,19 @@ public sealed class EventContractTests
     public void ATypeNamesItsTopic(Type events, string topic) => Assert.Equal(topic, Topic.Read(events, ContractJson.Options).Topic!.Name);
 
     [Theory]
-    [InlineData(typeof(string), "a record of your own")]
-    [InlineData(typeof(List<Cat>), "a record of your own")]
+    [InlineData(typeof(string), "your own record")]
+    [InlineData(typeof(List<Cat>), "your own record")]
     [InlineData(typeof(Misnamed), "\"Orders\"")]
-    [InlineData(typeof(Lossy), "can't be published")]
+    [InlineData(typeof(Lossy), "cannot be published")]
     public void OthersAreRefused(Type events, string why) =>
         Assert.Contains(why, Topic.Read(events, ContractJson.Options).Fault, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("IWrong.Reading: ", "[ReadOnly]")]
-    [InlineData("IWrong.Two: ", "one Renamed or one MeshEvent<Renamed> is wanted")]
-    [InlineData("IWrong.Other: ", "takes (String)")]
-    [InlineData("IWrong.Derived: ", "Pet is wanted")]
-    [InlineData("IWrong.First and IWrong.Second: ", "one method is wanted")]
+    [InlineData("IWrong.Two: ", "must take one Renamed or one MeshEvent<Renamed>")]
+    [InlineData("IWrong.Other: ", "its parameters are (String)")]
+    [InlineData("IWrong.Derived: ", "the base type Pet instead")]
+    [InlineData("IWrong.First and IWrong.Second: ", "Keep [On] on only one of them")]
     public void AMethodThatCannotTakeEventsIsNamed(string method, string why) => Assert.Contains(
         why,
         Assert.Single(ServiceContract.Of(typeof(IWrong)).Faults, fault => fault.StartsWith(method, StringComparison.Ordinal)),
@@ -32,7 +32,7 @@ public sealed class EventContractTests
 
     [Fact]
     public void TheAttributeBelongsToTheContract() => Assert.Contains(
-        "it is wanted on the method of IRight",
+        "Move the attribute to the method of IRight",
         Assert.Single(ServiceClass.Read(typeof(IRight), typeof(Misplaced)).Faults),
         StringComparison.Ordinal);
 

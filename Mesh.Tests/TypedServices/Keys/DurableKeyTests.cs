@@ -299,7 +299,7 @@ public sealed class DurableKeyTests : IAsyncLifetime
 
         _rig.View = ViewOf("store:elsewhere");
 
-        Assert.Matches("^Rejected StoreUnavailable .*which node2 does not have", await _rig.Activate<Total>().Ask("add"));
+        Assert.Matches("^Rejected StoreUnavailable .*that node2 does not use", await _rig.Activate<Total>().Ask("add"));
     }
 
     private static MeshView ViewOf(string roleOfTheOther)

@@ -26,7 +26,7 @@ public sealed class MailboxLimitTests : IAsyncLifetime
         _rig.Database.WaitingMail = 10_000;
         var paid = await PayUntilRefusedAsync();
 
-        Mentions.All(await PayAsync("b"), "Rejected Overloaded", "10000 messages", "account/b");
+        Mentions.All(await PayAsync("b"), "Rejected Overloaded", "account/b", "10000 messages");
         Assert.Equal($"\"-{paid}:\"", await _a.Ask("show"));
         Assert.Equal("", await PayAsync("c"));
 
@@ -58,7 +58,7 @@ public sealed class MailboxLimitTests : IAsyncLifetime
         _rig.Database.WaitingMail = 100_000;
         await PayUntilRefusedAsync();
 
-        Assert.StartsWith("Rejected StoreUnavailable 100000 messages wait for account/b", await d.Look(), StringComparison.Ordinal);
+        Assert.StartsWith("Rejected StoreUnavailable the mailbox of account/b is full: 100000 messages", await d.Look(), StringComparison.Ordinal);
         Assert.Equal("\"0:\"", await d.Ask("show"));
 
         _rig.Database.WaitingMail = 99_999;

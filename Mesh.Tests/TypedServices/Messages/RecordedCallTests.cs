@@ -27,7 +27,7 @@ public sealed class RecordedCallTests
         Assert.Contains("makes no call", FaultOf(_ => default), StringComparison.Ordinal);
         Assert.Contains("Show is [ReadOnly]", FaultOf(account => new(account.Show().AsTask())), StringComparison.Ordinal);
         Assert.Contains("to of Transfer is null", FaultOf(account => account.Transfer(null!, 1)), StringComparison.Ordinal);
-        Assert.Contains("waits for something else", FaultOf(async _ => await new TaskCompletionSource().Task), StringComparison.Ordinal);
+        Assert.Contains("awaits something other", FaultOf(async _ => await new TaskCompletionSource().Task), StringComparison.Ordinal);
         Assert.Contains("have 119 bytes as JSON; the maximum is 100", FaultOf(account => account.Transfer(new string('x', 86), 1)), StringComparison.Ordinal);
         Assert.Contains(
             "calls forget after deposit",

@@ -105,7 +105,7 @@ public sealed class ReminderTests : IAsyncLifetime
         for (var minute = 0; minute < 3; minute++)
         {
             Assert.Equal(1, await CountDueAsync());
-            Assert.Contains("The stored reminders of account/a can't be read", await _a.Look(), StringComparison.Ordinal);
+            Assert.Contains("Cannot read the stored reminders of account/a", await _a.Look(), StringComparison.Ordinal);
             Assert.Equal(0, await CountDueAsync());
 
             _rig.Clock.Advance(TimeSpan.FromSeconds(59));

@@ -159,7 +159,7 @@ public sealed class UnknownMemberTests
     {
         var fault = Refuses<Cart>(Lines, cart => cart with { Lines = cart.Lines.SetItem(0, new("tea", 2)) });
 
-        Mentions.All(fault.Message, "newer version", "discount of lines[0]", "after this change");
+        Mentions.All(fault.Message, "newer version", "discount in lines[0]", "this change could lose");
         Assert.InRange(fault.Message.Length, 1, 400);
         Assert.Equal((Outcome.Rejected, Reason.StoreUnavailable), (fault.Answer.Outcome, fault.Answer.Reason));
     }

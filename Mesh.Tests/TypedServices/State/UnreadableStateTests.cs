@@ -12,18 +12,18 @@ public sealed class UnreadableStateTests
     private const string Stored = """{"name":"x","status":"Paused","steps":[{"took":1},{"took":"long"}]}""";
 
     [Theory]
-    [InlineData("""{"status":"Paused"}""", "status is \"Paused\"; Ready or Running is wanted.")]
-    [InlineData("""{"steps":[{"took":1},{"took":"long"}]}""", "steps[1].took is \"long\"; a value of type Int32 is wanted.")]
-    [InlineData("""{"steps":{"a":1}}""", "steps is {\"a\":1}; a value of type Step[] is wanted.")]
-    [InlineData("""{"times":{"a b":true}}""", "times['a b'] is true; a value of type Double? is wanted.")]
-    [InlineData("""[1]""", "it is [1]; a value of type Job is wanted.")]
-    [InlineData("""null""", "JsonException: It is null.")]
+    [InlineData("""{"status":"Paused"}""", "status is \"Paused\", but must be Ready or Running.")]
+    [InlineData("""{"steps":[{"took":1},{"took":"long"}]}""", "steps[1].took is \"long\", but must be a value of type Int32.")]
+    [InlineData("""{"steps":{"a":1}}""", "steps is {\"a\":1}, but must be a value of type Step[].")]
+    [InlineData("""{"times":{"a b":true}}""", "times['a b'] is true, but must be a value of type Double?.")]
+    [InlineData("""[1]""", "the value is [1], but must be a value of type Job.")]
+    [InlineData("""null""", "JsonException: The stored state is null.")]
     [InlineData("""{"owner":{}}""", "owner: ")]
     public void WhoReadsItIsToldWhatDoesNotFit(string stored, string fault)
     {
         var error = Assert.Throws<IncompatibleStateException>(() => Begin(Load(stored)).Request.Value);
 
-        Assert.StartsWith($"The stored state does not fit Job: {fault}", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"Cannot read the stored state as Job: {fault}", error.Message, StringComparison.Ordinal);
         Assert.EndsWith("\"pbm state drop job a\".", error.Message, StringComparison.Ordinal);
         Assert.InRange(error.Message.Length, 1, 400); // callers get no more
     }

@@ -17,7 +17,7 @@ internal readonly record struct DurableKey(string Service, string Key) : ICompar
     {
         if (Service.Contains('\0') || Key.Contains('\0'))
         {
-            return $"{ToString().Replace("\0", "\\0")} has the character U+0000; a durable key can't have it.";
+            return $"The key {ToString().Replace("\0", "\\0")} contains the character U+0000, which is not allowed in a stored key.";
         }
 
         try
@@ -29,8 +29,8 @@ internal readonly record struct DurableKey(string Service, string Key) : ICompar
         }
         catch (EncoderFallbackException fault)
         {
-            return $"A key of {Service} has half a surrogate pair (U+{(int)fault.CharUnknown:X4}) at index {fault.Index}; "
-                + "valid Unicode is wanted.";
+            return $"A key of {Service} has an unpaired surrogate (U+{(int)fault.CharUnknown:X4}) at index {fault.Index}. A key must be "
+                + "valid Unicode.";
         }
     }
 

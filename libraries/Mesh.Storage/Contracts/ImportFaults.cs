@@ -4,12 +4,13 @@ namespace Mesh.Storage;
 internal static class ImportFaults
 {
     public static string NotEmpty(DurableKey there) =>
-        $"The store has keys already, such as {there}. To mix two clusters' state could lose some of it: "
-        + "name an empty database or directory.";
+        $"The store already contains keys, such as {there}. Mixing the state of two clusters could lose data. Import into an empty "
+        + "database or directory.";
 
-    public static string IsThere(DurableKey key) => $"{key} is stored already. Nothing was imported.";
+    public static string IsThere(DurableKey key) => $"The key {key} already exists in the store. Nothing was imported.";
 
-    public static string MessageIsThere(DurableKey key) => $"A message to {key} is stored already, and would take effect twice. Nothing was imported.";
+    public static string MessageIsThere(DurableKey key) =>
+        $"A message to {key} already exists in the store, and would take effect twice. Nothing was imported.";
 
-    public static string Twice(DurableKey key) => $"{key} comes twice. Nothing was imported.";
+    public static string Twice(DurableKey key) => $"The key {key} appears twice in the import. Nothing was imported.";
 }

@@ -24,10 +24,10 @@ internal sealed class ClaimEntry(DurableKey key, long claim, TaskCreationOptions
     }
 
     /// <inheritdoc/>
-    public override void Abandon(string why) => Fail(new StoreUnavailableException($"{Key} can't be loaded: {why}."));
+    public override void Abandon(string why) => Fail(new StoreUnavailableException($"Failed to load {Key}: {why}."));
 
     /// <inheritdoc/>
-    public override void Refuse(string why) => Fail(new StoreRefusedException($"{Key} can't be loaded: {why}."));
+    public override void Refuse(string why) => Fail(new StoreRefusedException($"Failed to load {Key}: {why}."));
 
     /// <inheritdoc/>
     public override void Fail(Exception mistake) => _result.TrySetException(mistake);

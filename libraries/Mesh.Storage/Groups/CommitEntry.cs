@@ -81,5 +81,5 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
     private KeyCommit Commit { get; } = commit;
 
     private void End(CommitOutcome outcome, string? why = null) =>
-        _result.TrySetResult(new CommitResult(outcome, why is null ? null : $"{Key} can't be stored: {why}."));
+        _result.TrySetResult(new CommitResult(outcome, why is null ? null : $"Failed to store {Key}: {why}."));
 }

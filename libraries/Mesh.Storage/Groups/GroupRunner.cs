@@ -124,8 +124,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
 
     private string? Obstacle(GroupEntry entry) =>
         _isClosed ? "the store is closed"
-        : entry.GiveUp.IsCancellationRequested ? "its deadline is over"
-        : _queue.Count >= maxWaiting ? $"{maxWaiting} wait for the store already, and {_obstacle}"
+        : entry.GiveUp.IsCancellationRequested ? "the deadline has passed"
+        : _queue.Count >= maxWaiting ? $"{maxWaiting} operations are already waiting for the store, and {_obstacle}"
         : null;
 
     /// <summary>Schedules another worker for the waiting entries, if the limit allows one. Call it under the lock.</summary>

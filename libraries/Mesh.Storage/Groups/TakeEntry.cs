@@ -24,10 +24,10 @@ internal sealed class TakeEntry(DurableKey mailbox, TaskCreationOptions resumpti
     }
 
     /// <inheritdoc/>
-    public override void Abandon(string why) => Fail(new StoreUnavailableException($"The messages of {Key} can't be read: {why}."));
+    public override void Abandon(string why) => Fail(new StoreUnavailableException($"Failed to read the messages of {Key}: {why}."));
 
     /// <inheritdoc/>
-    public override void Refuse(string why) => Fail(new StoreRefusedException($"The messages of {Key} can't be read: {why}."));
+    public override void Refuse(string why) => Fail(new StoreRefusedException($"Failed to read the messages of {Key}: {why}."));
 
     /// <inheritdoc/>
     public override void Fail(Exception mistake) => _result.TrySetException(mistake);

@@ -48,7 +48,7 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => commits.Any(HasFault)
-        ? Task.FromException<IReadOnlyList<bool>>(new DatabaseException(DatabaseFault.Refused, "it is not valid JSON"))
+        ? Task.FromException<IReadOnlyList<bool>>(new DatabaseException(DatabaseFault.Refused, "the data is not valid JSON"))
         : RunAsync<IReadOnlyList<bool>>(tables =>
         {
             var stored = new bool[commits.Count];

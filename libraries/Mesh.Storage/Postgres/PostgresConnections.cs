@@ -37,7 +37,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
             throw new StoreRefusedException(
-                $"mesh.state.postgres is not a connection string of Npgsql, such as Host=db;Database=mesh;Username=mesh;Passfile=FILE: "
+                "mesh.state.postgres is not a valid Npgsql connection string, such as Host=db;Database=mesh;Username=mesh;Passfile=FILE: "
                 + $"{fault.Message}");
         }
     }

@@ -9,7 +9,8 @@ internal static class PostgresFaults
     public const string ScriptAdvice =
         "As the owner of the tables, run the SQL that `Mesh.Node --state-schema` prints, and grant the privileges that it lists";
 
-    private const string RecoveryAdvice = "Restore it from a backup; or stop all nodes, and they begin with an empty one";
+    private const string RecoveryAdvice =
+        "Restore the database from a backup. To start with an empty database instead, stop all nodes, and then start them again";
 
     private const int OldestServer = 12; // `materialized`, and plan_cache_mode
 
@@ -31,7 +32,7 @@ internal static class PostgresFaults
 
         // Npgsql closes the connection after "disk full". Only the server sends that error, and it has rolled the transaction back.
         var fault = isConnectionOpen || error.SqlState == PostgresErrorCodes.DiskFull ? Judge(error.SqlState) : DatabaseFault.InDoubt;
-        return new(fault, $"PostgreSQL says: {Words(error)}{Advice(error.SqlState)}", error);
+        return new(fault, $"PostgreSQL returned an error: {Words(error)}{Advice(error.SqlState)}", error);
     }
 
     /// <summary>The server took too long, and has rolled back the statement after its cancellation.</summary>
@@ -46,7 +47,7 @@ internal static class PostgresFaults
             return known;
         }
 
-        var summary = failure is PostgresException ? "PostgreSQL refused the connection" : "PostgreSQL can't be reached";
+        var summary = failure is PostgresException ? "PostgreSQL refused the connection" : "PostgreSQL is unreachable";
         return new(DatabaseFault.NotReached, $"{summary}: {Words(failure)}", failure);
     }
 
@@ -73,7 +74,7 @@ internal static class PostgresFaults
     {
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var denied] } } when IsOfFile(denied) =>
             // The password file may belong to another user.
-            new NpgsqlException("a file that mesh.state.postgres names can't be read", denied),
+            new NpgsqlException("a file that is named in mesh.state.postgres cannot be read", denied),
         NpgsqlException { InnerException: AggregateException { InnerExceptions: [.., var reason] } } => reason,
         NpgsqlException { InnerException: null } and not PostgresException => new NpgsqlException("the server is a standby"),
         _ => failure,
@@ -81,16 +82,17 @@ internal static class PostgresFaults
 
     /// <summary>Commits are carried out, and wait for a standby.</summary>
     public static DatabaseException NoStandby() =>
-        new(DatabaseFault.Delayed, "commits wait for a standby that does not answer: see synchronous_standby_names of PostgreSQL");
+        new(DatabaseFault.Delayed, "commits are waiting for a standby that is not responding. Check the standby, and "
+            + "synchronous_standby_names in PostgreSQL");
 
     /// <summary>The database has another id than when it was opened, or none.</summary>
     public static DatabaseException Recreated(DatabaseId known) => new(
-        DatabaseFault.NotReached, $"the database {known.Name} was made anew, and has nothing of what was stored. {RecoveryAdvice}");
+        DatabaseFault.NotReached, $"the database {known.Name} was re-created, and no longer contains the stored data. {RecoveryAdvice}");
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
     private static string Advice(string state) => state switch
     {
-        PostgresErrorCodes.UndefinedTable => $". Mesh's tables are gone. {RecoveryAdvice}",
+        PostgresErrorCodes.UndefinedTable => $". Mesh's tables are missing. {RecoveryAdvice}",
         PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.ObjectNotInPrerequisiteState => $". {ScriptAdvice}",
         _ => "",
     };
@@ -103,7 +105,7 @@ internal static class PostgresFaults
 
     /// <summary>The server stopped waiting for a standby.</summary>
     public static DatabaseException Unconfirmed() =>
-        new(DatabaseFault.InDoubt, "PostgreSQL has ended the wait for a standby, so that a failover may lose what was stored");
+        new(DatabaseFault.InDoubt, "PostgreSQL stopped waiting for a standby to confirm the commit, so a failover may lose the commit");
 
     /// <summary>Classifies an error that did not come with a lost connection.</summary>
     private static DatabaseFault Judge(string state) => state switch
@@ -120,7 +122,7 @@ internal static class PostgresFaults
     };
 
     private static string Words(Exception failure) => failure is PostgresException error ? $"{error.MessageText} ({error.SqlState})"
-        : failure is OperationCanceledException ? "it did not answer in time"
+        : failure is OperationCanceledException ? "the server did not answer in time"
         : failure.InnerException is { } inner ? $"{failure.Message} ({inner.Message})"
         : failure.Message;
 }

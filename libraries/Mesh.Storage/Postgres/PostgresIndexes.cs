@@ -80,5 +80,6 @@ internal static class PostgresIndexes
             connection, $"select indisvalid from pg_index where indexrelid = to_regclass('{index.Name}')").ConfigureAwait(false);
 
     private static DatabaseException StillMaking() => new(
-        DatabaseFault.NotReached, "indexes of large tables are being made, which may take minutes (pg_stat_progress_create_index)");
+        DatabaseFault.NotReached, "indexes on large tables are being built, which can take minutes. See pg_stat_progress_create_index for "
+            + "the progress");
 }

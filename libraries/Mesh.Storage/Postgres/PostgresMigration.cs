@@ -34,7 +34,8 @@ internal static class PostgresMigration
             if (version == 0 && mustExist)
             {
                 throw new StoreRefusedException(
-                    $"the database {await NameAsync(connection).ConfigureAwait(false)} has no tables of Mesh. See mesh.state.postgres.");
+                    $"the database {await NameAsync(connection).ConfigureAwait(false)} does not contain Mesh's tables. Check "
+                    + "mesh.state.postgres.");
             }
 
             if (version is > 0 && version < PostgresSchema.Version)
@@ -42,9 +43,9 @@ internal static class PostgresMigration
                 if (connections.IsPooled)
                 {
                     throw new StoreRefusedException(
-                        "The tables are those of an earlier version, and can't be updated through a pooler or an NpgsqlDataSource. "
-                        + "Let the owner of the database run what "
-                        + "`Mesh.Node --state-schema` prints, or start one node with mesh.state.postgres naming the server itself.");
+                        "Mesh's tables have an earlier schema version, and cannot be upgraded through a connection pooler or an "
+                        + "NpgsqlDataSource. As the owner of the database, run the SQL that `Mesh.Node --state-schema` prints. "
+                        + "Alternatively, start one node whose mesh.state.postgres connects directly to the server.");
                 }
 
                 await PostgresIndexes.MakeAsync(connections.ConnectAsync, [.. PostgresSchema.IndexesSince(version)], cancellation)
@@ -131,9 +132,8 @@ internal static class PostgresMigration
             && oldest > PostgresSchema.Version)
         {
             throw new StoreRefusedException(
-                $"The database {connection.Database} has version {version} of Mesh's tables, "
-                + $"for builds that know version {oldest} or later; "
-                + $"this build knows version {PostgresSchema.Version}. Run a later version of Mesh.");
+                $"The database {connection.Database} has version {version} of Mesh's tables, which requires support for version {oldest} "
+                + $"or later. This release supports version {PostgresSchema.Version}. Upgrade Mesh.");
         }
 
         return version;
@@ -143,11 +143,11 @@ internal static class PostgresMigration
     private static string? Explain(PostgresException error) => error.SqlState switch
     {
         PostgresErrorCodes.InsufficientPrivilege =>
-            $"PostgreSQL says: {error.MessageText}. Let the owner of the database run what `Mesh.Node --state-schema` prints, "
-            + "which names the rights too.",
+            $"PostgreSQL returned an error: {error.MessageText}. As the owner of the database, run the SQL that `Mesh.Node --state-schema` "
+            + "prints, and grant the privileges that it lists.",
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification or PostgresErrorCodes.InvalidCatalogName
             or PostgresErrorCodes.InvalidSchemaName =>
-            $"PostgreSQL says: {error.MessageText}. See mesh.state.postgres.",
+            $"PostgreSQL returned an error: {error.MessageText}. Check mesh.state.postgres.",
         _ => null,
     };
 }

@@ -14,16 +14,16 @@ internal static class PostgresSchema
         new("""
         create table mesh_schema (
           version integer not null,
-          oldest  integer not null                -- builds that know this version may use the tables
+          oldest  integer not null                -- the oldest schema version that a node must support
         );
         alter table mesh_schema replica identity full;
         insert into mesh_schema values (0, 1);
 
         create table mesh_state (
-          service   text collate "C" not null,    -- the order of "C" stays when the system's library changes
+          service   text collate "C" not null,    -- the "C" collation is not affected by operating system updates
           key       text collate "C" not null,
-          claim     bigint  not null,             -- random; who has it may write
-          version   bigint  not null default 0,   -- one more with each commit
+          claim     bigint  not null,             -- a random value. Only the node that holds it may write
+          version   bigint  not null default 0,   -- increases with each commit
           shape     integer not null default 0,   -- the version of the state's type
           state     json,                         -- null: never written, or cleared
           reminders json,
@@ -32,19 +32,19 @@ internal static class PostgresSchema
         ) with (fillfactor = 80, autovacuum_vacuum_scale_factor = 0.02);
         create index mesh_state_wake on mesh_state (wake) where wake is not null;
 
-        create table mesh_message (               -- the mailboxes of keys: only what has not been done yet
+        create table mesh_message (               -- the mailboxes of keys: messages that are not processed yet
           seq     bigint generated always as identity primary key,
-          service text collate "C" not null,      -- to whom
+          service text collate "C" not null,      -- the receiver
           key     text collate "C" not null,
           method  text not null,
           body    json not null,
           tries   smallint not null default 0,
-          due     timestamptz,                    -- it failed: not before this
-          parked  boolean not null default false  -- given up: only people move it on
+          due     timestamptz,                    -- the time of the next retry after a failure
+          parked  boolean not null default false  -- postponed or parked (dead letter)
         ) with (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 20000);
         create index mesh_message_key on mesh_message (service, key, seq) where not parked;
 
-        create table mesh_reply (                 -- three tables of five minutes, emptied in turn
+        create table mesh_reply (                 -- stored replies, in rotating partitions of five minutes each
           id     uuid     not null,
           slot   smallint not null,
           digest bigint   not null,
@@ -55,7 +55,7 @@ internal static class PostgresSchema
         create table mesh_reply_2 partition of mesh_reply for values in (2);
         create index on mesh_reply (id);
         """),
-        new("-- A message that was set aside is parked: until due, or without due until people move it on.")
+        new("-- A message with parked = true is retried at its due time. Without a due time, it waits for an operator.")
         {
             Indexes =
             [
@@ -65,14 +65,14 @@ internal static class PostgresSchema
             ],
         },
         new("""
-        alter table mesh_message add column id uuid; -- random: the number may come again after a failover. Null from builds that know version 2
+        alter table mesh_message add column id uuid; -- random, because seq can repeat after a failover. Null if a version 2 node wrote the row
 
         alter table mesh_schema
-          add column id     uuid,                    -- the database's own: its replicas and backups have the same one
-          add column period bigint not null default 0; -- one more when nodes have seen it for five minutes, whatever clocks show
+          add column id     uuid,                    -- identifies the database, including its replicas and backups
+          add column period bigint not null default 0; -- increases every five minutes, independently of wall clocks
         update mesh_schema set id = md5(random()::text || clock_timestamp()::text)::uuid; -- PostgreSQL 12 has no gen_random_uuid()
 
-        -- Replies of this period are in table 3 + period % 3. Builds that know version 2 fill and empty the first three by the clock.
+        -- Replies of the current period are in partition 3 + period % 3. Version 2 nodes rotate the first three by the clock.
         create table mesh_reply_3 (like mesh_reply);
         create table mesh_reply_4 (like mesh_reply);
         create table mesh_reply_5 (like mesh_reply);
@@ -80,23 +80,23 @@ internal static class PostgresSchema
         alter table mesh_reply attach partition mesh_reply_4 for values in (4);
         alter table mesh_reply attach partition mesh_reply_5 for values in (5);
 
-        create table mesh_answer (                -- first answers to what a message or reminder has called, for as long as that exists
+        create table mesh_answer (                -- replies to the calls of a message or reminder, kept while it exists
           id      uuid   primary key,
           digest  bigint not null,
           answer  bytea  not null,
-          message bigint,                         -- its number; null for a reminder
-          origin  uuid                            -- its id
+          message bigint,                         -- the number of the message, or null for a reminder
+          origin  uuid                            -- the id of the message or reminder
         );
         create index mesh_answer_origin on mesh_answer (origin, message);
         create table mesh_origin (                -- reminders that make calls
           id      uuid primary key,
           service text collate "C" not null,
           key     text collate "C" not null,
-          mark    text not null                   -- the text that only this reminder of the key has
+          mark    text not null                   -- text that identifies this reminder among the reminders of the key
         );
         create index mesh_origin_key on mesh_origin (service, key);
 
-        do $rights$ declare who text; what text; begin -- who may write or read the tables may do so with the new ones
+        do $rights$ declare who text; what text; begin -- roles get the same access to the new tables as to mesh_message
           for who, what in select case grantee when 0 then 'public' else grantee::regrole::text end,
                                   case privilege_type when 'INSERT' then 'select, insert, update, delete, truncate' else 'select' end
                              from pg_class, aclexplode(relacl)
@@ -109,17 +109,17 @@ internal static class PostgresSchema
 
     /// <summary>The SQL for operators whose nodes may not create tables. It brings tables of any version up to date.</summary>
     public static string Script() => $"""
-        -- Mesh's tables for durable keys, version {Version}. This makes them, or adds what tables of an earlier version lack, in one transaction.
-        -- The role of the nodes needs these rights:
+        -- Mesh's tables for stored state, version {Version}. This script creates or upgrades the tables in one transaction.
+        -- The database role of the nodes needs these privileges:
         -- grant select, insert, update, delete, truncate
         --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_0, mesh_reply_1, mesh_reply_2,
         --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node to ROLE;
         --
-        -- Tables of version 1 with many rows: first run each of these by itself, outside of a transaction. Otherwise nobody can write
-        -- while this script reads them all.
+        -- To upgrade large tables of version 1, first run each of the following statements separately, outside a transaction.
+        -- Otherwise this script blocks all writes while it builds the indexes.
         {string.Join("\n", IndexesSince(1).Select(index => $"-- {index.Create(concurrently: true)};"))}
         do $mesh$ begin
-        set local lock_timeout = '2s'; -- who waits for a lock makes all others wait: run it again if it fails
+        set local lock_timeout = '2s'; -- waiting for a lock blocks all requests. If the script times out, run it again
         if to_regclass('mesh_schema') is null then
 
         {Statements(0, 1)}

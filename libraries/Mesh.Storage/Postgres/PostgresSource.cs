@@ -136,7 +136,7 @@ internal sealed class PostgresSource : IAsyncDisposable
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
-            throw new TimeoutException($"no connection was made within {Limit.TotalSeconds} s");
+            throw new TimeoutException($"the connection attempt timed out after {Limit.TotalSeconds} s");
         }
         catch (NpgsqlException failure) when (failure is { InnerException: null } and not PostgresException)
         {

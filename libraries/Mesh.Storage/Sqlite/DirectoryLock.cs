@@ -46,8 +46,8 @@ internal sealed class DirectoryLock : IDisposable
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
                 var why = FileRights.FaultOf(directory, Path.Combine(directory, LockName), Path.Combine(directory, HolderName))
-                    ?? $"{fault.Message} Name another one in mesh.state.directory.";
-                throw new StoreRefusedException($"The directory {directory} can't be used for durable state: {why}", fault);
+                    ?? $"{fault.Message} Set mesh.state.directory to another directory.";
+                throw new StoreRefusedException($"Cannot use the directory {directory} for stored state: {why}", fault);
             }
         }
     }
@@ -71,8 +71,8 @@ internal sealed class DirectoryLock : IDisposable
         if (!SpinWait.SpinUntil(() => TryTake(file, out taken, out obstacle), LockTimeout))
         {
             throw new StoreRefusedException(obstacle
-                ?? $"{file} is locked by process {TextIn(holder)}, which shares it with no other: it is Mesh 0.6.0, or moves the state. "
-                    + "End it first.");
+                ?? $"{file} is locked exclusively by process {TextIn(holder)}, which is transferring the state or runs Mesh 0.6.0. Stop "
+                    + "that process first.");
         }
 
         try
@@ -107,11 +107,12 @@ internal sealed class DirectoryLock : IDisposable
         using var reader = new StreamReader(shared, leaveOpen: true);
         if (reader.ReadToEnd().Split('\n') is not [var machine, var name, var id])
         {
-            obstacle = $"{file} could not be written. Is the disk full?";
+            obstacle = $"Failed to write {file}. Check whether the disk is full.";
         }
         else if (machine != Machine.Id)
         {
-            obstacle = $"{file} is in use on {name}. Machines can't share an SQLite file: let all nodes use PostgreSQL.";
+            obstacle =
+                $"{file} is in use on the machine {name}. Machines cannot share an SQLite file. Set mesh.state.postgres on all nodes.";
         }
         else
         {

@@ -25,7 +25,7 @@ internal static partial class FileRights
             if (Access(path, ToWrite) != 0)
             {
                 return Marshal.GetLastPInvokeError() == ReadOnlyFileSystem
-                    ? $"{path} is on a file system that is read-only."
+                    ? $"{path} is on a read-only file system."
                     : Explain(
                         [.. paths.Where(other => Path.Exists(other) && Access(other, ToWrite) != 0)], OwnerOf(path), OwnerOf("/proc/self"));
             }
@@ -51,12 +51,12 @@ internal static partial class FileRights
         {
             if (Status(BelowThisFolder, path, 0, UserId, status) != 0)
             {
-                return "somebody else";
+                return "another user";
             }
         }
         catch (EntryPointNotFoundException)
         {
-            return "somebody else"; // not Linux
+            return "another user"; // not Linux
         }
 
         var id = BitConverter.ToUInt32(status, UserIdAt).ToString(CultureInfo.InvariantCulture);

@@ -159,7 +159,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         }
         catch (OperationCanceledException late)
         {
-            var why = writer.IsLocked ? SqliteSession.Locked : $"the disk of {file} does not complete a write";
+            var why = writer.IsLocked ? SqliteSession.Locked : $"a write to {file} did not complete in time. Check the disk";
             throw new DatabaseException(DatabaseFault.NotReached, why, late);
         }
     }

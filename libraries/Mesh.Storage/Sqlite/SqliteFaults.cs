@@ -21,8 +21,8 @@ internal static class SqliteFaults
     /// <summary>The file is not where it was.</summary>
     public static DatabaseException Gone(string file) => new(
         DatabaseFault.NotReached,
-        $"{file} was deleted, moved or replaced while nodes use it. Stop all of them, put the file or a backup in its place, "
-        + "and start them");
+        $"{file} was deleted, moved or replaced while nodes were using it. Stop all nodes, restore the file or a backup, and start the "
+        + "nodes again");
 
     /// <summary>A commit failed. If the disk failed it halfway, the next start may find it in the file.</summary>
     public static DatabaseException ExplainCommit(SqliteException fault) =>

@@ -68,7 +68,8 @@ internal static class SqliteFile
         if (Read(connection, "select count(*) from sqlite_schema") > 0
             && Read(connection, "pragma application_id") != SqliteSchema.ApplicationId)
         {
-            throw new StoreRefusedException($"{file} is the database of another program. Give Mesh a directory of its own.");
+            throw new StoreRefusedException(
+                $"{file} is the database of another application. Set mesh.state.directory to a directory that only Mesh uses.");
         }
 
         var version = Read(connection, "pragma user_version");
@@ -76,8 +77,8 @@ internal static class SqliteFile
             && oldest > SqliteSchema.Version)
         {
             throw new StoreRefusedException(
-                $"{file} has version {version} of Mesh's tables, for builds that know version {oldest} or later; "
-                + $"this build knows version {SqliteSchema.Version}. Run a later version of Mesh.");
+                $"{file} has version {version} of Mesh's tables, which requires support for version {oldest} or later. This release "
+                + $"supports version {SqliteSchema.Version}. Upgrade Mesh.");
         }
     }
 
@@ -110,6 +111,6 @@ internal static class SqliteFile
     }
 
     private static string Explain(string file, Exception fault) => fault is SqliteException { SqliteErrorCode: NotADatabase }
-        ? $"{file} is not an SQLite database. Move it away, and Mesh makes a new one."
-        : $"{file} can't be opened for durable state: {fault.Message} Name another directory in mesh.state.directory.";
+        ? $"{file} is not an SQLite database. Restore it from a backup, or move it away so that Mesh creates an empty database."
+        : $"Cannot open the state file {file}: {fault.Message} Set mesh.state.directory to another directory.";
 }

@@ -8,7 +8,7 @@ namespace Mesh.Storage.Sqlite;
 internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
 {
     /// <summary>Why a transaction has not begun.</summary>
-    public const string Locked = "another process is in the middle of a transaction";
+    public const string Locked = "another process has locked the SQLite file for a transaction";
 
     /// <summary>How long a transaction waits for that of another process. One that is frozen inside of a transaction keeps it.</summary>
     private static readonly TimeSpan BusyTimeout = TimeSpan.FromSeconds(1);

@@ -38,7 +38,8 @@ internal sealed class SqliteStoreProvider(string directory, bool syncs = true) :
         var fullPath = Path.GetFullPath(directory);
         if (mustExist && !File.Exists(Path.Combine(fullPath, SqliteDatabase.FileName)))
         {
-            throw new StoreRefusedException($"there is no {SqliteDatabase.FileName} in {directory}. See mesh.state.directory.");
+            throw new StoreRefusedException(
+                $"the directory {directory} does not contain {SqliteDatabase.FileName}. Check mesh.state.directory.");
         }
 
         return new SqliteDatabase(fullPath, syncs);

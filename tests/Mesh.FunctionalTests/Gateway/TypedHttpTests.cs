@@ -81,8 +81,8 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
 
     [Theory]
     [InlineData("put", """{"item":{"sku":"tea"},"count":0}""", HttpStatusCode.UnprocessableEntity, "bad-count", "The count is 0; 1 or more is wanted.")]
-    [InlineData("put", """{"count":1}""", HttpStatusCode.BadRequest, "bad-arguments", "item is missing;")]
-    [InlineData("put", "no JSON", HttpStatusCode.BadRequest, "bad-arguments", "the arguments are no JSON object")]
+    [InlineData("put", """{"count":1}""", HttpStatusCode.BadRequest, "bad-arguments", "item is missing.")]
+    [InlineData("put", "no JSON", HttpStatusCode.BadRequest, "bad-arguments", "the arguments must be a JSON object")]
     [InlineData("burn", "{}", HttpStatusCode.NotFound, "unknown-method", "clear, find, put")]
     public async Task AnErrorHasACodeAndAText(string method, string arguments, HttpStatusCode status, string code, string text)
     {
@@ -93,11 +93,11 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
     }
 
     [Theory]
-    [InlineData("{}", "person is missing;")]
-    [InlineData("""{"person":{}}""", "person.name is missing; a value of type String is wanted.")]
-    [InlineData("""{"person":{"Name":null}}""", "person.name is null; a value of type String is wanted.")]
-    [InlineData("""{"person":{"name":"Anna","address":{}}}""", "person.address.street is missing;")]
-    [InlineData("""{"person":{"name":"Anna"},"payment":{"amount":5,"$type":"card"}}""", "payment.number is missing;")]
+    [InlineData("{}", "the argument person is missing.")]
+    [InlineData("""{"person":{}}""", "person.name is missing. It must be a value of type String.")]
+    [InlineData("""{"person":{"Name":null}}""", "person.name is null. It must be a value of type String.")]
+    [InlineData("""{"person":{"name":"Anna","address":{}}}""", "person.address.street is missing.")]
+    [InlineData("""{"person":{"name":"Anna"},"payment":{"amount":5,"$type":"card"}}""", "payment.number is missing.")]
     public async Task WhatTheTypeWantsMustBeThere(string arguments, string text)
     {
         using var body = new StringContent(arguments);

@@ -11,7 +11,7 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>A program of one's own whose database is away when it starts.</summary>
 public sealed class AwaitedStoreTests
 {
-    private static readonly string[] Awaited = ["waits for the store", "PostgreSQL can't be reached"];
+    private static readonly string[] Awaited = ["waits for the store", "PostgreSQL is unreachable"];
 
     [Fact]
     public async Task ItStartsAndItsHealthChecksSayWhatItWaitsFor()

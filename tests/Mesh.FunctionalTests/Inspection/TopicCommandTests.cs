@@ -50,7 +50,7 @@ public sealed class TopicCommandTests : IAsyncLifetime
         Assert.Equal(2, (int)JsonNode.Parse((await RunAsync("state show mesh-topics rang/door --json")).Output)!["state"]!["number"]!);
         Assert.Equal(new TopicRow("rang", "bell", "-", Events: 2, Listeners: 0), Assert.Single(TopicRow.Of(await SnapshotAsync())));
 
-        Assert.Contains("lower-case", (await RunAsync("mesh listen Rang door")).Error, StringComparison.Ordinal);
+        Assert.Contains("lowercase", (await RunAsync("mesh listen Rang door")).Error, StringComparison.Ordinal);
         Assert.Contains("--after is \"x\"", (await RunAsync("mesh listen rang door --after x")).Error, StringComparison.Ordinal);
     }
 

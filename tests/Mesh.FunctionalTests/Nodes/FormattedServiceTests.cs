@@ -90,7 +90,7 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
             var error = await Assert.ThrowsAsync<MeshException>(() => _meshes[i].Get<IPlainStockAsPacked>(_key).Put(Tea, 1).AsTask());
 
             Assert.Equal(("unknown-method", Outcome.Rejected), (error.Code, error.Outcome));
-            Assert.Contains("its caller sends 'messagepack', and here it takes JSON.", error.Message, StringComparison.Ordinal);
+            Assert.Contains("the caller uses the format 'messagepack', but this node accepts only JSON.", error.Message, StringComparison.Ordinal);
         }
     }
 
@@ -121,7 +121,7 @@ public sealed class FormattedServiceTests(FormattedNodes nodes) : IClassFixture<
 
         var reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload));
         Assert.Equal("bad-arguments", reply.Code);
-        Mentions.All(reply.Text, "item can't be read", "type Item");
+        Mentions.All(reply.Text, "item cannot be read", "type Item");
 
         reply = TypedReply.Of(await nodes.Cluster[0].Client.SendAsync("packed-stock", _key, payload.AsMemory()[..^1]));
         Mentions.All(reply.Text, "middle of a value", "put", "item (Item)");

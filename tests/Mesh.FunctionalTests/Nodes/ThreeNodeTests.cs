@@ -248,7 +248,7 @@ public sealed class ThreeNodeTests(ThreeNodes nodes) : IClassFixture<ThreeNodes>
         var refused = await client.Ask<RequestResult>(
             new ClusterClient.Send("/user/mesh/router", new MeshRequest("echo", "k", new byte[200_000])), TimeSpan.FromMinutes(1));
         Assert.Equal((Outcome.Rejected, Reason.TooLarge), (refused.Outcome, refused.Reason));
-        Assert.StartsWith("the payload has 200000 bytes; the limit ", refused.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("the payload is too large for ClusterClient: it has 200000 bytes, and the maximum ", refused.Detail, StringComparison.Ordinal);
         await outside.Terminate();
     }
 

@@ -109,7 +109,7 @@ public sealed class TypedServiceTests(TypedNodes nodes) : IClassFixture<TypedNod
         var error = await Assert.ThrowsAsync<MeshException>(() => Cart(0).AddAnd("gold", "price").AsTask());
 
         Assert.Equal(("handler-threw", Outcome.HandlerFailed), (error.Code, error.Outcome));
-        Assert.Contains("its call prices/gold/quote ended as Refused, not-sold: Nobody sells gold.", error.Message, StringComparison.Ordinal);
+        Assert.Contains("uncaught error: Call to prices/gold/quote failed (Refused): not-sold: Nobody sells gold.", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

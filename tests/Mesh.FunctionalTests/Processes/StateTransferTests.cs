@@ -23,7 +23,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         await MoveAsync(database, "to-sqlite", last);
         await AddAsync(last, 3);
 
-        Assert.Equal((1, ""), await RunAsync(last, "--state-import", PathOf("to-sqlite"), error => error.Contains("The store has keys already, such as ledger/key-0.", StringComparison.Ordinal)));
+        Assert.Equal((1, ""), await RunAsync(last, "--state-import", PathOf("to-sqlite"), error => error.Contains("The store already contains keys, such as ledger/key-0.", StringComparison.Ordinal)));
         Assert.Equal((1, ""), await RunAsync(last, "--state-export", PathOf("to-sqlite"), error => error.Contains("already exists", StringComparison.Ordinal)));
     }
 
@@ -52,7 +52,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         await File.WriteAllTextAsync(PathOf("cut"), """{"service":"ledger","key":"anna"}""");
 
         Assert.Equal((1, ""), await RunAsync(InSqlite("first"), "--state-import", PathOf("cut"), error => error.Contains("is not whole: it has no last line", StringComparison.Ordinal)));
-        Assert.Equal((1, ""), await RunAsync(InSqlite("none"), "--state-export", PathOf("none"), error => error.Contains("there is no state.db in", StringComparison.Ordinal)));
+        Assert.Equal((1, ""), await RunAsync(InSqlite("none"), "--state-export", PathOf("none"), error => error.Contains("does not contain state.db", StringComparison.Ordinal)));
     }
 
     [LinuxFact(Requires.Paths)]

@@ -62,7 +62,7 @@ public sealed class EmbeddedTopicTests : IDisposable
         await Eventually.Async(
             async () => Mentions.Has(
                 problem = await gateway.ProblemAsync("GET /v1/events/headline/k", waitMs: 500),
-                ["503 topic-unavailable:", "headline", "500 ms", "no node has a service"]),
+                ["503 topic-unavailable:", "headline", "500 ms", "no node offers a service"]),
             () => problem,
             TopicClient.Patience);
         await app.StopAsync();

@@ -25,7 +25,7 @@ public sealed class PostgresCheckTests : StoreTest
 
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => replica.Archive.PingAsync(default));
 
-        Assert.Equal("PostgreSQL says: cannot execute UPDATE in a read-only transaction (25006)", fault.Message);
+        Assert.Equal("PostgreSQL returned an error: cannot execute UPDATE in a read-only transaction (25006)", fault.Message);
     }
 
     [StoreFact]
@@ -36,15 +36,15 @@ public sealed class PostgresCheckTests : StoreTest
         await _database.QueryAsync("drop table mesh_state, mesh_message, mesh_reply, mesh_schema, mesh_answer, mesh_origin");
 
         var empty = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(default));
-        Assert.Contains("Restore it from a backup; or stop all nodes", empty.Message, StringComparison.Ordinal);
+        Assert.Contains("Restore the database from a backup. To start with an empty database instead, stop all nodes", empty.Message, StringComparison.Ordinal);
 
         await using var restarted = await StateStore.OpenAsync(_database.Connect(), new StoreOptions(), default);
         var other = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(default));
-        Mentions.All(other.Message, "made anew");
+        Mentions.All(other.Message, "re-created");
         var claim = Store.ClaimAsync(Key("anna"), default);
         await ReopenAsync(); // so that the first answer is the last
         var refused = await Assert.ThrowsAsync<StoreUnavailableException>(() => claim);
-        Assert.Contains(" was made anew", refused.Message, StringComparison.Ordinal);
+        Assert.Contains(" was re-created", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("suitable host", refused.Message, StringComparison.Ordinal);
         Assert.Equal(0L, await _database.QueryAsync("select count(*) from mesh_state"));
     }
@@ -58,7 +58,7 @@ public sealed class PostgresCheckTests : StoreTest
 
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => database.Archive.PingAsync(giveUp.Token));
 
-        Assert.StartsWith("commits wait for a standby that does not answer", fault.Message, StringComparison.Ordinal);
+        Assert.StartsWith("commits are waiting for a standby that is not responding", fault.Message, StringComparison.Ordinal);
     }
 
     [StoreFact]

@@ -17,14 +17,14 @@ public sealed class PostgresFaultsTests
     public void ADatabaseThatWasMadeAnewIsNamedAlsoIfAnotherServerIsAway()
     {
         var anew = PostgresFaults.Recreated(new DatabaseId(Guid.Empty, "mesh at db:5432"));
-        var away = new TimeoutException("no connection was made within 11 s");
+        var away = new TimeoutException("the connection attempt timed out after 11 s");
 
         Assert.Same(anew, PostgresFaults.ExplainConnecting(PostgresFaults.OfServers([away, Refused(anew)])));
     }
 
     [Fact]
     public void AServerThatIsTooSlowIsSaidToBe() =>
-        Assert.Equal("PostgreSQL can't be reached: it did not answer in time", PostgresFaults.ExplainConnecting(new TaskCanceledException()).Message);
+        Assert.Equal("PostgreSQL is unreachable: the server did not answer in time", PostgresFaults.ExplainConnecting(new TaskCanceledException()).Message);
 
     /// <summary>What Npgsql throws if it could open connections, and neither was accepted.</summary>
     private static NpgsqlException Refused(DatabaseException reason) => new(

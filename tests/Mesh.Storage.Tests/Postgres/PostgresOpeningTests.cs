@@ -42,9 +42,9 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
             "database postgres",
             $"version {later}",
             $"{later} or later",
-            "this build",
+            "This release",
             $"version {PostgresSchema.Version}",
-            "later version");
+            "Upgrade Mesh");
     }
 
     [StoreFact]
@@ -108,7 +108,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
         var name = $"late_{Guid.NewGuid():N}";
         var late = new NpgsqlConnectionStringBuilder(_database.ConnectionString) { Database = name, SearchPath = null };
         var missing = await FailToOpenAsync(late.ConnectionString);
-        Assert.Equal($"PostgreSQL says: database \"{name}\" does not exist. See mesh.state.postgres.", missing.Message);
+        Assert.Equal($"PostgreSQL returned an error: database \"{name}\" does not exist. Check mesh.state.postgres.", missing.Message);
 
         var opening = OpenAsync(late.ConnectionString);
         await _database.QueryAsync($"create database {name}");
@@ -124,7 +124,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
 
         var failure = await Assert.ThrowsAsync<StoreUnavailableException>(() => OpenAsync("Host=/nowhere", deadline.Token));
 
-        Assert.StartsWith("PostgreSQL can't be reached: ", failure.Message, StringComparison.Ordinal);
+        Assert.StartsWith("PostgreSQL is unreachable: ", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -146,7 +146,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
     {
         var refused = Assert.Throws<StoreRefusedException>(() => new PostgresDatabase(text));
 
-        Assert.StartsWith("mesh.state.postgres is not a connection string of Npgsql", refused.Message, StringComparison.Ordinal);
+        Assert.StartsWith("mesh.state.postgres is not a valid Npgsql connection string", refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", refused.ToString(), StringComparison.Ordinal);
     }
 

@@ -85,7 +85,7 @@ public sealed class PostgresPublicationTests(PostgresServer server)
 
         var exception = await Assert.ThrowsAsync<DatabaseException>(() => OpenAsync(connection));
 
-        Assert.StartsWith("PostgreSQL says: relation \"mesh_state\" already exists", exception.Message, StringComparison.Ordinal);
+        Assert.StartsWith("PostgreSQL returned an error: relation \"mesh_state\" already exists", exception.Message, StringComparison.Ordinal);
     }
 
     private static async Task AssertRepliesAreRemovedAsync(PostgresDatabase database, string owner)

@@ -53,7 +53,7 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
 
         await deadline.CancelAsync();
 
-        Assert.Equal(new CommitResult(CommitOutcome.InDoubt, "account/anna can't be stored: the store has not answered yet."), await commit);
+        Assert.Equal(new CommitResult(CommitOutcome.InDoubt, "Failed to store account/anna: the store has not answered yet."), await commit);
         await GiveUpStandbyAsync();
         Assert.Equal("1", Text((await store.ClaimAsync(Key("anna"), default)).Stored.State));
     }

@@ -35,7 +35,7 @@ public sealed class PostgresUpgradeTests(PostgresServer server) : IAsyncLifetime
             await _database.QueryAsync("set lock_timeout = '100ms'; insert into mesh_state (service, key, claim) values ('cart', 'new', 0)");
             await patience.CancelAsync();
             var failure = await Assert.ThrowsAsync<StoreUnavailableException>(() => opening);
-            Assert.Contains("indexes of large tables are being made", failure.Message, StringComparison.Ordinal);
+            Assert.Contains("indexes on large tables are being built", failure.Message, StringComparison.Ordinal);
             Assert.Equal(1, await _database.QueryAsync("select version from mesh_schema"));
         }
 

@@ -49,7 +49,7 @@ public sealed class DirectoryLockTests : IDisposable
         {
             await System.IO.File.WriteAllTextAsync(Path.Combine(_directory, "state.pid"), "4711");
 
-            Mentions.All(RefusalOf(_directory), File, "locked by process 4711", "no other");
+            Mentions.All(RefusalOf(_directory), File, "locked exclusively by process 4711", "Stop that process");
         }
 
         DirectoryLock.Take(_directory).Dispose();
@@ -61,7 +61,7 @@ public sealed class DirectoryLockTests : IDisposable
         await System.IO.File.WriteAllTextAsync(File, "its-boot-id\nbox2\nsome-id");
         await using (var other = await LockAsync("--shared"))
         {
-            Assert.StartsWith($"{File} is in use on box2.", RefusalOf(_directory), StringComparison.Ordinal);
+            Assert.StartsWith($"{File} is in use on the machine box2.", RefusalOf(_directory), StringComparison.Ordinal);
         }
 
         DirectoryLock.Take(_directory).Dispose();

@@ -31,7 +31,7 @@ public sealed class FullDiskTests : IDisposable
         {
             var late = store.CommitAsync(commit, deadline.Token);
             await deadline.CancelAsync();
-            Assert.Equal(new CommitResult(CommitOutcome.Unavailable, "account/anna can't be stored: the disk is full."), await late);
+            Assert.Equal(new CommitResult(CommitOutcome.Unavailable, "Failed to store account/anna: the disk is full."), await late);
         }
 
         var waiting = store.CommitAsync(commit, default);
@@ -66,7 +66,7 @@ public sealed class FullDiskTests : IDisposable
 
         Assert.Equal(0, Run("mount", "-o", "remount,ro", _disk));
         var readOnly = await Assert.ThrowsAsync<StoreRefusedException>(() => StateStore.OpenAsync(new SqliteDatabase(_disk), new StoreOptions(), default));
-        Assert.Contains("is on a file system that is read-only.", readOnly.Message, StringComparison.Ordinal);
+        Assert.Contains("is on a read-only file system.", readOnly.Message, StringComparison.Ordinal);
     }
 
     [RootFact]
@@ -81,7 +81,7 @@ public sealed class FullDiskTests : IDisposable
             Assert.Equal(0, Run("mount", "-o", "remount,bind,ro", file)); // rights don't keep root from writing
 
             var refused = await Assert.ThrowsAsync<StoreRefusedException>(() => StateStore.OpenAsync(new SqliteDatabase(_disk), new StoreOptions(), default));
-            Assert.StartsWith($"{file} is on a file system that is read-only.", refused.Message, StringComparison.Ordinal);
+            Assert.StartsWith($"{file} is on a read-only file system.", refused.Message, StringComparison.Ordinal);
         }
         finally
         {

@@ -65,7 +65,7 @@ public sealed class SqliteCheckTests : StoreTest
 
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => new SqliteArchive(File, writer, reader).PingAsync(giveUp.Token));
 
-        Mentions.All(fault.Message, File, "not complete a write");
+        Mentions.All(fault.Message, File, "did not complete in time");
         isFree.Set();
         await write;
         writer.Dispose();

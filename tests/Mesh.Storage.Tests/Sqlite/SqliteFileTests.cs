@@ -63,7 +63,7 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
     {
         await _database.QueryAsync("create table photos (name text)");
 
-        await AssertRefusedAsync(_database.Directory, File, "another program");
+        await AssertRefusedAsync(_database.Directory, File, "another application");
     }
 
     [Fact]
@@ -78,14 +78,14 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
         await _database.QueryAsync($"update mesh_schema set oldest = {later}");
 
         await AssertRefusedAsync(
-            _database.Directory, File, $"version {later}", $"{later} or later", "this build", $"version {SqliteSchema.Version}");
+            _database.Directory, File, $"version {later}", $"{later} or later", "This release", $"version {SqliteSchema.Version}");
     }
 
     [LinuxTheory(Requires.Paths)]
     [InlineData("/proc/mesh")]
     [InlineData("/dev/null/mesh")]
     public async Task ADirectoryThatCannotBeWrittenIsNamed(string directory) =>
-        await AssertRefusedAsync(directory, directory, "can't be used");
+        await AssertRefusedAsync(directory, "Cannot use the directory", directory);
 
     [Fact]
     public async Task OnlyCommitsAreSynced()

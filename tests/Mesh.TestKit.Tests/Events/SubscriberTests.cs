@@ -22,7 +22,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         await ExpectAsync(cluster.Get<IArchive>("times").Show, [.. many, "ä \"/~\n"]);
         Assert.Empty(await cluster.Get<IArchive>("post").Show());
         Assert.Empty(await cluster.Get<IReader>("times").Show());
-        Assert.Equal(isStored ? 0 : 3, Log.Count(line => line.Contains("There is no store: events", StringComparison.Ordinal)));
+        Assert.Equal(isStored ? 0 : 3, Log.Count(line => line.Contains("Events are not stored", StringComparison.Ordinal)));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
 
         await ExpectAsync(cluster.Get<IArchive>("times").Show, "Retired anna", "Hired ben");
         var refusal = Assert.Throws<ArgumentException>(() => cluster.Listen<Hired>("times"));
-        Assert.Contains("StaffChange is wanted", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("the base type StaffChange instead", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -194,11 +194,11 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         var paper = cluster.Get<IPaper>("times");
 
         await FailsAsync(() => paper.Print(new string('x', 70_000)), "has 70012 bytes as JSON; the maximum is 65536");
-        await FailsAsync(() => paper.PrintFor(new string('k', 901), "one"), "has 901 bytes; 1 to 900 bytes");
+        await FailsAsync(() => paper.PrintFor(new string('k', 901), "one"), "has 901 bytes. It must be 1 to 900 bytes");
         await FailsAsync(() => paper.PrintFor("", "one"), "has 0 bytes");
         await FailsAsync(paper.PrintWhileReading, "[ReadOnly]");
-        await FailsAsync(() => cluster.Get<IReader>("anna").FollowStaff("times"), "[On<StaffChange>(ByRequest = true)] is wanted");
-        await FailsAsync(() => cluster.Get<IArchive>("times").StopFiling("times"), "by its contract");
+        await FailsAsync(() => cluster.Get<IReader>("anna").FollowStaff("times"), "Add a method with [On<StaffChange>(ByRequest = true)]");
+        await FailsAsync(() => cluster.Get<IArchive>("times").StopFiling("times"), "its contract subscribes it");
         Assert.Empty(cluster.Database.Tables.AllMail);
     }
 

@@ -48,7 +48,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             {
                 throw new MeshException(
                     "overloaded",
-                    $"{node.Name} has {_listeners} listeners of {_keys.Count} keys; {MaxListeners} of {MaxKeys} is the most.",
+                    $"Cannot add a listener: {node.Name} has {_listeners} listeners on {_keys.Count} topic keys. The maximum is "
+                    + $"{MaxListeners} listeners and {MaxKeys} keys. Retry later, or listen on another node.",
                     Outcome.Rejected,
                     Reason.Overloaded);
             }
@@ -124,8 +125,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
             }
 
             var why = result.Reason == Reason.UnknownService
-                ? "no node has a service that publishes or takes events."
-                : result.Detail ?? "its answer can't be read.";
+                ? "no node offers a service that publishes or handles events."
+                : result.Detail ?? "the reply of the topic key cannot be read.";
             lock (_gate)
             {
                 _keys.GetValueOrDefault(key)?.Trouble = why;
@@ -154,7 +155,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     }
 
     private MeshException Stopped(TopicKey key) =>
-        new(StoppedCode, $"{node.Name} has stopped, and with it the events of {key}.", Outcome.Rejected, Reason.Draining);
+        new(StoppedCode, $"Stopped listening to {key}, because the node {node.Name} has stopped.", Outcome.Rejected, Reason.Draining);
 
     private async Task FollowAsync(TopicKey key, Followed followed)
     {
@@ -207,7 +208,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         node.ThrottledLog.Of(listener.Key.Topic).ListenerCutOff(listener.Key.Topic);
         listener.End(new MeshException(
             "listener-too-slow",
-            $"The events of {listener.Key} come faster than this listener reads them. Listen again, and take what is there now.",
+            $"The listener of {listener.Key} was disconnected, because it reads events more slowly than they are published. Reload the "
+            + "current state, and listen again.",
             Outcome.Rejected,
             Reason.Overloaded));
     }

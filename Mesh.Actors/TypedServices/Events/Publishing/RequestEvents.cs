@@ -62,8 +62,8 @@ internal sealed class RequestEvents(
         return written.Length <= most
             ? (to, written)
             : throw new ArgumentException(
-                $"An event of '{topic.Name}' has {written.Length} bytes as JSON; the maximum is {most} "
-                + $"(half of mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
+                $"Cannot publish an event to '{topic.Name}': the event has {written.Length} bytes as JSON; the maximum is {most} (half of "
+                + $"mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
                 nameof(value));
     }
 
@@ -73,8 +73,8 @@ internal sealed class RequestEvents(
         contract.FindOn(to.Topic)?.On is { } on
             ? on.DeliversByContract(to.Key, subscriber)
             : throw new ArgumentException(
-                $"{TypeNames.Of(contract.Type)} has no method for the events of '{to.Topic}'; "
-                + $"one with [On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] is wanted.",
+                $"{TypeNames.Of(contract.Type)} has no method for the events of '{to.Topic}'. Add a method with "
+                + $"[On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] to the contract.",
                 nameof(T));
 
     /// <inheritdoc cref="IsByContract"/>
@@ -83,8 +83,8 @@ internal sealed class RequestEvents(
         if (IsByContract<T>(contract, to, subscriber))
         {
             throw new ArgumentException(
-                $"{contract.Name}/{subscriber} gets the events of {to} by its contract, and can't unsubscribe; "
-                + $"[On<{TypeNames.Of(typeof(T))}>(ByRequest = true)] is wanted for that.",
+                $"{contract.Name}/{subscriber} cannot unsubscribe from {to}, because its contract subscribes it automatically. To control "
+                + $"subscriptions in code, use [On<{TypeNames.Of(typeof(T))}>(ByRequest = true)].",
                 nameof(T));
         }
     }
@@ -92,5 +92,5 @@ internal sealed class RequestEvents(
     private string Own => key;
 
     private void Send(in TopicKey to, string method, in TopicMessage message) =>
-        messages.Add(new OutgoingMessage(to.ToDurable(), method, message.ToJson()), "Events can't be published or subscribed to");
+        messages.Add(new OutgoingMessage(to.ToDurable(), method, message.ToJson()), "Events cannot be published or subscribed to");
 }

@@ -8,7 +8,7 @@ namespace Mesh.TypedServices;
 /// <param name="before">The key's recorded subscriptions before the request.</param>
 internal sealed class RequestSubscriptions(RequestMessages messages, DurableKey subscriber, KeySubscriptions before)
 {
-    private const string Operation = "Events can't be published or subscribed to";
+    private const string Operation = "Events cannot be published or subscribed to";
 
     private readonly Lock _lock = new();
     private KeySubscriptions _current = before;

@@ -19,7 +19,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     public const int MaxTries = 10;
 
     private const int BytesPerMessage = 256;
-    private const string TooManyFail = "too many wait for receivers that fail.";
+    private const string TooManyFail = "too many events are waiting for subscribers that keep failing.";
     private const int MaxUnderWay = 1_024;
     private const int Subscribers = TopicState.MaxDepth + 1; // the last stage
 
@@ -67,8 +67,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 stage == Subscribers ? (_bytes[0], isForEvent ? 4L * MaxBytes : MaxBytes) : (_bytes.Skip(stage + 1).Sum(), MaxBytes);
             return waiting < most
                 ? null
-                : $"events with {waiting} bytes wait in the memory of {node.Name} already; the maximum is {most}. "
-                    + "Retry later, or configure a store with mesh.state.postgres.";
+                : $"too many undelivered events: {waiting} bytes are waiting in the memory of {node.Name}; the maximum is {most}. Retry "
+                    + "later, or configure a store with mesh.state.postgres.";
         }
     }
 

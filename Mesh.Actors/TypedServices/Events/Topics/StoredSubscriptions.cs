@@ -39,7 +39,7 @@ internal sealed record StoredSubscriptions(ImmutableHashSet<Subscription> ByCont
             {
                 return result.Outcome == CommitOutcome.Committed
                     ? changed
-                    : throw new StoreUnavailableException(result.Detail ?? $"{Key} could not be stored.");
+                    : throw new StoreUnavailableException(result.Detail ?? $"Failed to store the subscriptions ({Key}).");
             }
         }
     }

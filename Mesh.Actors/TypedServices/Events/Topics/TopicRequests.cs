@@ -122,7 +122,8 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     }
 
     private static Reply Malformed => Reply.Malformed(ErrorText.Join(
-        "bad-arguments", $"'{TopicKey.Service}' takes only what Mesh sends; publish by IEvents, and listen by IMesh or /v1/events."));
+        "bad-arguments", $"'{TopicKey.Service}' is an internal service, and cannot be called directly. Publish with IEvents, and listen "
+            + "with IMesh or /v1/events."));
 
     private static bool IsListenOrReplay(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
 
@@ -216,7 +217,8 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         }
 
         return page is null
-            ? Reply.Rejected(Reason.Overloaded, $"{RecentEvents.MaxWaiting} keys of topics are listened to here, which is the most.")
+            ? Reply.Rejected(Reason.Overloaded, $"this node already serves listeners of {RecentEvents.MaxWaiting} topic keys, which is the "
+                + "maximum. Retry later, or add nodes.")
             : Reply.With(page.ToBytes(store.MaxPayloadBytes));
     }
 }

@@ -11,8 +11,9 @@ namespace Mesh.TypedServices;
 internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVersion = false, Exception? Exception = null)
 {
     /// <summary>The failure of a call that is parked because it may crash processes.</summary>
-    public static DeliveryFailure CrashedProcesses { get; } = new("each process that ran it has ended meanwhile.");
+    public static DeliveryFailure CrashedProcesses { get; } = new(
+        "the process stopped each time it ran this call, so the call may be what crashes it.");
 
     public static DeliveryFailure FromRefusedCommit(in CommitResult result) =>
-        new(result.Detail ?? "the store does not accept what it changed.");
+        new(result.Detail ?? "the store refused the method's changes.");
 }

@@ -60,7 +60,7 @@ internal sealed class RunningTurn(
         catch (Exception exception) when (timeLimit.IsCancellationRequested)
         {
             return new(
-                $"it was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
+                $"the method was cancelled after {timeout.TotalSeconds} s, and its changes were discarded. If the method needs more time, "
                 + $"raise mesh.services.{settings.Name}.background-timeout.",
                 Exception: exception);
         }
@@ -85,7 +85,8 @@ internal sealed class RunningTurn(
 
         if (reply.Payload.Length > maxReplyBytes)
         {
-            return new($"its result has {reply.Payload.Length} bytes; the maximum is {maxReplyBytes} (mesh.requests.max-payload).");
+            return new(
+                $"the method's result has {reply.Payload.Length} bytes; the maximum is {maxReplyBytes} (mesh.requests.max-payload).");
         }
 
         return null;

@@ -35,8 +35,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
             if ((isSampled || _crowded.ContainsKey(message.To))
                 && await CountAsync(store, message.To, cancellationToken).ConfigureAwait(false) >= limit)
             {
-                return $"{limit} messages wait for {message.To} already, which is the maximum. Retry later, or spread the "
-                    + "messages over more keys. Parked messages count too: see \"pbm state parked\".";
+                return $"the mailbox of {message.To} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
+                    + "the messages over more keys. Parked messages count too: see \"pbm state parked\".";
             }
         }
 

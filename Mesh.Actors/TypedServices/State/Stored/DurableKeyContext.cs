@@ -71,7 +71,9 @@ internal sealed class DurableKeyContext<TState>
 
             if (Store.Peers.FindMemberWithoutStore(Key.Service) is { } member)
             {
-                var detail = $"the state of '{Key.Service}' is in an SQLite file, which {member} does not have.";
+                var detail =
+                    $"the state of '{Key.Service}' is in an SQLite file that {member} does not use. Give all nodes on one machine the same "
+                    + "mesh.state.directory, or set mesh.state.postgres on all nodes.";
                 return (null, StoreReplies.Unavailable(detail));
             }
 

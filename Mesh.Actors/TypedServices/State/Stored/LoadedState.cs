@@ -69,7 +69,7 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {
-            throw IncompatibleStateException.OfUnreadable($"The stored reminders of {key} can't be read: {exception.Message}", exception);
+            throw IncompatibleStateException.OfUnreadable($"Cannot read the stored reminders of {key}: {exception.Message}", exception);
         }
     }
 }

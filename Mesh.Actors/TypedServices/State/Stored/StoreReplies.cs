@@ -9,14 +9,16 @@ internal static class StoreReplies
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>The method has not run. The caller's node sends the request to the key's owner, which may be this node again.</summary>
-    public static Reply Moved { get; } = Reply.Rejected(Reason.Moved, "the key is claimed by another node, or moving there.");
+    public static Reply Moved { get; } = Reply.Rejected(Reason.Moved, "another node has claimed the key, or the key is moving to another "
+        + "node.");
 
     /// <summary>Nothing was stored, but the method has run and may have had other side effects.</summary>
     public static Reply ClaimLost { get; } =
-        Reply.Unknown(Reason.StoreUnavailable, "the key was claimed by another node while the request ran.");
+        Reply.Unknown(Reason.StoreUnavailable, "another node claimed the key while the request ran. The method ran, but the changes of "
+            + "this attempt were not stored.");
 
     public static Reply RequestIdReused { get; } = Reply.Rejected(
-        Reason.RequestIdReused, "the request id was used for another payload; each request needs a new one.");
+        Reason.RequestIdReused, "the request ID was already used with a different payload. Use a new ID for each request.");
 
     public static Reply Unavailable(string detail) => Reply.Rejected(Reason.StoreUnavailable, detail, RetryAfter);
 
@@ -27,11 +29,12 @@ internal static class StoreReplies
     {
         CommitOutcome.Committed => reply,
         CommitOutcome.Refused =>
-            Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store does not accept the state.")),
-        CommitOutcome.Unavailable => Unavailable(result.Detail ?? "the store can't be reached."),
+            Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store refused the state.")),
+        CommitOutcome.Unavailable => Unavailable(result.Detail ?? "the store is unreachable. Retry later."),
         CommitOutcome.ClaimLost => ClaimLost,
 
         // The commit is in doubt. The caller's node resends an idempotent request, and the key's owner then finds the stored reply or none.
-        _ => Reply.Unknown(Reason.StoreUnavailable, result.Detail ?? "the connection to the store was lost while the state was stored."),
+        _ => Reply.Unknown(Reason.StoreUnavailable, result.Detail ?? "the connection to the store was lost during the commit. The changes "
+            + "may have been stored."),
     };
 }

@@ -314,7 +314,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     {
         if (!await _storeLock.TakeAsync(cancellationToken).ConfigureAwait(false))
         {
-            throw new StoreUnavailableException($"{key} waits for the store, which does not answer.");
+            throw new StoreUnavailableException($"Timed out while {key} was waiting for the store, which is not responding.");
         }
     }
 }

@@ -4,22 +4,24 @@ using System.Text;
 namespace Mesh.Samples.AccessLog;
 
 /// <summary>One line of the log.</summary>
-/// <param name="Number">Its number in the file, from 1.</param>
-/// <param name="Bytes">The line without its end, as it stands in the file.</param>
-/// <param name="IsSound">Whether it can be counted; one that can't must be refused.</param>
+/// <param name="Number">The line number, starting at 1.</param>
+/// <param name="Bytes">The bytes of the line, without the line ending.</param>
+/// <param name="IsSound">Whether the line is well-formed. The service must refuse a malformed line.</param>
 internal sealed record LogLine(int Number, ReadOnlyMemory<byte> Bytes, bool IsSound);
 
-/// <summary>One client's lines, in the order of the file.</summary>
-/// <param name="Client">Its address, the first word of each line: the key.</param>
-/// <param name="Lines">The lines, one at least.</param>
-/// <param name="Truth">What the file says of it.</param>
+/// <summary>The lines of one client, in the order of the file.</summary>
+/// <param name="Client">The client's address, which is the first word of each line and serves as the key.</param>
+/// <param name="Lines">The lines. There is at least one.</param>
+/// <param name="Truth">The expected totals, computed from the file.</param>
 internal sealed record ClientLog(string Client, ImmutableArray<LogLine> Lines, Totals Truth);
 
 /// <summary>Reads an access log, client by client.</summary>
 internal static class AccessLogFile
 {
-    /// <summary>Groups the lines of a log by client, the longest first, so that no long one is left for the end.
-    /// Empty lines, and lines that begin with a space, belong to nobody and are left out.</summary>
+    /// <summary>
+    /// Groups the lines of a log by client. Clients with the most lines come first, so that they do not delay the end of the replay. Empty
+    /// lines and lines that start with a space are skipped.
+    /// </summary>
     public static ImmutableArray<ClientLog> Read(ReadOnlyMemory<byte> file)
     {
         var clients = new Dictionary<string, (List<LogLine> Lines, ClientTruth Truth)>(StringComparer.Ordinal);
@@ -54,7 +56,7 @@ internal static class AccessLogFile
         ];
     }
 
-    /// <summary>The file as servers write it, also if an editor has saved it with a byte order mark or in UTF-16.</summary>
+    /// <summary>Converts the file to UTF-8 without a byte order mark, in case an editor has changed its encoding.</summary>
     private static ReadOnlyMemory<byte> Plain(ReadOnlyMemory<byte> file) => file.Span switch
     {
         [0xEF, 0xBB, 0xBF, ..] => file[3..],

@@ -7,7 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>The palette <c>access-log</c>: what the cluster has counted, asked with <c>pbm</c>.</summary>
+/// <summary>The <c>pbm</c> palette <c>access-log</c>, whose commands show the totals that the cluster has counted.</summary>
 internal static class AccessLogPalette
 {
     private const int MaxSeconds = 3_600;
@@ -15,23 +15,23 @@ internal static class AccessLogPalette
     private static readonly ImmutableArray<OutputColumn> Columns =
         [new("CLIENT"), new("REQUESTS", true), new("BYTES", true), new("SESSIONS", true)];
 
-    /// <summary>The palette, to be registered with the node's services.</summary>
+    /// <summary>Creates the palette. Register it in the node's dependency injection container.</summary>
     public static Palette Create() => new(
         "access-log",
-        "What the cluster has counted of an access log.",
+        "Shows the totals that the cluster has counted from an access log.",
         [
             new(
                 "totals",
-                "The totals of clients.",
+                "Shows the totals of clients.",
                 [ArgumentDefinition.Positional("client", "a client's address") with { AllowMultiple = true }],
                 context => TotalsAsync(context, context.Cancellation))
             { Role = PbmRole.Viewer },
             new(
                 "watch",
-                "The totals of a client, and each change of them, until it is interrupted.",
+                "Shows the totals of a client whenever they change, until you press Ctrl+C.",
                 [
                     ArgumentDefinition.Positional("client", "the client's address"),
-                    ArgumentDefinition.Switch("every", $"seconds between two looks, 1 to {MaxSeconds}", "1", "-e", "--every"),
+                    ArgumentDefinition.Switch("every", $"polling interval in seconds, 1 to {MaxSeconds}", "1", "-e", "--every"),
                 ],
                 context => WatchAsync(context, context.Cancellation))
             { Role = PbmRole.Viewer, Streams = true },
@@ -75,9 +75,9 @@ internal static class AccessLogPalette
     private static TimeSpan EveryOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) && seconds is >= 1 and <= MaxSeconds
             ? TimeSpan.FromSeconds(seconds)
-            : throw new CommandFailedException($"-e is \"{text}\"; a whole number from 1 to {MaxSeconds} is wanted.");
+            : throw new CommandFailedException($"-e is \"{text}\". It must be a whole number from 1 to {MaxSeconds}.");
 
-    /// <summary>The client's totals: an empty body asks for them, and counts nothing.</summary>
+    /// <summary>Reads the totals of a client. A request with an empty payload returns the totals without changing them.</summary>
     private static async Task<Totals> AskAsync(CommandContext context, string client, CancellationToken cancellation)
     {
         var mesh = context.Services.GetRequiredService<MeshClient>();
@@ -86,7 +86,7 @@ internal static class AccessLogPalette
         return answer.IsReplied
             ? SessionsReply.Read(answer.Payload, client)
             : throw new CommandFailedException(
-                $"The totals of {client} are not known: {answer.Outcome}, {answer.Reason}. {answer.Detail}");
+                $"Failed to read the totals of {client}: {answer.Outcome}, {answer.Reason}. {answer.Detail}");
     }
 
     private static JsonObject DocumentOf(string client, Totals totals) => new()

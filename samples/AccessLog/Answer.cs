@@ -2,23 +2,22 @@ using System.Text.Json;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>How one request ended, in the words of the gateway's problem details, whatever carried it.</summary>
-/// <param name="Outcome"><c>replied</c>, <c>refused</c>, <c>rejected</c>, …; <c>transport-failed</c> when no answer
-/// came.</param>
-/// <param name="Reason">Why; <c>none</c> when it was replied to.</param>
-/// <param name="Node">The node that answered; null when none is known.</param>
-/// <param name="Payload">The reply; empty unless it was replied to.</param>
-/// <param name="Detail">A sentence for people; null when it was replied to.</param>
+/// <summary>The result of one request, in the terms of the gateway's problem details, for all transports.</summary>
+/// <param name="Outcome">The outcome, such as <c>replied</c> or <c>rejected</c>, or <c>transport-failed</c> if no reply arrived.</param>
+/// <param name="Reason">The reason for the outcome, or <c>none</c> after a success.</param>
+/// <param name="Node">The node that replied, or null if it is unknown.</param>
+/// <param name="Payload">The reply. It is empty unless the request succeeded.</param>
+/// <param name="Detail">The error message, or null after a success.</param>
 internal sealed record Answer(string Outcome, string Reason, string? Node, ReadOnlyMemory<byte> Payload, string? Detail)
 {
     /// <summary>Whether the handler ran and answered.</summary>
     public bool IsReplied => Outcome == "replied";
 
-    /// <summary>What the runtime says of a request that no gateway carried.</summary>
+    /// <summary>Converts the result of a request that did not use a gateway.</summary>
     public static Answer Of(in RequestResult result) => new(
         Word(result.Outcome.ToString()), Word(result.Reason.ToString()), result.Node, result.Payload, result.Detail);
 
-    /// <summary>An answer that never came.</summary>
+    /// <summary>Creates the result of a request that received no reply.</summary>
     public static Answer TransportFailed(string reason, string detail) =>
         new("transport-failed", reason, null, default, detail);
 

@@ -1,15 +1,14 @@
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>A client's requests, bytes and sessions: as the file says, or as the cluster says.</summary>
+/// <summary>The numbers of requests, bytes and sessions of one client.</summary>
 internal readonly record struct Totals(long Requests, long Bytes, long Sessions)
 {
     /// <inheritdoc/>
     public override string ToString() => $"{Requests} requests, {Bytes} bytes, {Sessions} sessions";
 }
 
-/// <summary>Computes a client's totals from its lines without Mesh, to check the cluster by.</summary>
-/// <remarks>Shares no code with the service <c>sessions</c> on purpose: what both had wrong, no check would
-/// find.</remarks>
+/// <summary>Computes the expected totals of a client without Mesh, to verify the cluster's totals.</summary>
+/// <remarks>This class deliberately shares no code with the service <c>sessions</c>, because a shared bug would go undetected.</remarks>
 internal sealed class ClientTruth
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMinutes(30);

@@ -15,7 +15,7 @@ internal sealed class ClusterClientTransport : ITransport
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
-    // Nodes call back: each that this process has spoken with may.
+    // Each node that this process has contacted may open a connection back to it.
     private const int MaxConnections = 64;
 
     private readonly ActorSystem _outside;
@@ -24,8 +24,8 @@ internal sealed class ClusterClientTransport : ITransport
     private ClusterClientTransport(ActorSystem outside, IActorRef client) =>
         (_outside, _router) = (outside, new(outside, client));
 
-    /// <summary>Starts an actor system; ends when a node has answered it.</summary>
-    /// <exception cref="OpenFailedException">No node has answered in time, or the certificate can't be used.</exception>
+    /// <summary>Starts an actor system, and waits until a node has replied.</summary>
+    /// <exception cref="OpenFailedException">No node replied in time, or the certificate is invalid.</exception>
     public static async Task<ClusterClientTransport> OpenAsync(Way way, CancellationToken cancellation)
     {
         var identity = IdentityOf(way.Certificate);
@@ -39,7 +39,7 @@ internal sealed class ClusterClientTransport : ITransport
         var transport = new ClusterClientTransport(outside, client);
         try
         {
-            // Any answer will do. The service needs a key: without one this is rejected, and nothing runs.
+            // Any reply proves the connection. The request has no key, so it is rejected, and the service does not run.
             await client.Ask<RequestResult>(Envelope(null, default), Patience, cancellation);
             return transport;
         }
@@ -47,7 +47,7 @@ internal sealed class ClusterClientTransport : ITransport
         {
             await transport.DisposeAsync();
             throw new OpenFailedException(
-                $"None of {string.Join(", ", way.Seeds)} has answered within {Patience.TotalSeconds} s.");
+                $"Failed to connect: none of {string.Join(", ", way.Seeds)} answered within {Patience.TotalSeconds} s.");
         }
     }
 
@@ -69,12 +69,13 @@ internal sealed class ClusterClientTransport : ITransport
         return material is null ? throw new OpenFailedException(fault!) : new(files, material, TimeProvider.System);
     }
 
-    // To the node that the client is connected to: from another one, the way to the key's owner is no shorter.
+    // Sends to the node that the client is connected to. Any node can route the request to the key's owner.
     private static ClusterClient.Send Envelope(string? client, ReadOnlyMemory<byte> line) =>
         new(RoutingActor.Path, new MeshRequest("sessions", client, line), localAffinity: true);
 
-    /// <summary>An actor system that speaks with Mesh and sends nothing else; what it takes in, <see cref="MeshSerializer"/>
-    /// limits.</summary>
+    /// <summary>
+    /// Configures an actor system that talks only to Mesh. <see cref="MeshSerializer"/> restricts the message types that it accepts.
+    /// </summary>
     private static Config ConfigOf(string hostname)
     {
         var isLoopback = IPAddress.TryParse(hostname, out var address) && IPAddress.IsLoopback(address);
@@ -91,7 +92,7 @@ internal sealed class ClusterClientTransport : ITransport
                 public-hostname = "{{hostname}}"
                 port = 0
               }
-              # What may wait while there is no contact; beyond it the client drops the oldest.
+              # The number of messages to buffer while disconnected. Beyond that, the client drops the oldest message.
               cluster.client.buffer-size = {{ReplayCommand.MaxConcurrency}}
             }
             """).WithFallback(MeshSerializer.ClusterClientConfig);

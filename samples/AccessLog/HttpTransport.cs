@@ -3,17 +3,17 @@ using System.Text.Json;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>Sends through the HTTP gateways, each in its turn.</summary>
+/// <summary>Sends requests to the HTTP gateways, round-robin.</summary>
 internal sealed class HttpTransport : ITransport
 {
-    // Longer than any deadline that a gateway allows: its answer says more than giving up here would.
+    // Longer than the gateway's maximum deadline, because the gateway's error is more informative than a local timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly Uri[] _gateways;
     private readonly HttpClient _http;
     private uint _turn;
 
-    /// <summary>A transport over these gateways, one at least.</summary>
+    /// <summary>Creates a transport for one or more gateways.</summary>
     public HttpTransport(IEnumerable<Uri> gateways)
     {
         _gateways = [.. gateways];
@@ -40,7 +40,7 @@ internal sealed class HttpTransport : ITransport
         }
         catch (SocketException exception)
         {
-            return Answer.TransportFailed("connection-error", $"{gateway}: {exception.Message}"); // gone while it was connected to
+            return Answer.TransportFailed("connection-error", $"{gateway}: {exception.Message}"); // the gateway stopped while connecting
         }
         catch (TaskCanceledException) when (!cancellation.IsCancellationRequested)
         {
@@ -79,7 +79,7 @@ internal sealed class HttpTransport : ITransport
         }
         catch (Exception fault) when (fault is JsonException or KeyNotFoundException or InvalidOperationException)
         {
-            return new("transport-failed", $"http-{status}", node, default, "The error's body is not Mesh's.");
+            return new("transport-failed", $"http-{status}", node, default, "The response body is not a Mesh problem details document.");
         }
     }
 }

@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>What a sound line of the log says; read by a regular expression, for <see cref="ClientTruth"/>.</summary>
-/// <param name="Time">When the request was made.</param>
-/// <param name="Bytes">The size of its answer.</param>
+/// <summary>The values of a well-formed log line, parsed for <see cref="ClientTruth"/>.</summary>
+/// <param name="Time">The time of the request.</param>
+/// <param name="Bytes">The size of the response.</param>
 internal sealed partial record LoggedRequest(DateTimeOffset Time, long Bytes)
 {
-    /// <summary>Reads a line; null when it isn't sound.</summary>
+    /// <summary>Parses a line. Returns null if the line is malformed.</summary>
     public static LoggedRequest? Read(string line)
     {
         var match = Combined().Match(line);

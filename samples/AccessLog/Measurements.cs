@@ -2,13 +2,13 @@ using HdrHistogram;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>What was measured over all lines.</summary>
-/// <param name="Requests">Lines sent.</param>
-/// <param name="P50">Half of the answers came within this.</param>
-/// <param name="P99">99 of 100 answers came within this.</param>
-/// <param name="PerNode">Requests by the node that answered.</param>
-/// <param name="Failures">Lines that did not end as they should, by outcome and reason.</param>
-/// <param name="Refused">Lines that aren't sound, and were refused as they should be.</param>
+/// <summary>The measurements of all lines.</summary>
+/// <param name="Requests">The number of lines sent.</param>
+/// <param name="P50">The median latency.</param>
+/// <param name="P99">The 99th percentile of the latency.</param>
+/// <param name="PerNode">The number of requests for each node that replied.</param>
+/// <param name="Failures">The number of lines with an unexpected result, by outcome and reason.</param>
+/// <param name="Refused">The number of malformed lines that were correctly refused.</param>
 internal sealed record Measured(
     long Requests,
     TimeSpan P50,
@@ -17,7 +17,7 @@ internal sealed record Measured(
     IReadOnlyDictionary<string, long> Failures,
     long Refused);
 
-/// <summary>Counts answers and their times. Thread-safe.</summary>
+/// <summary>Counts replies, and records their latencies. Thread-safe.</summary>
 internal sealed class Measurements
 {
     private const long HighestMicroseconds = 120_000_000;

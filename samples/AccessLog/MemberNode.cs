@@ -9,7 +9,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>This process as a member of the cluster that offers no services: it sends, and owns no keys.</summary>
+/// <summary>Runs this process as a cluster member that sends requests, but offers no services and owns no keys.</summary>
 internal sealed class MemberNode : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -19,18 +19,18 @@ internal sealed class MemberNode : IAsyncDisposable
 
     private MemberNode(IHost host) => _host = host;
 
-    /// <summary>Everything that <see cref="MeshHosting.AddMesh"/> gives.</summary>
+    /// <summary>The services that <see cref="MeshHosting.AddMesh"/> registers.</summary>
     public IServiceProvider Services => _host.Services;
 
-    /// <summary>What this member knows.</summary>
+    /// <summary>This node's view of the cluster.</summary>
     public IMeshState State => Services.GetRequiredService<IMeshState>();
 
-    /// <summary>Joins the cluster; ends when this node is ready.</summary>
-    /// <exception cref="OpenFailedException">It was not ready in time.</exception>
-    /// <exception cref="MeshConfigurationException">The seeds, the hostname or the certificate can't be used.</exception>
+    /// <summary>Joins the cluster, and waits until this node is ready.</summary>
+    /// <exception cref="OpenFailedException">The node did not become ready in time.</exception>
+    /// <exception cref="MeshConfigurationException">The seeds, the host name or the certificate are invalid.</exception>
     public static async Task<MemberNode> JoinAsync(Way way, CancellationToken cancellation)
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null); // logs nothing: the console shows the replay
+        var builder = Host.CreateEmptyApplicationBuilder(null); // no logging, because the console shows the replay
         builder.Services.AddMesh(ConfigOf(way));
         builder.Services.AddSingleton(AccessLogPalette.Create());
         var node = new MemberNode(builder.Build());
@@ -47,14 +47,14 @@ internal sealed class MemberNode : IAsyncDisposable
         }
     }
 
-    /// <summary>Leaves the cluster, and ends when the others have seen it.</summary>
+    /// <summary>Leaves the cluster, and waits until the other nodes have noticed.</summary>
     public async ValueTask DisposeAsync()
     {
         await _host.StopAsync();
         _host.Dispose();
     }
 
-    /// <summary>The environment stays out of it: what it says of a node is not meant for this one.</summary>
+    /// <summary>Builds the configuration. Environment variables are ignored, because they may be intended for another node.</summary>
     private static Config ConfigOf(Way way)
     {
         var tls = way.Certificate ?? new TlsFiles(string.Empty, string.Empty, string.Empty);
@@ -79,8 +79,8 @@ internal sealed class MemberNode : IAsyncDisposable
     }
 
     /// <summary>
-    /// A port that nothing listens on now: the control plane's address must be known before it listens. It is below those that the system
-    /// hands out, as it does to the data plane in the meantime.
+    /// Finds a free port, because the address of the control plane must be known before the node listens. The port is below the ephemeral
+    /// range, from which the operating system assigns the port of the data plane.
     /// </summary>
     private static int FreePort()
     {
@@ -103,7 +103,7 @@ internal sealed class MemberNode : IAsyncDisposable
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new OpenFailedException(
-                $"The cluster of {string.Join(", ", seeds)} was not joined within {Patience.TotalSeconds} s: "
+                $"Failed to join the cluster of {string.Join(", ", seeds)} within {Patience.TotalSeconds} s: "
                 + string.Join(" ", state.Readiness.Faults));
         }
     }

@@ -2,9 +2,9 @@ using Mesh.Samples.AccessLog;
 using Spectre.Console;
 
 const int UsageError = 2;
-const int PlainWidth = 200; // without a terminal there is no width to keep to, and no sentence to break
+const int PlainWidth = 200; // avoids line wrapping when the output is redirected
 
-// Ctrl+C ends a replay; a member must still leave the cluster, or the others would wait for a node that is gone.
+// After Ctrl+C, this process needs time to leave the cluster. Otherwise the other nodes would treat it as crashed.
 var timeToLeave = TimeSpan.FromSeconds(25);
 
 if (Console.IsOutputRedirected)

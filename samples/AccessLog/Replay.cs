@@ -6,8 +6,8 @@ using System.Text.Json;
 namespace Mesh.Samples.AccessLog;
 
 /// <summary>
-/// Replays a log: each client's lines in the order of the file and one at a time, many clients at once. The cluster's
-/// totals of a client are read before its first line, and again when every line has been sent.
+/// Replays a log. The lines of each client are sent one at a time in the order of the file, and many clients send concurrently. The replay
+/// reads each client's totals before its first line, and again after all lines have been sent.
 /// </summary>
 internal sealed class Replay(ITransport transport, int concurrency)
 {
@@ -17,9 +17,9 @@ internal sealed class Replay(ITransport transport, int concurrency)
     private readonly ConcurrentBag<ClientResult> _results = [];
 
     /// <summary>Runs the replay.</summary>
-    /// <param name="clients">The log.</param>
-    /// <param name="lineDone">Told after each line, from any thread.</param>
-    /// <param name="cancellation">Gives up.</param>
+    /// <param name="clients">The lines of the log, grouped by client.</param>
+    /// <param name="lineDone">Called after each line, on any thread.</param>
+    /// <param name="cancellation">Cancels the replay.</param>
     public async Task<ReplayReport> RunAsync(
         ImmutableArray<ClientLog> clients, Action lineDone, CancellationToken cancellation)
     {
@@ -84,7 +84,7 @@ internal sealed class Replay(ITransport transport, int concurrency)
             answer = answer with { Outcome = "transport-failed", Reason = "bad-reply", Detail = exception.Message };
         }
 
-        _faults.Add($"{client}: its totals could not be read: {answer.Outcome} {answer.Reason}: {answer.Detail}");
+        _faults.Add($"{client}: failed to read the totals: {answer.Outcome} {answer.Reason}: {answer.Detail}");
         return null;
     }
 
@@ -93,6 +93,6 @@ internal sealed class Replay(ITransport transport, int concurrency)
         var wanted = line.IsSound ? "replied" : "refused";
         return answer.Outcome == wanted
             ? null
-            : $"{client}: line {line.Number}: {answer.Outcome} {answer.Reason}; wanted {wanted}. {answer.Detail}";
+            : $"{client}: line {line.Number}: {answer.Outcome} {answer.Reason}; expected {wanted}. {answer.Detail}";
     }
 }

@@ -5,11 +5,10 @@ using Spectre.Console;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>The command line: its options, and what it does. Exits with 0 only when nothing failed and all totals are
-/// right.</summary>
+/// <summary>Defines and runs the command. The exit code is 0 only if no request failed and all totals are correct.</summary>
 internal sealed class ReplayCommand
 {
-    /// <summary>How many clients may send at once.</summary>
+    /// <summary>The maximum number of clients that send concurrently.</summary>
     public const int MaxConcurrency = 10_000;
 
     private const int Failed = 1;
@@ -27,11 +26,11 @@ internal sealed class ReplayCommand
 
     private readonly Option<int> _concurrency = new("--concurrency")
     {
-        Description = $"How many clients send at once: 1 to {MaxConcurrency}.",
+        Description = $"The number of clients that send concurrently: 1 to {MaxConcurrency}.",
         DefaultValueFactory = _ => 64,
     };
 
-    /// <summary>The command, printing to a console.</summary>
+    /// <summary>Creates the command, which prints to the given console.</summary>
     public ReplayCommand(IAnsiConsole console)
     {
         _console = console;
@@ -44,7 +43,7 @@ internal sealed class ReplayCommand
         Root.SetAction(RunAsync);
     }
 
-    /// <summary>What to parse arguments with.</summary>
+    /// <summary>The root command, which parses the arguments.</summary>
     public RootCommand Root { get; }
 
     private async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellation)
@@ -91,7 +90,7 @@ internal sealed class ReplayCommand
             && int.TryParse(result.Tokens[0].Value, out var found)
             && found is < 1 or > MaxConcurrency)
         {
-            result.AddError($"--concurrency is {found}; wanted 1 to {MaxConcurrency}.");
+            result.AddError($"--concurrency is {found}. It must be 1 to {MaxConcurrency}.");
         }
     }
 }

@@ -2,21 +2,21 @@ using System.Collections.Immutable;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>A client's totals in the cluster when the replay had ended.</summary>
+/// <summary>A client's totals in the cluster after the replay.</summary>
 internal sealed record ClientResult(string Client, Totals Totals);
 
-/// <summary>What a replay came to.</summary>
-/// <param name="Elapsed">How long the lines took, without the reading of totals at the end.</param>
-/// <param name="Measured">What was measured over all lines.</param>
-/// <param name="Clients">The cluster's totals of each client, in no order.</param>
-/// <param name="Faults">Everything that is not as it should be, a sentence each.</param>
+/// <summary>The result of a replay.</summary>
+/// <param name="Elapsed">The time for sending all lines, without the final reading of totals.</param>
+/// <param name="Measured">The measurements of all lines.</param>
+/// <param name="Clients">The cluster's totals for each client, in no particular order.</param>
+/// <param name="Faults">One error message for each problem.</param>
 internal sealed record ReplayReport(
     TimeSpan Elapsed, Measured Measured, ImmutableArray<ClientResult> Clients, ImmutableArray<string> Faults)
 {
-    /// <summary>Whether every request was answered and all totals are right.</summary>
+    /// <summary>Whether every request had the expected outcome, and all totals are correct.</summary>
     public bool IsGood => Faults.IsEmpty;
 
-    /// <summary>The clients with the most requests, at most this many.</summary>
+    /// <summary>Returns up to <paramref name="count"/> clients with the most requests.</summary>
     public IEnumerable<ClientResult> Busiest(int count) => Clients
         .OrderByDescending(client => client.Totals.Requests)
         .ThenBy(client => client.Client, StringComparer.Ordinal)

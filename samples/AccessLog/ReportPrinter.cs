@@ -9,7 +9,7 @@ internal static class ReportPrinter
     private const int BusiestClients = 10;
     private const int FaultsShown = 20;
 
-    /// <summary>Prints the figures, the busiest clients, and the verdict last.</summary>
+    /// <summary>Prints the measurements, the busiest clients, and the result of the verification.</summary>
     public static void Print(IAnsiConsole console, ReplayReport report)
     {
         var measured = report.Measured;
@@ -17,7 +17,7 @@ internal static class ReportPrinter
         Line(console, $"requests      {measured.Requests:N0} in {report.Elapsed.TotalSeconds:F2} s");
         Line(console, $"requests/s    {rate:N0}");
         Line(console, $"p50, p99      {measured.P50.TotalMilliseconds:F2} ms, {measured.P99.TotalMilliseconds:F2} ms");
-        Line(console, $"refused       {measured.Refused:N0} (lines that are not sound)");
+        Line(console, $"refused       {measured.Refused:N0} (malformed lines)");
         Line(console, $"failures      {measured.Failures.Values.Sum():N0}");
         foreach (var (what, count) in measured.Failures)
         {
@@ -72,7 +72,7 @@ internal static class ReportPrinter
 
         if (report.IsGood)
         {
-            Line(console, $"verified      the totals of all {report.Clients.Length:N0} clients are as in the file");
+            Line(console, $"verified      the totals of all {report.Clients.Length:N0} clients match the file");
             return;
         }
 

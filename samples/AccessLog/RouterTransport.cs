@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>Asks the routing actor of this process, a member of the cluster, as any actor of it would.</summary>
+/// <summary>Sends requests to the routing actor of this process, which is a cluster member, as any local actor would.</summary>
 internal sealed class RouterTransport(MemberNode node) : ITransport
 {
     private readonly RoutingActor _router = new(

@@ -2,20 +2,20 @@ using Akka.Actor;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>The routing actor of a node, asked by plain Akka code. Thread-safe.</summary>
-/// <param name="system">The actor system that asks.</param>
-/// <param name="actor">The routing actor, or what passes messages on to it.</param>
+/// <summary>Sends requests to a node's routing actor with plain Akka.NET code. Thread-safe.</summary>
+/// <param name="system">The actor system that sends the requests.</param>
+/// <param name="actor">The routing actor, or an actor that forwards messages to it.</param>
 internal sealed class RoutingActor(ActorSystem system, IActorRef actor)
 {
-    /// <summary>Where it is on every node.</summary>
+    /// <summary>The path of the routing actor on every node.</summary>
     public const string Path = "/user/mesh/router";
 
-    // Longer than any deadline that a node allows: its answer says more than giving up here would.
+    // Longer than a node's maximum deadline, because the node's error is more informative than a local timeout.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    /// <summary>Asks one question. What happens to it is told, not thrown.</summary>
-    /// <param name="question">A <see cref="MeshRequest"/>, or one in an envelope.</param>
-    /// <param name="cancellation">Ends the wait; the one thing that throws.</param>
+    /// <summary>Sends one request. A failure is returned as a result, and is not thrown.</summary>
+    /// <param name="question">A <see cref="MeshRequest"/>, or an envelope that contains one.</param>
+    /// <param name="cancellation">Cancels the wait. Only cancellation causes an exception.</param>
     public async ValueTask<Answer> AskAsync(object question, CancellationToken cancellation)
     {
         if (system.WhenTerminated.IsCompleted)
@@ -29,7 +29,7 @@ internal sealed class RoutingActor(ActorSystem system, IActorRef actor)
         }
         catch (AskTimeoutException)
         {
-            return Answer.TransportFailed("no-answer", $"There was no answer within {Patience.TotalSeconds} s.");
+            return Answer.TransportFailed("no-answer", $"No reply arrived within {Patience.TotalSeconds} s.");
         }
     }
 }

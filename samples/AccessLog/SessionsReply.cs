@@ -2,12 +2,12 @@ using System.Text.Json;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>Reads what the service <c>sessions</c> replies.</summary>
+/// <summary>Parses the replies of the service <c>sessions</c>.</summary>
 internal static class SessionsReply
 {
-    /// <summary>The totals in a reply.</summary>
+    /// <summary>Returns the totals in a reply.</summary>
     /// <exception cref="JsonException">The reply is not JSON.</exception>
-    /// <exception cref="FormatException">A member is missing, of another type, or of another client.</exception>
+    /// <exception cref="FormatException">A member is missing or has the wrong type, or the reply is for another client.</exception>
     public static Totals Read(ReadOnlyMemory<byte> reply, string client)
     {
         using var document = JsonDocument.Parse(reply);
@@ -22,7 +22,7 @@ internal static class SessionsReply
             return new(requests, bytes, sessions);
         }
 
-        throw new FormatException($"The reply is {root.GetRawText()}; wanted the totals of {client}.");
+        throw new FormatException($"Unexpected reply {root.GetRawText()}. Expected the totals of {client}.");
     }
 
     private static bool TryNumber(JsonElement root, string name, out long number)

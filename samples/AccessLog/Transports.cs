@@ -1,6 +1,6 @@
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>The ways into the cluster, by the name that <c>--via</c> takes.</summary>
+/// <summary>The transports, by the names that <c>--via</c> accepts.</summary>
 internal static class Transports
 {
     /// <summary>Through the HTTP gateways.</summary>
@@ -16,12 +16,12 @@ internal static class Transports
     /// </summary>
     public const string ClusterClient = "cluster-client";
 
-    /// <summary>All of them.</summary>
+    /// <summary>The names of all transports.</summary>
     public static string[] All { get; } = [Http, Client, Router, ClusterClient];
 
-    /// <summary>Opens one; ends when it can send.</summary>
-    /// <exception cref="OpenFailedException">The cluster was not reached.</exception>
-    /// <exception cref="MeshConfigurationException">What is said of this process can't be used.</exception>
+    /// <summary>Opens a transport, and waits until it can send.</summary>
+    /// <exception cref="OpenFailedException">The cluster is unreachable.</exception>
+    /// <exception cref="MeshConfigurationException">The settings of this process are invalid.</exception>
     public static async Task<ITransport> OpenAsync(Way way, CancellationToken cancellation) => way.Via switch
     {
         Http => new HttpTransport(way.Gateways),
@@ -29,9 +29,9 @@ internal static class Transports
         Router => new RouterTransport(await MemberNode.JoinAsync(way, cancellation)),
         ClusterClient => await ClusterClientTransport.OpenAsync(way, cancellation),
         _ => throw new ArgumentOutOfRangeException(
-            nameof(way), way.Via, $"Wanted one of: {string.Join(", ", All)}."),
+            nameof(way), way.Via, $"The transport must be one of: {string.Join(", ", All)}."),
     };
 }
 
-/// <summary>The cluster was not reached.</summary>
+/// <summary>The exception that is thrown when the cluster is unreachable.</summary>
 internal sealed class OpenFailedException(string message) : Exception(message);

@@ -1,13 +1,13 @@
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>Compares what the cluster counted with what the file says.</summary>
+/// <summary>Compares the cluster's totals with the totals of the file.</summary>
 internal static class Verification
 {
-    /// <summary>What is wrong with a client's totals; null when they are right.</summary>
+    /// <summary>Returns an error message if a client's totals are wrong, or otherwise null.</summary>
     /// <remarks>
-    /// The cluster keeps a client's totals from one replay to the next, so differences are compared. A client that was
-    /// known before may have been in a session when its first line came; that line then starts none, and one session
-    /// less is right as well. How long ago the client was seen, its totals do not tell.
+    /// The cluster keeps totals between replays, so this method compares the totals before and after the replay. If the cluster already
+    /// knew the client, the first line may have continued an existing session. The totals do not show when the client was last seen, so one
+    /// session fewer is also accepted.
     /// </remarks>
     public static string? FaultOf(ClientLog log, Totals before, Totals after)
     {
@@ -16,6 +16,6 @@ internal static class Verification
         var continued = log.Truth with { Sessions = log.Truth.Sessions - 1 };
         var isRight = counted == log.Truth
             || (before.Requests > 0 && log.Truth.Requests > 0 && counted == continued);
-        return isRight ? null : $"{log.Client}: the cluster counted {counted}; the file says {log.Truth}.";
+        return isRight ? null : $"{log.Client}: the cluster counted {counted}, but the file contains {log.Truth}.";
     }
 }

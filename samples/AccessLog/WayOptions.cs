@@ -7,24 +7,23 @@ using Mesh.Identity;
 
 namespace Mesh.Samples.AccessLog;
 
-/// <summary>The options that say which way into the cluster to take.</summary>
+/// <summary>The command-line options that select how to connect to the cluster.</summary>
 internal sealed class WayOptions
 {
-    /// <summary>Three nodes on this machine. Help would show a default of several with other marks than are wanted.
-    /// </summary>
+    /// <summary>Three local nodes. The help text lists them itself, because the generated default would use the wrong separator.</summary>
     private static readonly ImmutableArray<HostPort> DefaultSeeds =
         [new("127.0.0.1", 4053), new("127.0.0.1", 4063), new("127.0.0.1", 4073)];
 
     private readonly Option<string> _via = new Option<string>("--via")
     {
-        Description = "The way into the cluster: its HTTP gateways; MeshClient or the routing actor, as a member of the "
-            + "cluster that offers no services; or Akka's ClusterClient, from outside.",
+        Description = "How to send requests: through the HTTP gateways (http), through MeshClient (client) or the routing actor "
+            + "(router) as a cluster member without services, or from outside through Akka's ClusterClient (cluster-client).",
         DefaultValueFactory = _ => Transports.Http,
     }.AcceptOnlyFromAmong(Transports.All);
 
     private readonly Option<ImmutableArray<Uri>> _gateways = new("--gateways")
     {
-        Description = "For http: the gateways to send to in turn, with commas between them.",
+        Description = "For http: a comma-separated list of gateways, which are used round-robin.",
         HelpName = "URL,...",
         CustomParser = result => ParseList(result, Gateway, "URLs such as http://127.0.0.1:8081"),
         DefaultValueFactory = _ => [new("http://127.0.0.1:8080")],
@@ -32,7 +31,7 @@ internal sealed class WayOptions
 
     private readonly Option<ImmutableArray<HostPort>> _seeds = new("--seeds")
     {
-        Description = "For the other ways: the seeds' control planes, as the nodes' own mesh.node.seeds spells them. "
+        Description = "Except for http: the addresses of the seeds, exactly as they appear in mesh.node.seeds. "
             + $"[default: {string.Join(',', DefaultSeeds)}]",
         HelpName = "HOST:PORT,...",
         CustomParser = result => ParseList(
@@ -41,21 +40,21 @@ internal sealed class WayOptions
 
     private readonly Option<string> _hostname = new("--hostname")
     {
-        Description = "For the other ways: the name or IPv4 address by which the nodes reach this process.",
+        Description = "Except for http: the host name or IPv4 address at which the nodes reach this process.",
         HelpName = "HOST",
         DefaultValueFactory = _ => "127.0.0.1",
     };
 
     private readonly Option<int> _pbmPort = new("--pbm-port")
     {
-        Description = "For client and router: the port on which pbm reaches this process. [default: one that is free]",
+        Description = "For client and router: the port on which pbm reaches this process. [default: any free port]",
         HelpName = "PORT",
     };
 
     private readonly Option<FileInfo> _certificate = new Option<FileInfo>("--certificate")
     {
-        Description = "For the other ways, where nodes have TLS: a certificate with the role node, for access-log-*, with its key and "
-            + "ca.pem beside it: pbm certs node 'access-log-*'.",
+        Description = "Except for http, if the nodes use TLS: a certificate for access-log-* with the role node. Its key and "
+            + "ca.pem must be in the same directory. To create it, run: pbm certs node 'access-log-*'.",
         HelpName = "FILE",
     }.AcceptExistingOnly();
 
@@ -76,7 +75,7 @@ internal sealed class WayOptions
         command.Add(_certificate);
     }
 
-    /// <summary>What parsed arguments say.</summary>
+    /// <summary>Returns the settings from the parsed arguments.</summary>
     public Way Of(ParseResult arguments) => new(
         arguments.GetRequiredValue(_via),
         arguments.GetRequiredValue(_gateways),
@@ -93,7 +92,7 @@ internal sealed class WayOptions
         {
             if (parse(text) is not { } entry)
             {
-                result.AddError($"{((OptionResult)result.Parent!).Option.Name} has \"{text}\"; wanted {wanted}.");
+                result.AddError($"{((OptionResult)result.Parent!).Option.Name} has \"{text}\". Expected {wanted}.");
                 return [];
             }
 
@@ -118,7 +117,7 @@ internal sealed class WayOptions
     {
         if (result.Tokens is [{ Value: var found }] && !IsHost(found))
         {
-            result.AddError($"--hostname is \"{found}\"; wanted a host name or an IPv4 address.");
+            result.AddError($"--hostname is \"{found}\". It must be a host name or an IPv4 address.");
         }
     }
 
@@ -126,7 +125,7 @@ internal sealed class WayOptions
     {
         if (result.Tokens is [{ Value: var found }] && int.TryParse(found, out var port) && port is < 0 or > 65_535)
         {
-            result.AddError($"--pbm-port is {found}; wanted 0 to 65535.");
+            result.AddError($"--pbm-port is {found}. It must be 0 to 65535.");
         }
     }
 

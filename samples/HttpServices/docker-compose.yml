@@ -1,6 +1,6 @@
-# Two HTTP services, of which one is not .NET, behind the three nodes of the repository's docker-compose.yml, which this is read after:
+# Adds two HTTP services, one in .NET and one in Python, behind the three nodes of the repository's docker-compose.yml:
 #   docker compose -f docker-compose.yml -f samples/HttpServices/docker-compose.yml up --build
-# Paths are those of the repository's root.
+# Paths are relative to the root of the repository.
 
 x-node: &node
   command:
@@ -14,7 +14,7 @@ x-node: &node
     - /etc/mesh/mesh.conf
   volumes: ["./samples/HttpServices/mesh.conf:/etc/mesh/mesh.conf:ro"]
 
-# They have no certificates and need none: nodes come to them by HTTP, and they to a node's gateway.
+# The services need no certificates. Nodes call them over plain HTTP, and they call a node's gateway over plain HTTP.
 x-service: &service
   read_only: true
   tmpfs: "/tmp:rw,noexec,nosuid,nodev,size=16m"

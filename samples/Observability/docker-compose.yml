@@ -1,8 +1,8 @@
-# Prometheus and Grafana beside the three nodes of the repository's docker-compose.yml, which this is read after:
+# Adds Prometheus and Grafana to the three nodes of the repository's docker-compose.yml:
 #   docker compose -f docker-compose.yml -f samples/Observability/docker-compose.yml up --build
-# Paths are those of the repository's root.
+# Paths are relative to the root of the repository.
 
-# Nodes know Prometheus by the hash of its token; that they need none today, since the gateway is open, may change.
+# The nodes receive the hash of Prometheus's token, so that scraping still works if you turn off anonymous access.
 x-node: &node
   depends_on:
     certificates:
@@ -30,8 +30,8 @@ x-confined: &confined
   cpus: 1
 
 services:
-  # Makes a token that reads metrics and nothing else, once. Prometheus runs as another user than this one, so it may read the file;
-  # its volume is in no other container but the nodes.
+  # Creates a token with the scope mesh.read on the first start. The file is world-readable, because Prometheus runs as another user.
+  # Only Prometheus and the nodes also mount this volume.
   prometheus-token:
     <<: *confined
     build:
@@ -73,7 +73,7 @@ services:
     image: grafana/grafana:11.6.0
     tmpfs: "/tmp:rw,noexec,nosuid,nodev,size=64m"
     environment:
-      # Whoever reaches it may look: it is published on this machine alone.
+      # Grafana allows anonymous viewers, because its port is published only on 127.0.0.1.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
       GF_AUTH_DISABLE_LOGIN_FORM: "true"

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Shop;
 
-/// <summary>What browsers and apps use.</summary>
+/// <summary>The HTTP endpoints for browsers and apps.</summary>
 internal static class ShopEndpoints
 {
     public static void MapShop(this IEndpointRouteBuilder app)
@@ -15,7 +15,7 @@ internal static class ShopEndpoints
             grains.GetGrain<ICartGrain>(customer).CheckOut(gone));
     }
 
-    /// <summary>Limits the requests of each customer, and says in HTTP why a service refused one.</summary>
+    /// <summary>Limits the requests of each customer, and converts the errors of grains to problem details.</summary>
     private static async ValueTask<object?> GuardAsync(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
     {
         try

@@ -65,7 +65,7 @@ internal static class PostgresSchema
             ],
         },
         new("""
-        alter table mesh_message add column id uuid; -- random, because seq can repeat after a failover. Null if a version 2 node wrote the row
+        alter table mesh_message add column id uuid; -- random, because seq can repeat after a failover. Null from version 2 nodes
 
         alter table mesh_schema
           add column id     uuid,                    -- identifies the database, including its replicas and backups

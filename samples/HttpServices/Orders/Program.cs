@@ -1,6 +1,6 @@
 using System.Net;
 
-// A plain HTTP service that knows nothing of Mesh but the address of a proxy: it asks for http://prices.mesh/ and no host of its own.
+// A plain HTTP service that does not reference Mesh. It uses a Mesh node as its HTTP proxy, and calls http://prices.mesh/.
 var proxy = Environment.GetEnvironmentVariable("MESH_PROXY") ?? "http://127.0.0.1:8081";
 var name = Environment.GetEnvironmentVariable("INSTANCE") ?? Environment.MachineName;
 using var prices = new HttpClient(new SocketsHttpHandler { Proxy = new WebProxy(proxy), UseProxy = true })
@@ -17,6 +17,6 @@ app.MapGet("/orders/{item}", async (string item) =>
     var pricedBy = answer.Headers.TryGetValues("Mesh-Instance", out var instance) ? instance.First() : "nobody";
     return answer.IsSuccessStatusCode
         ? Results.Text($"{item} costs {price.Trim()}; ordered at {name}, priced by {pricedBy}\n")
-        : Results.Text($"{item} has no price now: {price}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
+        : Results.Text($"{item} has no price available: {price}\n", statusCode: StatusCodes.Status503ServiceUnavailable);
 });
 await app.RunAsync();

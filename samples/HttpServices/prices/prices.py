@@ -1,4 +1,4 @@
-"""A plain HTTP service in another language: the price of anything, and a health check."""
+"""A plain HTTP service in Python. It returns a price for any item, and has a health check."""
 
 import os
 import sys
@@ -16,7 +16,7 @@ class Prices(BaseHTTPRequestHandler):
             cents = zlib.crc32(self.path.encode()) % 10_000
             self.answer(200, f"{cents / 100:.2f}\n")
         else:
-            self.answer(404, "there is nothing here\n")
+            self.answer(404, "not found\n")
 
     def answer(self, status, text):
         body = text.encode()

@@ -1,4 +1,4 @@
-# What Prometheus scrapes and by which rules it judges. README.md says what to change for nodes of your own.
+# The scrape targets and rule files. README.md explains how to adapt this file to your own nodes.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
@@ -11,6 +11,6 @@ scrape_configs:
     # A token with the scope mesh.read: pbm token prometheus --scope mesh.read
     authorization:
       credentials_file: /certs/prometheus/prometheus.token
-    # Where mesh.gateway.tls is set: scheme: https, and tls_config with ca_file.
+    # If mesh.gateway.tls is set, add "scheme: https" and a tls_config with ca_file.
     static_configs:
       - targets: ["node1:8080", "node2:8080", "node3:8080"]

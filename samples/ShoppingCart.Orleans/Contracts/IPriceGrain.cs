@@ -2,10 +2,10 @@ using Orleans.Concurrency;
 
 namespace Shop;
 
-/// <summary>What an article costs. The key is the article.</summary>
+/// <summary>The price of an article. The key is the article's SKU.</summary>
 public interface IPriceGrain : IGrainWithStringKey
 {
-    /// <summary>Returns the price of one; null if nobody sells it.</summary>
+    /// <summary>Returns the unit price in cents, or null if the article is unknown.</summary>
     [ReadOnly]
     ValueTask<int?> Cents(CancellationToken cancellation = default);
 }

@@ -3,6 +3,6 @@ namespace Shop;
 /// <summary>Limits the requests of a customer. The key is the customer.</summary>
 public interface IRateLimiterGrain : IGrainWithStringKey
 {
-    /// <summary>Counts a request. Returns how long to wait if it is one too many, otherwise zero.</summary>
+    /// <summary>Counts a request. Returns zero if the request is allowed, or otherwise the time to wait.</summary>
     ValueTask<TimeSpan> Take(CancellationToken cancellation = default);
 }

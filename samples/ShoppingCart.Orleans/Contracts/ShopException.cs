@@ -1,6 +1,6 @@
 namespace Shop;
 
-/// <summary>What a grain refuses. The code is for programs, the message for people.</summary>
+/// <summary>The exception by which a grain refuses a request. Callers compare the code, and display the message.</summary>
 [GenerateSerializer]
 public sealed class ShopException(string code, string message) : Exception(message)
 {

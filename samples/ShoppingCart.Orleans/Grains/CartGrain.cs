@@ -1,6 +1,6 @@
 namespace Shop;
 
-/// <summary>State for each customer: requests of one customer run one after the other, those of others beside them.</summary>
+/// <summary>Keeps a cart for each customer. The changes to one cart run one at a time. Different carts run in parallel.</summary>
 [CollectionAgeLimit(Days = 1)]
 public sealed class CartGrain : Grain, ICartGrain
 {
@@ -12,11 +12,11 @@ public sealed class CartGrain : Grain, ICartGrain
     {
         if (count < 1)
         {
-            throw new ShopException("bad-count", $"The count is {count}; 1 or more is wanted.");
+            throw new ShopException("bad-count", $"The count is {count}. It must be at least 1.");
         }
 
         var cents = await GrainFactory.GetGrain<IPriceGrain>(sku).Cents(cancellation)
-            ?? throw new ShopException("unknown-article", $"Nobody sells '{sku}'.");
+            ?? throw new ShopException("unknown-article", $"The article '{sku}' is unknown.");
         var before = _cart.Lines.TryGetValue(sku, out var line) ? line.Count : 0;
         return _cart = new Cart { Lines = _cart.Lines.SetItem(sku, new CartLine(before + count, cents)) };
     }

@@ -3,7 +3,8 @@ using Microsoft.Extensions.Caching.Hybrid;
 namespace Shop;
 
 /// <summary>
-/// A cache before a slow store. All who ask for an article come to the same silo, where one of them loads its price and the others wait for it.
+/// Caches the prices of a slow store. All requests for an article go to the same silo. There, one request loads the price, and
+/// concurrent requests wait for that result.
 /// </summary>
 public sealed class PriceGrain(IPriceStore store, HybridCache cache) : Grain, IPriceGrain
 {

@@ -1,6 +1,6 @@
 namespace Shop;
 
-/// <summary>Ten requests in ten seconds. The count is in memory: if its silo dies, it begins at zero, which does no harm.</summary>
+/// <summary>Allows ten requests in ten seconds. The count is in memory, and restarts at zero if the silo crashes.</summary>
 [CollectionAgeLimit(Minutes = 2)]
 public sealed class RateLimiterGrain(TimeProvider clock) : Grain, IRateLimiterGrain
 {

@@ -41,7 +41,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 
         await cluster.KillOwnerOf<ICart>("anna");
 
-        Assert.Single((await cluster.Get<ICart>("anna").Show()).Lines); // says another node
+        Assert.Single((await cluster.Get<ICart>("anna").Show()).Lines); // another node answers
     }
 
     [Fact]
@@ -53,13 +53,13 @@ public sealed class ShopTests(ITestOutputHelper output)
 
         await cluster.Get<ICart>("anna").CheckOut();
         await cluster.KillOwnerOf<ISales>(OrderPlaced.Key);
-        await cluster.Get<ICart>("anna").CheckOut(); // an empty cart is no order
+        await cluster.Get<ICart>("anna").CheckOut(); // an empty cart creates no order
         await cluster.Get<ICart>("ben").CheckOut();
 
         var sales = cluster.Get<ISales>(OrderPlaced.Key);
         for (var second = 0; second < 120 && (await sales.Show()).Cents < 1_600; second++)
         {
-            _clock.Advance(TimeSpan.FromSeconds(1)); // other nodes look for what the crashed one has not delivered
+            _clock.Advance(TimeSpan.FromSeconds(1)); // other nodes find the events that the crashed node did not deliver
             await cluster.Settle();
         }
 
@@ -92,7 +92,7 @@ public sealed class ShopTests(ITestOutputHelper output)
 
         var asked = cluster.Nodes.SelectMany(node => Enumerable.Range(0, 20).Select(
             _ => node.Services.GetRequiredService<IMesh>().Get<IPrices>("tea").Cents().AsTask())).ToArray();
-        await cluster.Settle(); // all of them wait
+        await cluster.Settle(); // all calls are waiting for the store
         answer.SetResult();
 
         Assert.All(await Task.WhenAll(asked), price => Assert.Equal(450, price));

@@ -8,7 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Shop.Tests;
 
-/// <summary>The whole program, as its customers use it.</summary>
+/// <summary>Tests the whole application over HTTP.</summary>
 public sealed class WebShopTests(WebApplicationFactory<Program> shop) : IClassFixture<WebApplicationFactory<Program>>
 {
     [Fact]
@@ -42,7 +42,7 @@ public sealed class WebShopTests(WebApplicationFactory<Program> shop) : IClassFi
     public async Task AFailureShowsWhatHasFailed()
     {
         using var broken = shop.WithWebHostBuilder(host => host.ConfigureTestServices(services => services
-            .AddSingleton<TimeProvider>(new FakeTimeProvider()) // which nobody moves
+            .AddSingleton<TimeProvider>(new FakeTimeProvider()) // the test never advances this clock
             .AddSingleton<IPriceStore, BrokenPriceStore>()));
         using var client = broken.CreateClient();
 
@@ -59,7 +59,7 @@ public sealed class WebShopTests(WebApplicationFactory<Program> shop) : IClassFi
     }
 }
 
-/// <summary>Runs beside <see cref="WebShopTests"/>, in the same process: each class has a shop of its own.</summary>
+/// <summary>Runs in parallel with <see cref="WebShopTests"/> in the same process. Each test class has its own node and state.</summary>
 public sealed class OtherWebShopTests(WebApplicationFactory<Program> shop) : IClassFixture<WebApplicationFactory<Program>>
 {
     [Fact]

@@ -3,7 +3,7 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>What browsers and apps use.</summary>
+/// <summary>The HTTP endpoints for browsers and apps.</summary>
 internal static class ShopEndpoints
 {
     public static void MapShop(this IEndpointRouteBuilder app)
@@ -15,7 +15,7 @@ internal static class ShopEndpoints
         cart.MapPost("/checkout", (string customer, IMesh mesh, CancellationToken gone) => mesh.Get<ICart>(customer).CheckOut(gone));
     }
 
-    /// <summary>Limits the requests of each customer, and says in HTTP why a service refused one.</summary>
+    /// <summary>Limits the requests of each customer, and converts the errors of services to problem details.</summary>
     private static async ValueTask<object?> GuardAsync(EndpointFilterInvocationContext call, EndpointFilterDelegate next)
     {
         try

@@ -1,13 +1,13 @@
-# Three nodes on this machine: docker compose up --build
+# Runs three nodes and PostgreSQL on this machine: docker compose up --build
 #
-# Their ports are published on 127.0.0.1 alone, and that is why nobody is asked for a token. Before others can reach them, take
-# MESH_GATEWAY_ANONYMOUS out, name callers in mesh.access.tokens, and give the nodes certificates (mesh.tls).
+# The nodes require no token, because their ports are published only on 127.0.0.1. Before you expose the ports, remove
+# MESH_GATEWAY_ANONYMOUS, add your callers to mesh.access.tokens, and give the nodes certificates (mesh.tls).
 
 x-node: &node
   build: .
   depends_on: [database]
-  restart: on-failure # a node that has lost its cluster ends, to be started again
-  stop_grace_period: 30s # a node finishes its work, and hands its keys over
+  restart: on-failure # a node that loses its cluster exits, and must be restarted
+  stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
 
 x-environment: &environment
   MESH_SEEDS: node1:4053,node2:4053,node3:4053
@@ -15,7 +15,7 @@ x-environment: &environment
   MESH_STATE_POSTGRES: Host=database;Database=mesh;Username=mesh;Password=mesh
 
 services:
-  # Keeps the state of all keys. Nobody but the nodes reaches it.
+  # Stores the state of all keys. Its port is not published, so only the nodes can reach it.
   database:
     image: postgres:17
     environment: { POSTGRES_USER: mesh, POSTGRES_PASSWORD: mesh }

@@ -25,7 +25,7 @@ public sealed class AccessLogPaletteTests(SessionsCluster sessions) : IClassFixt
     {
         Golden.Is("help-access-log.txt", (await ClientRun.Of($"{Pbm} help access-log")).Output);
         Golden.Is("help-access-log-watch.txt", (await ClientRun.Of($"{Pbm} help access-log watch")).Output);
-        Assert.Contains("access-log: What the cluster", (await ClientRun.Of(Pbm)).Output, StringComparison.Ordinal);
+        Assert.Contains("access-log: Shows the totals", (await ClientRun.Of(Pbm)).Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class AccessLogPaletteTests(SessionsCluster sessions) : IClassFixt
         var run = await ClientRun.Of([Pbm, "access-log", "totals", new string('x', 1_025)]);
 
         Assert.Equal((1, ""), (run.ExitCode, run.Output));
-        Assert.Contains("are not known: rejected, ", run.Error, StringComparison.Ordinal);
+        Assert.Matches("Failed to read the totals of .*: rejected, ", run.Error);
     }
 
     private async Task SendAsync(string client, int count)

@@ -1,4 +1,4 @@
-# Each alert says in its description what to do. critical: callers suffer, or soon will; warning: look at it today.
+# The description of each alert says what to do. Severity critical: callers are affected, or soon will be. Warning: investigate today.
 groups:
   - name: mesh-alerts
     rules:
@@ -9,9 +9,9 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
           description: >-
-            The process is gone, frozen or cut off, or its gateway refuses Prometheus' token. Look whether it runs and what it logged last:
-            event 1000 (NodeEnds) says why it ended, with 70 it must start anew, with 78 its configuration is wrong. The others go on while a
-            majority of the voters is up.
+            The process has stopped, is frozen or is unreachable, or its gateway rejects Prometheus's token. Check whether the process runs,
+            and read the end of its log. Event 1000 (NodeEnds) says why it exited: after exit code 70, restart it; after exit code 78, fix
+            its configuration. The other nodes continue while a quorum (a majority of the voters) is up.
 
       - alert: MeshNodeSuspect
         expr: mesh_peer:suspected:ratio > 0.5
@@ -20,28 +20,31 @@ groups:
         annotations:
           summary: "{{ $labels.mesh_peer }} is suspect to most nodes"
           description: >-
-            Requests for its keys go to other nodes, and those of strict services wait. `pbm mesh doubt` shows who suspects whom and why: lost
-            connections point to the process or the network, unanswered pings to a node that is frozen or starved.
+            Requests for the node's keys go to other nodes, or wait if the service has strict affinity. `pbm mesh doubt` shows which nodes
+            suspect it, and why. Lost connections indicate a process or network failure. Unanswered pings indicate a frozen or overloaded
+            node.
 
       - alert: MeshNodeUnreachable
         expr: max by (job) (mesh_member_unreachable) > 0
         for: 20s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} members are unreachable for the cluster"
+          summary: "{{ $value }} cluster members are unreachable"
           description: >-
-            The side with fewer voters is removed after 7 s; if this stays for longer, neither side can decide. `pbm cluster show --unreachable`
-            names them. Mend the network or start the nodes; `pbm cluster down -a ADDRESS` only for machines that are surely off.
+            The cluster removes the side with fewer voters after 7 s. If members stay unreachable for longer, neither side can decide.
+            `pbm cluster show --unreachable` lists them. Repair the network, or start the nodes. Use `pbm cluster down -a ADDRESS` only for
+            machines that are certainly off.
 
       - alert: MeshRingsDisagree
         expr: max by (job, mesh_service) (mesh_ring_digests) > 1
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "Nodes go by different rings of {{ $labels.mesh_service }}"
+          summary: "Nodes disagree about the hash ring of {{ $labels.mesh_service }}"
           description: >-
-            A key may have two owners. `pbm mesh services` shows who agrees, event 1211 in the log names the odd node. See whether it hears
-            gossip (control port, 4053) and has the same `mesh.ring` settings; restart it if it stays alone.
+            A key may have two owners. `pbm mesh services` shows which nodes agree, and log event 1211 names the node that differs. Check
+            that this node receives gossip (control port 4053) and has the same `mesh.ring` settings. Restart the node if it keeps
+            disagreeing.
 
       - alert: MeshNoLease
         expr: mesh_lease_held == 0 and on (job, instance) mesh_node_draining == 0
@@ -50,8 +53,8 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has no lease"
           description: >-
-            No majority of voters answers it, so it starts no strict work, and ends with 70 after 15 s. If it is one node, look at its network;
-            if it is all, start voters: a majority of the seeds must be up.
+            The node cannot reach a quorum (a majority of the voters). It suspends services with strict affinity, and exits with code 70
+            after 15 s. If one node is affected, check its network. If all nodes are affected, start the missing voters.
 
       - alert: MeshVoterMissing
         expr: max by (job) (mesh_lease_voters{mesh_voter="silent"}) > 0
@@ -60,26 +63,28 @@ groups:
         annotations:
           summary: "{{ $value }} voters have been missing for five minutes"
           description: >-
-            Everything works, but one more may cost the majority, and with it all keyed actors. Event 1302 names each, since when it is missing
-            and where its node is now: start it at its address in `mesh.node.seeds`.
+            The cluster still works, but losing another voter may cost the quorum, which stops all stateful services and keyed actors. Log
+            event 1302 names each missing voter, how long it has been missing, and the current address of its node. Start the voter at its
+            address in `mesh.node.seeds`.
 
       - alert: MeshNodeNotReady
         expr: mesh_node_ready == 0 and on (job, instance) mesh_node_draining == 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} takes no requests"
-          description: "It has not been ready for a minute: GET /health/ready there says which check fails, and why."
+          summary: "{{ $labels.instance }} does not accept requests"
+          description: "The node has not been ready for a minute. GET /health/ready on the node shows which check fails, and why."
 
       - alert: MeshCertificateEnds
         expr: mesh_certificate_time_left_seconds < 14 * 24 * 3600
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "The {{ $labels.mesh_certificate_use }} certificate {{ $labels.mesh_certificate_name }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}"
+          summary: "The {{ $labels.mesh_certificate_use }} certificate {{ $labels.mesh_certificate_name }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
           description: >-
-            Once it has ended, peers refuse each other. `pbm certs node NAME` makes another, which nodes read by themselves; for an authority
-            `pbm certs rotate` says the steps; the gateway's files are read on SIGHUP.
+            After the certificate expires, nodes refuse connections to each other. `pbm certs node NAME` issues a new node certificate,
+            which nodes load automatically. For a certificate authority, `pbm certs rotate` lists the steps. The gateway reloads its
+            certificate on SIGHUP.
 
       - alert: MeshErrorRatio
         expr: |
@@ -90,18 +95,19 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests for {{ $labels.mesh_service }} fail"
           description: >-
-            See which outcome it is: handler-failed is the service's own fault (event 1600 has the exception), rejected is overload or a drain,
-            unknown are lost or slow nodes, unreachable is a lease or no node at all.
+            Check the outcome of the failures. handler-failed means that the service threw an exception (see log event 1600). rejected
+            usually means overload or a draining node. unknown means lost or slow nodes. unreachable means a lost quorum, or that no node is
+            available.
 
       - alert: MeshRetryBudgetUsedUp
         expr: sum by (job, mesh_service) (rate(mesh_retry_denied_total[1m])) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "Failures of {{ $labels.mesh_service }} are not retried any more"
+          summary: "The retry budget of {{ $labels.mesh_service }} is exhausted"
           description: >-
-            So many requests fail that retries would only add to it: callers see the failures. Find out what fails, by outcome and node, before
-            you raise `mesh.requests.retry.budget`.
+            So many requests fail that retries would only add load, so callers receive the failures. Find the cause by outcome and by node
+            before you raise `mesh.requests.retry.budget`.
 
       - alert: MeshUpstreamLost
         expr: |
@@ -110,22 +116,22 @@ groups:
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "No instance of {{ $labels.mesh_upstream }} is well"
+          summary: "No instance of {{ $labels.mesh_upstream }} is healthy"
           description: >-
-            Each node still tries them, since a suspect one may answer. `pbm mesh upstreams {{ $labels.mesh_upstream }}` says why each is
-            suspect: a probe that fails, errors, or no connection.
+            Nodes still try the suspect instances, because one of them may answer. `pbm mesh upstreams {{ $labels.mesh_upstream }}` shows
+            why each instance is suspect: a failed health check, errors, or no connection.
 
       - alert: MeshNodeStarved
         expr: mesh_node_doubt > 1
         for: 30s
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} is starved"
+          summary: "{{ $labels.instance }} is starved of CPU time or threads"
           description: >-
-            Its thread pool, its processor or its garbage collector keeps it from its work, and it is slower to suspect others. mesh_node_lag_seconds
-            says which. Handlers that block threads are the usual cause, then too few processors.
+            The thread pool, the CPU or the garbage collector is delaying the node, so it also detects failures of other nodes more slowly.
+            mesh_node_lag_seconds shows the cause. Check first for handlers that block threads, and then for too few processors.
 
-      # The others say so: a node that leaves answers Prometheus no more.
+      # This uses the metrics of the other nodes, because a leaving node no longer answers Prometheus.
       - alert: MeshNodeDrainsTooLong
         expr: max by (job) (mesh_member_count{mesh_status=~"leaving|exiting"}) > 0
         for: 1m
@@ -133,29 +139,30 @@ groups:
         annotations:
           summary: "A node has been leaving for more than a minute"
           description: >-
-            That takes seconds once its requests have ended. `pbm cluster show` names it. A member that is unreachable or hears no gossip holds
-            it up: mend that one. If the node's process has ended, `pbm cluster down -a ADDRESS` removes it.
+            Leaving normally takes seconds after the node's requests have ended. `pbm cluster show` names the node. A member that is
+            unreachable or receives no gossip blocks the departure, so fix that member. If the leaving node's process has exited, remove it
+            with `pbm cluster down -a ADDRESS`.
 
       - alert: MeshStoreLost
         expr: mesh_state_store_up == 0
         for: 15s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} can't write to the store of typed services"
+          summary: "{{ $labels.instance }} cannot write to the state store"
           description: >-
-            Requests that change state end as StoreUnavailable. `pbm cluster status` has the reason. If it is all nodes, look at the database: does
-            it run, is its disk full, is it a replica or read-only, does a standby keep commits waiting? If it is one, that node leaves by itself
-            and waits for the store when it starts again: look at its network and its connection string.
+            Requests that change state fail with StoreUnavailable. `pbm cluster status` shows the cause. If all nodes are affected, check
+            whether the database is down, full, read-only, a replica, or waiting for a standby. If one node is affected, check its network
+            and its connection string. That node leaves the cluster automatically, and waits for the store after a restart.
 
       - alert: MeshMessagesParked
         expr: max by (job, mesh_service) (mesh_state_messages{mesh_state="parked"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} messages to {{ $labels.mesh_service }} were given up"
+          summary: "{{ $value }} messages to {{ $labels.mesh_service }} are parked (dead letters)"
           description: >-
-            Each has failed ten times, and what it was to do has not happened. `pbm state parked` shows them, event 2307 in the log says why.
-            Repair the cause, then `pbm state retry`.
+            These messages failed ten times or crashed their process, and are not retried automatically. `pbm state parked` lists them, and
+            log event 2307 has the cause. Fix the cause, and then run `pbm state retry`.
 
       - alert: MeshRemindersLate
         expr: max by (job, mesh_service) (mesh_state_reminders_late) > 0
@@ -164,5 +171,5 @@ groups:
         annotations:
           summary: "Reminders of {{ $value }} keys of {{ $labels.mesh_service }} are late"
           description: >-
-            They fail (event 2308 says why), or there are more than the nodes can run: after a long stop that passes. With
-            `mesh.state.hold-reminders` none comes.
+            The reminders are failing (see log event 2308), or more are due than the nodes can run. A backlog after a long outage clears by
+            itself. No reminders run while `mesh.state.hold-reminders` is on.

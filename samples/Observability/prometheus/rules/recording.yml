@@ -1,11 +1,11 @@
-# What dashboards and alerts share. A name says what is left of the labels, what it is, and over which time.
+# Recording rules for the dashboard and the alerts. Names follow the Prometheus convention level:metric:operation.
 groups:
   - name: mesh-recording
     rules:
       - record: mesh_service:requests:rate1m
         expr: sum by (job, mesh_service, mesh_outcome) (rate(mesh_requests_total[1m]))
 
-      # An input that a service declined (refused) is an answer; all else that is not replied to is an error.
+      # Every outcome except replied and refused counts as an error. A refusal is a normal answer of the service.
       - record: mesh_service:request_errors:ratio1m
         expr: |
           sum by (job, mesh_service) (rate(mesh_requests_total{mesh_outcome!~"replied|refused"}[1m]))
@@ -26,7 +26,7 @@ groups:
               or 0 * group by (job, instance) (last_over_time(mesh_node_draining[15m]) == 0)
           ) unless on (job, instance) last_over_time(up[20m])
 
-      # Among the nodes that report to Prometheus: how many of them suspect a peer, as a share.
+      # The fraction of the reporting nodes that suspect a peer.
       - record: mesh_peer:suspected:ratio
         expr: |
           sum by (job, mesh_peer) (mesh_peer_state{mesh_state="suspect"} unless on (job, instance) mesh_instance:otlp:up == 0)

@@ -1,4 +1,4 @@
-# promtool test rules: each alert fires for what it is about, and not before, nor for what is usual.
+# Tests for "promtool test rules". Each alert must fire for its condition, but not too early, and not during normal operation.
 rule_files:
   - ../rules/recording.yml
   - ../rules/alerts.yml
@@ -20,9 +20,9 @@ tests:
             exp_annotations:
               summary: "node3:8080 does not answer Prometheus"
               description: >-
-                The process is gone, frozen or cut off, or its gateway refuses Prometheus' token. Look whether it runs and what it logged last:
-                event 1000 (NodeEnds) says why it ended, with 70 it must start anew, with 78 its configuration is wrong. The others go on while a
-                majority of the voters is up.
+                The process has stopped, is frozen or is unreachable, or its gateway rejects Prometheus's token. Check whether the process
+                runs, and read the end of its log. Event 1000 (NodeEnds) says why it exited: after exit code 70, restart it; after exit code
+                78, fix its configuration. The other nodes continue while a quorum (a majority of the voters) is up.
       - { eval_time: 175s, alertname: MeshNodeDown }
 
   - name: of three nodes that push over OTLP, one is killed and one is stopped
@@ -45,9 +45,9 @@ tests:
             exp_annotations:
               summary: "node3 does not answer Prometheus"
               description: >-
-                The process is gone, frozen or cut off, or its gateway refuses Prometheus' token. Look whether it runs and what it logged last:
-                event 1000 (NodeEnds) says why it ended, with 70 it must start anew, with 78 its configuration is wrong. The others go on while a
-                majority of the voters is up.
+                The process has stopped, is frozen or is unreachable, or its gateway rejects Prometheus's token. Check whether the process
+                runs, and read the end of its log. Event 1000 (NodeEnds) says why it exited: after exit code 70, restart it; after exit code
+                78, fix its configuration. The other nodes continue while a quorum (a majority of the voters) is up.
 
   - name: one node alone suspects another, then most do
     interval: 5s
@@ -71,8 +71,9 @@ tests:
             exp_annotations:
               summary: "node3 is suspect to most nodes"
               description: >-
-                Requests for its keys go to other nodes, and those of strict services wait. `pbm mesh doubt` shows who suspects whom and why: lost
-                connections point to the process or the network, unanswered pings to a node that is frozen or starved.
+                Requests for the node's keys go to other nodes, or wait if the service has strict affinity. `pbm mesh doubt` shows which
+                nodes suspect it, and why. Lost connections indicate a process or network failure. Unanswered pings indicate a frozen or
+                overloaded node.
 
   - name: what is told by one number
     interval: 5s
@@ -91,7 +92,7 @@ tests:
       - { series: 'mesh_certificate_time_left_seconds{job="mesh",instance="node1:8080",mesh_certificate_use="node",mesh_certificate_name="node1"}', values: '1209700-10x60' }
       - { series: 'mesh_retry_denied_total{job="mesh",instance="node1:8080",mesh_service="echo"}', values: '0x11 1+1x48' }
     promql_expr_test:
-      # At 0 s the first are judged; none has been wrong for long enough after 55 s.
+      # Evaluation starts at 0 s. After 55 s, no condition has lasted long enough to fire.
       - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 55s }
       - expr: count by (alertname, instance, mesh_service) (ALERTS{alertstate="firing"})
         eval_time: 180s
@@ -112,7 +113,7 @@ tests:
       - { series: 'mesh_requests_total{job="mesh",instance="node1:8080",mesh_service="echo",mesh_outcome="unknown",mesh_reason="deadline-exceeded"}', values: '0+10x60' }
       - { series: 'mesh_requests_total{job="mesh",instance="node1:8080",mesh_service="calm",mesh_outcome="replied",mesh_reason="none"}', values: '0+90x60' }
       - { series: 'mesh_requests_total{job="mesh",instance="node1:8080",mesh_service="calm",mesh_outcome="refused",mesh_reason="none"}', values: '0+90x60' }
-      # A service that is hardly used: one failure of two is no alarm.
+      # Failures of a rarely used service do not fire the alert.
       - { series: 'mesh_requests_total{job="mesh",instance="node1:8080",mesh_service="rare",mesh_outcome="unknown",mesh_reason="deadline-exceeded"}', values: '0+1x60' }
     promql_expr_test:
       - expr: mesh_service:request_errors:ratio1m
@@ -133,7 +134,7 @@ tests:
       - { series: 'mesh_upstream_instances{job="mesh",instance="node1:8080",mesh_upstream="shop",mesh_state="suspect"}', values: '0x11 2x120' }
       - { series: 'mesh_upstream_instances{job="mesh",instance="node2:8080",mesh_upstream="shop",mesh_state="healthy"}', values: '2x35 0x96' }
       - { series: 'mesh_upstream_instances{job="mesh",instance="node2:8080",mesh_upstream="shop",mesh_state="suspect"}', values: '0x35 2x96' }
-      # Nobody has registered an instance: that is no fault.
+      # An upstream without registered instances does not fire the alert.
       - { series: 'mesh_upstream_instances{job="mesh",instance="node1:8080",mesh_upstream="idle",mesh_state="healthy"}', values: '0x131' }
       - { series: 'mesh_upstream_instances{job="mesh",instance="node1:8080",mesh_upstream="idle",mesh_state="suspect"}', values: '0x131' }
     promql_expr_test:

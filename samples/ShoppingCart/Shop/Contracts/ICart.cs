@@ -12,7 +12,7 @@ public interface ICart
 
     ValueTask<Cart> Add(string sku, int count, CancellationToken cancellation = default);
 
-    /// <summary>Orders what is in the cart, empties it, and returns what was in it.</summary>
+    /// <summary>Places an order, empties the cart, and returns the ordered items.</summary>
     ValueTask<Cart> CheckOut(CancellationToken cancellation = default);
 }
 

@@ -6,6 +6,6 @@ namespace Shop;
 [MeshService("rate-limiter")]
 public interface IRateLimiter
 {
-    /// <summary>Counts a request. Returns how long to wait if it is one too many, otherwise zero.</summary>
+    /// <summary>Counts a request. Returns zero if the request is allowed, or otherwise the time to wait.</summary>
     ValueTask<TimeSpan> Take(CancellationToken cancellation = default);
 }

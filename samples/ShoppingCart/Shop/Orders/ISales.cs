@@ -2,7 +2,7 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>What has been sold. The key is that of the orders: <see cref="OrderPlaced.Key"/>.</summary>
+/// <summary>The sales totals. The key is the topic key of the orders: <see cref="OrderPlaced.Key"/>.</summary>
 [MeshService("sales")]
 public interface ISales
 {

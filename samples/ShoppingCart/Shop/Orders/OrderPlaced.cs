@@ -2,10 +2,10 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>A customer has checked out.</summary>
+/// <summary>The event that is published when a customer checks out.</summary>
 [MeshTopic("orders")]
 public sealed record OrderPlaced(string Customer, Cart Cart)
 {
-    /// <summary>All orders are published under one key of the topic, so that one stream has them all, in one order.</summary>
+    /// <summary>All orders are published to this topic key, so that one stream contains all orders in sequence.</summary>
     public const string Key = "shop";
 }

@@ -1,11 +1,11 @@
 namespace Shop;
 
-/// <summary>Serves the page in <c>wwwroot</c>, which shows orders as they come.</summary>
+/// <summary>Serves the page in <c>wwwroot</c>, which shows new orders live.</summary>
 internal static class OrdersPage
 {
     public static void UseOrdersPage(this WebApplication app)
     {
-        // Behind a load balancer a page has one address, and needs none of this. Without one it turns to the other nodes itself.
+        // Without a load balancer, the page itself fails over to other nodes, which requires CORS. Behind a load balancer, omit this.
         var gateways = app.Configuration["Gateways"]?.Split(',', StringSplitOptions.TrimEntries) ?? [];
         app.UseWhen(
             context => context.Request.Path.StartsWithSegments("/mesh/v1/events/orders"),

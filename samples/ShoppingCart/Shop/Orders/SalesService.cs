@@ -2,7 +2,7 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>A subscriber: it gets each order once, also while nodes fail, and no cart knows of it.</summary>
+/// <summary>Subscribes to orders, and counts each order once, even if nodes fail. The cart service does not depend on it.</summary>
 public sealed class SalesService(IState<Sales> state) : ISales
 {
     public ValueTask<Sales> Show(CancellationToken cancellation) => new(state.Value);

@@ -2,7 +2,7 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>State for each customer: requests of one customer run one after the other, those of others beside them.</summary>
+/// <summary>Keeps a cart for each customer. The changes to one cart run one at a time. Different carts run in parallel.</summary>
 public sealed class CartService(IState<Cart> state, IMesh mesh, IEvents events, MeshKey customer) : ICart
 {
     public ValueTask<Cart> Show(CancellationToken cancellation) => new(state.Value);
@@ -11,11 +11,11 @@ public sealed class CartService(IState<Cart> state, IMesh mesh, IEvents events, 
     {
         if (count < 1)
         {
-            throw MeshException.Refused("bad-count", $"The count is {count}; 1 or more is wanted.");
+            throw MeshException.Refused("bad-count", $"The count is {count}. It must be at least 1.");
         }
 
         var cents = await mesh.Get<IPrices>(sku).Cents(cancellation)
-            ?? throw MeshException.Refused("unknown-article", $"Nobody sells '{sku}'.");
+            ?? throw MeshException.Refused("unknown-article", $"The article '{sku}' is unknown.");
         var lines = state.Value.Lines;
         var before = lines.TryGetValue(sku, out var line) ? line.Count : 0;
         return state.Value = new Cart { Lines = lines.SetItem(sku, new CartLine(before + count, cents)) };
@@ -27,7 +27,7 @@ public sealed class CartService(IState<Cart> state, IMesh mesh, IEvents events, 
         state.Clear();
         if (!cart.Lines.IsEmpty)
         {
-            events.Publish(OrderPlaced.Key, new OrderPlaced(customer.Value, cart)); // leaves with the emptied cart, or not at all
+            events.Publish(OrderPlaced.Key, new OrderPlaced(customer.Value, cart)); // committed together with the emptied cart
         }
 
         return new(cart);

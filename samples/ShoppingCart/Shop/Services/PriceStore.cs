@@ -4,7 +4,7 @@ namespace Shop;
 
 public interface IPriceStore
 {
-    /// <summary>Returns the price of an article; null if nobody sells it.</summary>
+    /// <summary>Returns the price of an article in cents, or null if the article is unknown.</summary>
     ValueTask<int?> LoadAsync(string sku, CancellationToken cancellation);
 }
 

@@ -2,7 +2,10 @@ using Mesh;
 
 namespace Shop;
 
-/// <summary>Ten requests in ten seconds. In memory, which saves a write for each request: the count begins at zero when its node dies, and that does no harm.</summary>
+/// <summary>
+/// Allows ten requests in ten seconds. The count is kept in memory, which saves a database write for each request. If the node
+/// crashes, the count restarts at zero, which is harmless.
+/// </summary>
 public sealed class RateLimiterService(IState<RateWindow> state, TimeProvider clock) : IRateLimiter
 {
     private const int Limit = 10;

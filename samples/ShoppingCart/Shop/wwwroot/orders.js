@@ -1,4 +1,4 @@
-// Shows orders as they come. When the connection is lost, it goes on at the next gateway, after the last order that it has.
+// Shows new orders live. If the connection is lost, the page connects to the next gateway, and resumes after the last order.
 const maxShown = 100;
 const status = document.getElementById("status");
 const orders = document.getElementById("orders");
@@ -28,7 +28,7 @@ function listen(turn) {
     show(`${number}. ${customer}: ${articles} for ${(cart.cents / 100).toFixed(2)}`);
   };
 
-  // By itself an EventSource would try the same gateway again, and never again after a 503.
+  // By default, an EventSource would retry the same gateway, and would stop retrying after a 503.
   events.onerror = () => {
     events.close();
     status.textContent = "Connecting…";
@@ -38,7 +38,7 @@ function listen(turn) {
 
 function show(text) {
   const item = document.createElement("li");
-  item.textContent = text; // never innerHTML: customers choose their names
+  item.textContent = text; // do not use innerHTML, because customer names are untrusted input
   orders.prepend(item);
   orders.children[maxShown]?.remove();
 }

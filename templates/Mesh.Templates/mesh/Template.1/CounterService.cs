@@ -2,7 +2,9 @@ using Mesh;
 
 namespace Template._1;
 
-/// <summary>Made for each request. Requests of one key change its state one after the other, so there is nothing to lock.</summary>
+/// <summary>
+/// Mesh creates an instance for each request. The requests that change a key run one at a time, so the class needs no locks.
+/// </summary>
 public sealed class CounterService(IState<CounterState> state) : ICounter
 {
     public ValueTask<int> Show(CancellationToken cancellation) => new(state.Value.Count);
@@ -11,7 +13,7 @@ public sealed class CounterService(IState<CounterState> state) : ICounter
     {
         if (by < 1)
         {
-            throw MeshException.Refused("bad-number", $"The number is {by}; 1 or more is wanted.");
+            throw MeshException.Refused("bad-number", $"The number is {by}. It must be at least 1.");
         }
 
         state.Value = state.Value with { Count = state.Value.Count + by };
@@ -19,7 +21,7 @@ public sealed class CounterService(IState<CounterState> state) : ICounter
     }
 }
 
-/// <summary>What belongs to a key.</summary>
+/// <summary>The state of one key. Mesh saves it when a request succeeds.</summary>
 public sealed record CounterState
 {
     public int Count { get; init; }

@@ -2,7 +2,7 @@ using Mesh;
 
 namespace Template._1;
 
-/// <summary>Counts, for each key by itself.</summary>
+/// <summary>The contract of the counter service. Each key has its own count.</summary>
 [MeshService("counter")]
 public interface ICounter
 {
@@ -10,6 +10,6 @@ public interface ICounter
     [ReadOnly]
     ValueTask<int> Show(CancellationToken cancellation = default);
 
-    /// <summary>Adds to the count, and returns it.</summary>
+    /// <summary>Adds to the count, and returns the new count.</summary>
     ValueTask<int> Add(int by, CancellationToken cancellation = default);
 }

@@ -6,7 +6,7 @@ builder.AddMesh(mesh => mesh.AddService<ICounter, CounterService>());
 builder.Services.AddHealthChecks().AddMesh();
 
 var app = builder.Build();
-app.MapMesh(); // below /mesh: services by HTTP, metrics, a dashboard
+app.MapMesh(); // serves the HTTP API, the metrics and the dashboard under /mesh
 app.MapHealthChecks("/health");
 app.MapGet("/counts/{name}", (string name, IMesh mesh) => mesh.Get<ICounter>(name).Show());
 app.Run();

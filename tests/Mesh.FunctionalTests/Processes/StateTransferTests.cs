@@ -4,7 +4,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Processes;
 
-/// <summary>The way from SQLite to PostgreSQL and back, as <c>docs/operations.md</c> has it.</summary>
+/// <summary>The way from SQLite to PostgreSQL and back, as <c>docs/operations/backup-and-restore.md</c> has it.</summary>
 public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<PostgresServer>, IDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;

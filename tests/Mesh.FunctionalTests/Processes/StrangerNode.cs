@@ -13,7 +13,7 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     private const string Change = "v1/upstreams/orders";
     private const string Admin = "admin";
     private const string Refused = "handshake refused";
-    private const string Decided = "not asked for: the certificate decides";
+    private const string Decided = "only the certificate is checked";
 
     private readonly PbmTokens _tokens = new();
     private readonly string _admin = AccessToken.New();
@@ -69,15 +69,15 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     {
         ("no token" or "wrong token", "4053" or "4054") =>
             await TlsStranger.IsLetInAsync(PortOf(port), _ours.Issue("node2", Roles.Node), OwnFiles) ? Decided : Refused,
-        ("viewer doing an operator's work", "4053" or "4054") => await AtPlaneAsync(port, _ours.Issue("vera", Roles.Viewer)),
+        ("viewer attempting an operator action", "4053" or "4054") => await AtPlaneAsync(port, _ours.Issue("vera", Roles.Viewer)),
         (_, "4053" or "4054") => await AtPlaneAsync(port, Shown(stranger, "node2", Roles.Node, Roles.Operator)),
         ("no token", "8080") => await AtGatewayAsync(null, null),
         ("wrong token", "8080") => await AtGatewayAsync(AccessToken.New(), null),
-        ("viewer doing an operator's work", "8080") => await AtGatewayAsync(_tokens.Viewer, null),
+        ("viewer attempting an operator action", "8080") => await AtGatewayAsync(_tokens.Viewer, null),
         (_, "8080") => await AtGatewayAsync(_admin, Shown(stranger, "anna", Roles.Operator, "gpu")),
         ("no token", "9110") => await AtPbmAsync("olga", ""),
         ("wrong token", "9110") => await AtPbmAsync("olga", $"--token-file {_wrong.Path}"),
-        ("viewer doing an operator's work", "9110") => await AtPbmAsync("olga", _tokens.AsViewer),
+        ("viewer attempting an operator action", "9110") => await AtPbmAsync("olga", _tokens.AsViewer),
         (_, "9110") => await IsRefusedAsync(port, Shown(stranger, "anna", Roles.Operator, "gpu")) ? Refused : "let in",
         _ => throw new ArgumentException($"nobody knows the stranger \"{stranger}\" at {port}"),
     };
@@ -100,7 +100,7 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
     {
         "no certificate" => null,
         "wrong CA" => _others.Issue(name, role, trusted: TlsFiles.In(_ours.Directory, "node1")),
-        "expired" => _ours.Issue(name, role, expired: true),
+        "expired certificate" => _ours.Issue(name, role, expired: true),
         "wrong role" => _ours.Issue(name, wrongRole),
         _ => throw new ArgumentException($"nobody knows the stranger \"{stranger}\""),
     };
@@ -128,7 +128,7 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
         }
 
         return (withToken, await PutAsync(client, null)) is (HttpStatusCode.OK, HttpStatusCode.Unauthorized)
-            ? "not asked for: the token decides"
+            ? "only the token is checked"
             : $"{(int)withToken}";
     }
 

@@ -2,17 +2,17 @@ using System.Runtime.CompilerServices;
 
 namespace Mesh.FunctionalTests.Processes;
 
-/// <summary>The table in <c>docs/security.md</c> with what happens to each stranger at each port.</summary>
+/// <summary>The table in <c>docs/operations/security.md</c> with what happens to each stranger at each port.</summary>
 internal static class StrangerTable
 {
-    private const string Head = "| stranger | ";
+    private const string Head = "| Client | ";
 
     /// <summary>The cells: the stranger, the port, and the documented result.</summary>
     public static IEnumerable<(string Stranger, string Port, string Said)> Cells { get; } = [.. Read()];
 
     private static IEnumerable<(string, string, string)> Read([CallerFilePath] string here = "")
     {
-        var lines = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "security.md"));
+        var lines = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "operations", "security.md"));
         var head = Array.FindIndex(lines, line => line.StartsWith(Head, StringComparison.Ordinal));
         var ports = Words(lines[head])[1..];
         return lines.Skip(head + 2)

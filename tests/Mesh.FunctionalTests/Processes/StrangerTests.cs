@@ -2,7 +2,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Processes;
 
-/// <summary>Every stranger at every port, as documented in <c>docs/security.md</c>.</summary>
+/// <summary>Every stranger at every port, as documented in <c>docs/operations/security.md</c>.</summary>
 public sealed class StrangerTests(StrangerNode node) : IClassFixture<StrangerNode>
 {
     public static IEnumerable<object[]> Cells => StrangerTable.Cells.Select(cell => new object[] { cell.Stranger, cell.Port, cell.Said });
@@ -17,7 +17,10 @@ public sealed class StrangerTests(StrangerNode node) : IClassFixture<StrangerNod
     {
         Assert.Equal(["4053", "4054", "8080", "9110"], StrangerTable.Cells.Select(cell => cell.Port).Distinct());
         Assert.Equal(
-            ["no certificate", "wrong CA", "expired", "wrong role", "no token", "wrong token", "viewer doing an operator's work"],
+            [
+                "no certificate", "wrong CA", "expired certificate", "wrong role", "no token", "wrong token",
+                "viewer attempting an operator action",
+            ],
             StrangerTable.Cells.Select(cell => cell.Stranger).Distinct());
     }
 }

@@ -5,7 +5,7 @@ using System.Text.RegularExpressions;
 
 namespace Mesh.Tests.Telemetry;
 
-/// <summary>The rules and dashboards in <c>samples/Observability</c> use only metrics that <c>docs/metrics.md</c> lists.</summary>
+/// <summary>The rules and dashboards in <c>samples/Observability</c> use only the metrics in <c>docs/reference/metrics.md</c>.</summary>
 public sealed partial class SampleMetricsTests
 {
     private const string Sample = "../../samples/Observability";
@@ -41,7 +41,7 @@ public sealed partial class SampleMetricsTests
         {
             Assert.True(
                 Foreign.Contains(name) || recorded.Contains(name) || Known.Metrics.Contains(Series().Replace(name, "")) || Known.Metrics.Contains(name),
-                $"{name} is in no row of docs/metrics.md: {expression}");
+                $"{name} is in no row of docs/reference/metrics.md: {expression}");
         }
     }
 
@@ -51,7 +51,9 @@ public sealed partial class SampleMetricsTests
     {
         foreach (var label in Labels(expression))
         {
-            Assert.True(ForeignLabels.Contains(label) || Known.Labels.Contains(label), $"{label} is no label of docs/metrics.md: {expression}");
+            Assert.True(
+                ForeignLabels.Contains(label) || Known.Labels.Contains(label),
+                $"{label} is no label of docs/reference/metrics.md: {expression}");
         }
     }
 
@@ -59,7 +61,7 @@ public sealed partial class SampleMetricsTests
     public void Units_ExportedOverOtlp_DoNotChangeTheNames()
     {
         // Prometheus appends "_ratio" to an OTLP gauge whose unit is "1". MetricsTableTests compares the table with the instruments.
-        var renamed = Read("../../docs/metrics.md").Split('\n')
+        var renamed = Read("../../docs/reference/metrics.md").Split('\n')
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", var name, "gauge", "`1`", ..] && !name.EndsWith("_ratio`", StringComparison.Ordinal))
             .Select(cells => cells[1]);
@@ -105,7 +107,7 @@ public sealed partial class SampleMetricsTests
 
     private static (FrozenSet<string> Metrics, FrozenSet<string> Labels) ReadTable()
     {
-        var rows = Read("../../docs/metrics.md").Split('\n')
+        var rows = Read("../../docs/reference/metrics.md").Split('\n')
             .Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", ['`', ..], _, _, _, _, ..])
             .ToArray();

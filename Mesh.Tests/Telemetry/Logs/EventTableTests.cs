@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Tests.Telemetry;
 
-/// <summary><c>docs/logs.md</c> lists exactly what nodes log.</summary>
+/// <summary><c>docs/reference/log-events.md</c> lists exactly what nodes log.</summary>
 public sealed partial class EventTableTests
 {
     private static readonly (string Area, LoggerMessageAttribute Message, MethodInfo Method)[] Logged =
@@ -76,7 +76,7 @@ public sealed partial class EventTableTests
     };
 
     private static string Read([CallerFilePath] string here = "") =>
-        File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/logs.md"));
+        File.ReadAllText(Path.Combine(Path.GetDirectoryName(here)!, "../../../docs/reference/log-events.md"));
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 

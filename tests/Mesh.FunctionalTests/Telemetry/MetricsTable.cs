@@ -3,14 +3,14 @@ using System.Text.RegularExpressions;
 
 namespace Mesh.FunctionalTests.Telemetry;
 
-/// <summary>A metric, as <c>docs/metrics.md</c> lists it or as a node exports it.</summary>
+/// <summary>A metric, as <c>docs/reference/metrics.md</c> lists it or as a node exports it.</summary>
 internal sealed record Metric(string Name, string Type, string Labels)
 {
     public static Metric Of(string name, string type, IEnumerable<string> labels) =>
         new(name, type, string.Join(' ', labels.Order(StringComparer.Ordinal)));
 }
 
-/// <summary>Reads <c>docs/metrics.md</c>.</summary>
+/// <summary>Reads <c>docs/reference/metrics.md</c>.</summary>
 internal static partial class MetricsTable
 {
     /// <summary>The rows, with each one's unit.</summary>
@@ -29,7 +29,7 @@ internal static partial class MetricsTable
             directory = directory.Parent ?? throw new InvalidOperationException("The tests do not run in the repository.");
         }
 
-        return Path.Combine(directory.FullName, "docs", "metrics.md");
+        return Path.Combine(directory.FullName, "docs", "reference", "metrics.md");
     }
 
     [GeneratedRegex(@"^\| `(?<name>\w+)` \| (?<type>\w+) \| `(?<unit>[^`]+)` \|(?<labels>[^|]*)\|", RegexOptions.Multiline)]

@@ -4,7 +4,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.FunctionalTests.Telemetry;
 
-/// <summary><c>docs/metrics.md</c> lists what nodes export, and nothing else.</summary>
+/// <summary><c>docs/reference/metrics.md</c> lists what nodes export, and nothing else.</summary>
 public sealed class MetricsTableTests : IAsyncLifetime
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;

@@ -1,16 +1,18 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.detection</c> section.</summary>
-/// <param name="PingInterval">Time between pings on an idle link; phi expects this interval.</param>
-/// <param name="BusyPingInterval">Time between pings on a link with requests in flight.</param>
-/// <param name="MinPingTimeout">Lower bound of the ping timeout, after which an unanswered ping makes a peer suspect.</param>
-/// <param name="RoundTripFactor">The ping timeout is at least this many smoothed round trips.</param>
-/// <param name="PhiThreshold">A peer is suspect when phi is at or above this.</param>
-/// <param name="MinDeviation">Lower bound of the standard deviation that phi is computed with.</param>
-/// <param name="MaxSamples">Number of intervals kept for phi.</param>
-/// <param name="GoodAnswers">Pongs within the timeout, in a row, that make a suspect healthy again.</param>
-/// <param name="Tick">Time between two checks of each peer.</param>
-/// <param name="MaxDoubt">Largest factor by which a starved node raises its own thresholds; 1 never raises them.</param>
+/// <summary>The failure detection settings (<c>mesh.detection</c>).</summary>
+/// <param name="PingInterval">The time between pings on an idle connection. The phi accrual detector expects this interval.</param>
+/// <param name="BusyPingInterval">The time between pings on a connection with requests in flight.</param>
+/// <param name="MinPingTimeout">The minimum time that a ping can stay unanswered before the peer becomes suspect.</param>
+/// <param name="RoundTripFactor">The ping timeout is at least this multiple of the smoothed round-trip time.</param>
+/// <param name="PhiThreshold">The suspicion level (phi) at which a peer becomes suspect.</param>
+/// <param name="MinDeviation">The minimum standard deviation that is used to compute phi.</param>
+/// <param name="MaxSamples">The number of intervals that are kept to compute phi.</param>
+/// <param name="GoodAnswers">The number of consecutive timely ping responses that make a suspect peer healthy again.</param>
+/// <param name="Tick">The time between two checks of each peer.</param>
+/// <param name="MaxDoubt">
+/// The maximum factor by which a node extends its timeouts while it is starved of processor time. A value of 1 disables the extension.
+/// </param>
 public sealed record DetectionOptions(
     TimeSpan PingInterval,
     TimeSpan BusyPingInterval,

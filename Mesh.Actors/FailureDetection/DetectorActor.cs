@@ -139,7 +139,7 @@ internal sealed class DetectorActor : ReceiveActor
     private sealed record Tick(TimeSpan DueAt) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }
 
-/// <summary>Published on the event stream when this node's suspicion of a peer changes.</summary>
+/// <summary>The event that a node publishes on the Akka.NET event stream when its assessment of a peer's health changes.</summary>
 /// <param name="Node">The peer's name.</param>
-/// <param name="Suspicion">The new suspicion.</param>
+/// <param name="Suspicion">The new assessment.</param>
 public sealed record SuspicionChanged(string Node, Suspicion Suspicion);

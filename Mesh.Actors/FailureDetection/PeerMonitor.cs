@@ -3,19 +3,17 @@ using Mesh.Configuration;
 
 namespace Mesh.FailureDetection;
 
-/// <summary>
-/// Judges the health of one peer by its link: events and times go in, a suspicion comes out. Has no timer and no socket.
-/// </summary>
+/// <summary>Assesses the health of one peer from the events on its connection. This class has no timer and does no I/O.</summary>
 /// <remarks>
 /// <para>
-/// A peer becomes suspect when its connection is lost, when a ping is unanswered and nothing has arrived for the
-/// <see cref="PingTimeout"/>, or when phi over all its messages reaches the threshold. It is healthy again after
-/// <see cref="DetectionOptions.GoodAnswers"/> pongs in a row, each within the ping timeout and on the same connection: a single
-/// one proves little on a flapping link. The first connection has no history of failures, so the answer to its hello is enough.
+/// A peer becomes suspect in three cases: its connection is lost, a ping is unanswered and no message has arrived for the
+/// <see cref="PingTimeout"/>, or phi reaches the threshold. The peer becomes healthy again after <see cref="DetectionOptions.GoodAnswers"/>
+/// consecutive pongs (ping responses). Each pong must arrive within the ping timeout and on the same connection, because a single pong
+/// proves little on an unstable connection. On the first connection, a completed handshake is enough.
 /// </para>
 /// <para>
-/// Times are readings of one monotonic clock; a time before the last one counts as the last. Not thread-safe: one owner calls it,
-/// about every <see cref="DetectionOptions.Tick"/> and on every event of the link.
+/// All times must come from one monotonic clock. A time that is earlier than the previous time is treated as the previous time. This class
+/// is not thread-safe. Call it about once per <see cref="DetectionOptions.Tick"/>, and for every event on the connection.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -31,8 +29,8 @@ public sealed class PeerMonitor
     // 0 ≤ _goodAnswers < GoodAnswers; above 0 only while suspect and connected.
     private int _goodAnswers;
 
-    /// <summary>Creates a monitor for a peer that has never been connected, which makes it suspect.</summary>
-    /// <exception cref="ArgumentException">An option is out of range for phi; the message lists all such options.</exception>
+    /// <summary>Creates a monitor for a peer that has never been connected. The peer is initially suspect.</summary>
+    /// <exception cref="ArgumentException">One or more phi options are out of range. The message lists each invalid option.</exception>
     public PeerMonitor(DetectionOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -48,25 +46,27 @@ public sealed class PeerMonitor
             Pace: options.PingInterval));
     }
 
-    /// <summary>Whether the link is up.</summary>
+    /// <summary>Whether the connection to the peer is open.</summary>
     public bool IsConnected { get; private set; }
 
-    /// <summary>When the peer last sent anything; null before the first message. Kept across connections.</summary>
+    /// <summary>The time of the peer's last message, or null before the first message. A reconnect does not reset the value.</summary>
     public TimeSpan? HeardAt { get; private set; }
 
-    /// <summary>Smoothed round trip of pings (RFC 6298); null before the first pong. Kept across connections.</summary>
+    /// <summary>
+    /// The smoothed round-trip time of pings (RFC 6298), or null before the first pong. A reconnect does not reset the value.
+    /// </summary>
     public TimeSpan? SmoothedRoundTrip => _pings.SmoothedRoundTrip;
 
     /// <summary>
-    /// How long the peer may be silent after a ping: the larger of <see cref="DetectionOptions.MinPingTimeout"/> and
-    /// <see cref="DetectionOptions.RoundTripFactor"/> × the smoothed round trip. Before the first pong it is at least two ping
-    /// intervals, so that a distant peer doesn't become suspect for its latency.
+    /// How long the peer can be silent after a ping. The timeout is the larger of <see cref="DetectionOptions.MinPingTimeout"/> and
+    /// <see cref="DetectionOptions.RoundTripFactor"/> × the smoothed round-trip time. Before the first pong, the timeout is at least two
+    /// ping intervals, so that high latency alone does not make a peer suspect.
     /// </summary>
     public TimeSpan PingTimeout => _pings.Timeout;
 
     /// <summary>
-    /// How much this node doubts its own judgement, from <see cref="LocalHealth"/>; 1 is not at all. As in Lifeguard, a node
-    /// doubts itself before others: the ping timeout is multiplied by this factor, and phi ignores as much additional silence.
+    /// The factor by which this node extends the ping timeout while the node itself is starved of processor time, as in the Lifeguard
+    /// protocol. Phi ignores the same additional silence. A value of 1 means no extension.
     /// </summary>
     public double Doubt
     {
@@ -75,7 +75,7 @@ public sealed class PeerMonitor
     }
 
     /// <summary>
-    /// Time between pings while no requests are in flight; at least <see cref="DetectionOptions.PingInterval"/>.
+    /// The time between pings while no requests are in flight. The minimum is <see cref="DetectionOptions.PingInterval"/>.
     /// </summary>
     public TimeSpan IdlePace
     {
@@ -88,7 +88,7 @@ public sealed class PeerMonitor
 
     private bool IsSuspect => _cause != SuspicionCause.None;
 
-    /// <summary>Called when the link is up and its hello was answered.</summary>
+    /// <summary>Records that the connection is open and its handshake has completed.</summary>
     public void Connected(TimeSpan now)
     {
         now = Observe(now);
@@ -103,7 +103,9 @@ public sealed class PeerMonitor
         }
     }
 
-    /// <summary>Called when the link is down. A peer that was never connected keeps that as its cause.</summary>
+    /// <summary>
+    /// Records that the connection was lost. A peer that was never connected keeps the cause <see cref="SuspicionCause.NeverConnected"/>.
+    /// </summary>
     public void ConnectionLost(TimeSpan now)
     {
         Observe(now);
@@ -116,7 +118,7 @@ public sealed class PeerMonitor
         }
     }
 
-    /// <summary>Called when the first connection fails or times out.</summary>
+    /// <summary>Records that the first connection attempt failed or timed out.</summary>
     public void NotReached(TimeSpan now)
     {
         Observe(now);
@@ -126,7 +128,7 @@ public sealed class PeerMonitor
         }
     }
 
-    /// <summary>Called when a ping is sent. Ignored without a connection.</summary>
+    /// <summary>Records that a ping was sent. The call is ignored if there is no connection.</summary>
     public void PingSent(TimeSpan now) => BeginPing(now);
 
     /// <inheritdoc cref="PingSent"/>
@@ -145,9 +147,11 @@ public sealed class PeerMonitor
         return now;
     }
 
-    /// <summary>Called when a pong arrives. Ignored without a connection: it belongs to a closed one.</summary>
+    /// <summary>
+    /// Records that a pong arrived. The call is ignored if there is no connection, because the pong belongs to a closed connection.
+    /// </summary>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="roundTrip">Time since its ping was sent; a negative one counts as zero.</param>
+    /// <param name="roundTrip">The time since the ping was sent. A negative value is treated as zero.</param>
     public void PongReceived(TimeSpan now, TimeSpan roundTrip)
     {
         now = Observe(now);
@@ -166,8 +170,8 @@ public sealed class PeerMonitor
     }
 
     /// <summary>
-    /// Called when anything but a pong arrives: it proves that the peer is alive, but measures no round trip. Ignored without a
-    /// connection.
+    /// Records that a message other than a pong arrived. The message proves that the peer is alive, but does not measure a round trip. The
+    /// call is ignored if there is no connection.
     /// </summary>
     public void ReplyReceived(TimeSpan now)
     {
@@ -178,7 +182,9 @@ public sealed class PeerMonitor
         }
     }
 
-    /// <summary>Returns the current suspicion; the same again for the same time, if nothing happened in between.</summary>
+    /// <summary>
+    /// Returns the current assessment of the peer. Calls with the same time return the same result unless an event was recorded in between.
+    /// </summary>
     public Suspicion Judge(TimeSpan now)
     {
         now = Observe(now);
@@ -198,13 +204,16 @@ public sealed class PeerMonitor
         return new Suspicion(IsSuspect ? SuspicionState.Suspect : SuspicionState.Healthy, phi, _cause);
     }
 
-    /// <summary>Phi at the given time, for display; changes nothing.</summary>
+    /// <summary>Returns phi at the given time, for display. This method does not change the monitor's state.</summary>
     public double PhiAt(TimeSpan now) => _phi.PhiAt(now - _pings.Forgiven);
 
-    /// <summary>Whether a ping is due: one at a time, at the busy interval while requests are in flight.</summary>
-    /// <remarks>A suspect is also pinged at the busy interval, so that its recovery is noticed soon.</remarks>
+    /// <summary>
+    /// Returns whether a ping should be sent. Only one ping is outstanding at a time. The busy interval applies while requests are in
+    /// flight.
+    /// </summary>
+    /// <remarks>A suspect peer is also pinged at the busy interval, so that its recovery is detected quickly.</remarks>
     /// <param name="now">The current monotonic time.</param>
-    /// <param name="requestsOut">Whether requests to the peer are unanswered.</param>
+    /// <param name="requestsOut">Whether requests to the peer are in flight.</param>
     public bool PingDue(TimeSpan now, bool requestsOut)
     {
         now = Observe(now);

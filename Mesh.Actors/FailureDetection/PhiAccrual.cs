@@ -3,20 +3,21 @@ using System.ComponentModel;
 namespace Mesh.FailureDetection;
 
 /// <summary>
-/// Phi accrual failure detector: phi = −log₁₀ of the probability that a living peer with this history is silent for so long.
+/// A phi accrual failure detector. Phi is −log₁₀ of the probability that a live peer with the recorded history stays silent for the current
+/// length of time.
 /// </summary>
 /// <remarks>
 /// <para>
-/// Hayashibara et al., "The φ accrual failure detector", 2004, with the logistic approximation of the normal distribution that
-/// Akka uses. With a pace of zero its verdicts equal those of Akka's detector. Pure and not thread-safe; times are readings of
-/// one monotonic clock.
+/// The algorithm is from Hayashibara et al., "The φ accrual failure detector", 2004, with the logistic approximation of the normal
+/// distribution that Akka.NET uses. With a pace of zero, the results equal those of the Akka.NET detector. This class does no I/O and is
+/// not thread-safe. All times must come from one monotonic clock.
 /// </para>
 /// <para>
-/// A busy peer sends a thousand messages a second, an idle one only pongs. If each interval counted, one busy second would fill
-/// the history with milliseconds, and the first idle interval would look like a failure. So, given a pace, silence is still
-/// measured from the last message, but the history records only the longest silence in each half of a pace, and at least the
-/// pace. It then shows how much longer than the pace the peer was ever silent, and covers as much time when busy as when idle;
-/// messages that come early don't change it.
+/// A busy peer sends a thousand messages per second, and an idle peer only answers pings. If every interval were recorded, one busy second
+/// would fill the history with milliseconds, and the first idle interval would look like a failure. Therefore, when a pace is set, the
+/// history records only the longest silence in each half of a pace, and never less than the pace. The current silence is still measured
+/// from the last message. As a result, the history covers the same length of time for busy and idle peers, and early messages do not change
+/// it.
 /// </para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -29,8 +30,8 @@ public sealed class PhiAccrual
     private TimeSpan _slotStartedAt;
     private TimeSpan _longestInSlot;
 
-    /// <summary>Creates a detector without history.</summary>
-    /// <exception cref="ArgumentException">An option is out of range; the message lists all such options.</exception>
+    /// <summary>Creates a detector with an empty history.</summary>
+    /// <exception cref="ArgumentException">One or more options are out of range. The message lists each invalid option.</exception>
     public PhiAccrual(PhiAccrualOptions options)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -45,11 +46,13 @@ public sealed class PhiAccrual
         _slot = options.Pace / 2;
     }
 
-    /// <summary>Whether a heartbeat arrived since the start or the last <see cref="Reset"/>.</summary>
+    /// <summary>Whether a heartbeat has arrived since the detector was created or since the last <see cref="Reset"/>.</summary>
     public bool IsMonitoring => _heardAt is not null;
 
-    /// <summary>The suspicion level: 0 upward, never NaN; 0 before the first heartbeat.</summary>
-    /// <param name="now">A time before the last heartbeat counts as that heartbeat's.</param>
+    /// <summary>
+    /// Returns the suspicion level. The value is 0 or greater, and is never NaN. The value is 0 before the first heartbeat.
+    /// </summary>
+    /// <param name="now">The current monotonic time. A time before the last heartbeat is treated as the time of that heartbeat.</param>
     public double PhiAt(TimeSpan now) =>
         _heardAt is { } heardAt
             ? PhiOf(
@@ -58,10 +61,10 @@ public sealed class PhiAccrual
                 Math.Max(_history.DeviationTicks, _options.MinDeviation.Ticks))
             : 0;
 
-    /// <summary>Whether phi is below the threshold.</summary>
+    /// <summary>Returns whether phi is below the threshold.</summary>
     public bool IsAvailable(TimeSpan now) => PhiAt(now) < _options.Threshold;
 
-    /// <summary>Records a heartbeat: any message that proves the peer alive.</summary>
+    /// <summary>Records a heartbeat, which is any message that proves that the peer is alive.</summary>
     public void Heard(TimeSpan now)
     {
         if (_heardAt is not { } heardAt)
@@ -83,7 +86,9 @@ public sealed class PhiAccrual
         _heardAt = now;
     }
 
-    /// <summary>Restarts the measurement of silence without recording it, for silence that this node caused itself.</summary>
+    /// <summary>
+    /// Restarts the measurement of silence without recording an interval. Call this method after a pause of the local node.
+    /// </summary>
     public void Excuse(TimeSpan now)
     {
         if (IsMonitoring)
@@ -93,7 +98,7 @@ public sealed class PhiAccrual
         }
     }
 
-    /// <summary>Clears all history, as for a new connection.</summary>
+    /// <summary>Clears the history, for example for a new connection.</summary>
     public void Reset()
     {
         _heardAt = null;

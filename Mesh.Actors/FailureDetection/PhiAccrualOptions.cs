@@ -2,18 +2,22 @@ using System.ComponentModel;
 
 namespace Mesh.FailureDetection;
 
-/// <summary>Options of a <see cref="PhiAccrual"/>.</summary>
+/// <summary>The options of a <see cref="PhiAccrual"/> failure detector.</summary>
 /// <param name="Threshold">
-/// Phi at or above which the peer counts as unavailable; above 0. At 8, one verdict in 10⁸ would be wrong if intervals were
-/// normally distributed; a lower threshold detects faster and is wrong more often.
+/// The phi at which the peer is considered unavailable. Must be above 0. At 8, one result in 10⁸ would be wrong if intervals were normally
+/// distributed. A lower threshold detects failures faster, and causes more false positives.
 /// </param>
-/// <param name="MaxSamples">Number of intervals kept; 1 to 65,536. More are steadier, but slower to adapt to a new pace.</param>
-/// <param name="MinDeviation">Lower bound of the standard deviation; above zero. Lower makes phi rise more steeply.</param>
-/// <param name="AcceptablePause">Silence tolerated on top of the mean interval. It delays every level of phi equally.</param>
-/// <param name="FirstInterval">The interval expected before any was measured; above zero.</param>
+/// <param name="MaxSamples">
+/// The number of intervals that are kept, from 1 to 65,536. More samples give steadier results, but adapt more slowly.
+/// </param>
+/// <param name="MinDeviation">The minimum standard deviation. Must be above zero. A lower value makes phi rise faster.</param>
+/// <param name="AcceptablePause">
+/// The silence that is tolerated in addition to the mean interval. The pause delays every level of phi equally.
+/// </param>
+/// <param name="FirstInterval">The interval that is expected before any interval has been measured. Must be above zero.</param>
 /// <param name="Pace">
-/// Interval at which heartbeats arrive even if the peer sends nothing else; zero records every interval as it is. See the remarks
-/// of <see cref="PhiAccrual"/>.
+/// The interval at which heartbeats arrive when the peer sends nothing else. With zero, every interval is recorded unchanged. See the
+/// remarks of <see cref="PhiAccrual"/>.
 /// </param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PhiAccrualOptions(
@@ -24,7 +28,9 @@ public sealed record PhiAccrualOptions(
     TimeSpan FirstInterval,
     TimeSpan Pace)
 {
-    /// <summary>Returns a message for every value out of range, with the value found and the values allowed.</summary>
+    /// <summary>
+    /// Returns an error message for each option that is out of range. Each message has the actual value and the allowed values.
+    /// </summary>
     public IEnumerable<string> Faults()
     {
         if (!(Threshold > 0))
@@ -34,12 +40,12 @@ public sealed record PhiAccrualOptions(
 
         if (MaxSamples is < 1 or > IntervalHistory.MaxCapacity)
         {
-            yield return $"The samples are {MaxSamples}; they must be 1 to {IntervalHistory.MaxCapacity}.";
+            yield return $"The maximum number of samples is {MaxSamples}; it must be 1 to {IntervalHistory.MaxCapacity}.";
         }
 
         if (MinDeviation <= TimeSpan.Zero)
         {
-            yield return $"The least deviation is {MinDeviation}; it must be above zero.";
+            yield return $"The minimum deviation is {MinDeviation}; it must be above zero.";
         }
 
         if (AcceptablePause < TimeSpan.Zero)

@@ -66,8 +66,8 @@ internal readonly record struct Starvation(TimeSpan Late, TimeSpan PoolWait, Tim
 
     public override string ToString() => string.Create(
         CultureInfo.InvariantCulture,
-        $"{Late.TotalMilliseconds:0} ms late, {PoolWait.TotalMilliseconds:0} ms behind in the pool, "
-        + $"{Paused.TotalMilliseconds:0} ms in garbage collections");
+        $"timer delay {Late.TotalMilliseconds:0} ms, thread pool delay {PoolWait.TotalMilliseconds:0} ms, garbage collection pauses "
+        + $"{Paused.TotalMilliseconds:0} ms");
 
     private static TimeSpan Max(TimeSpan a, TimeSpan b) => a > b ? a : b;
 }

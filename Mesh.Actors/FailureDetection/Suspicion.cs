@@ -1,27 +1,30 @@
 namespace Mesh.FailureDetection;
 
-/// <summary>This node's own judgement of a peer, with the evidence.</summary>
-/// <param name="State">Healthy, suspect, or neither.</param>
-/// <param name="Phi">The suspicion level of the phi accrual detector; 0 upward, may be infinite.</param>
-/// <param name="Cause">Why the peer is suspect; <see cref="SuspicionCause.None"/> otherwise.</param>
+/// <summary>This node's assessment of a peer's health, and the reason for the assessment.</summary>
+/// <param name="State">Whether the peer is healthy, suspect or not connected.</param>
+/// <param name="Phi">The suspicion level of the phi accrual failure detector. The value is 0 or greater, and can be infinite.</param>
+/// <param name="Cause">Why the peer is suspect, or <see cref="SuspicionCause.None"/> if the peer is not suspect.</param>
 public readonly record struct Suspicion(SuspicionState State, double Phi, SuspicionCause Cause)
 {
-    /// <summary>Whether routes avoid the peer.</summary>
+    /// <summary>Whether the peer is suspect. Routing avoids suspect peers.</summary>
     public bool IsSuspect => State == SuspicionState.Suspect;
 }
 
-/// <summary>The judgements that a node can make of a peer.</summary>
+/// <summary>The health of a peer as one node sees it.</summary>
 public enum SuspicionState : byte
 {
-    /// <summary>Requests are sent to it.</summary>
+    /// <summary>The peer is healthy, and receives requests.</summary>
     Healthy = 0,
 
-    /// <summary>It keeps its keys, but requests for them go to the next node on the preference list.</summary>
+    /// <summary>
+    /// The peer may have failed. The peer still owns its keys, but requests for those keys go to the next node on the preference list, or
+    /// wait if the service has strict affinity.
+    /// </summary>
     Suspect = 1,
 
     /// <summary>
-    /// Neither: there is no link to judge it by. Above <c>mesh.links.full-mesh</c> members, a link is created when a request
-    /// needs it, and the request waits for the link.
+    /// The peer's health is unknown, because this node has no connection to the peer. In a cluster with more than
+    /// <c>mesh.links.full-mesh</c> members, a connection is opened when a request needs it, and the request waits for the connection.
     /// </summary>
     Unlinked = 2,
 }
@@ -29,24 +32,24 @@ public enum SuspicionState : byte
 /// <summary>Why a peer is suspect.</summary>
 public enum SuspicionCause : byte
 {
-    /// <summary>It is not suspect.</summary>
+    /// <summary>The peer is not suspect.</summary>
     None = 0,
 
-    /// <summary>No connection to it has been made yet.</summary>
+    /// <summary>This node has not connected to the peer yet.</summary>
     NeverConnected = 1,
 
-    /// <summary>Its connection was lost.</summary>
+    /// <summary>The connection to the peer was lost.</summary>
     ConnectionLost = 2,
 
-    /// <summary>A ping was not answered in time.</summary>
+    /// <summary>The peer did not answer a ping in time.</summary>
     PingUnanswered = 3,
 
-    /// <summary>Phi over all messages from it crossed the threshold.</summary>
+    /// <summary>The peer has been silent for so long that phi has reached <c>mesh.detection.phi-threshold</c>.</summary>
     PhiAboveThreshold = 4,
 
-    /// <summary>There is no link to judge it by, and the cluster considers it unreachable.</summary>
+    /// <summary>This node has no connection to the peer, and the cluster considers the peer unreachable.</summary>
     Unreachable = 5,
 
-    /// <summary>Its health check failed; only for instances of upstreams.</summary>
+    /// <summary>A health check failed. This cause applies only to instances of upstreams.</summary>
     CheckFailed = 6,
 }

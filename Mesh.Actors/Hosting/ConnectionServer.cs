@@ -81,7 +81,9 @@ internal sealed class ConnectionServer : IHostedService, IDisposable
         using var pass = _runtime.Plane.Limiter.Enter(connection);
         if (pass is null)
         {
-            _runtime.Plane.RefusalLog.Record(connection, $"{_runtime.Options.Links.MaxConnections} are open");
+            _runtime.Plane.RefusalLog.Record(
+                connection,
+                $"the limit of {_runtime.Options.Links.MaxConnections} open connections is reached (mesh.links.max-connections)");
             return;
         }
 

@@ -2,15 +2,21 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
 
-/// <summary>
-/// Adds services to a node whose program does not know them. Each public class that implements it, in a DLL of the folder <c>services</c>
-/// beside the program, is created by its constructor without parameters. The DLL has to name this interface itself: a base class of another
-/// one is not enough.
-/// </summary>
+/// <summary>Adds services to a node from a plug-in assembly, without rebuilding the node's application.</summary>
+/// <remarks>
+/// Put the assembly into the <c>services</c> folder next to the application. Mesh creates each public class that implements this interface
+/// by calling its parameterless constructor. The assembly must reference this interface directly. Inheriting the interface from a base
+/// class in another assembly is not enough.
+/// </remarks>
 public interface IMeshStartup
 {
-    /// <summary>Called once for each node of the process, before its host is built.</summary>
-    /// <param name="mesh">Adds services, and settings that the deployment can change; in <c>Mesh.Node</c>, those of services only.</param>
-    /// <param name="services">Takes what the constructors of the services need.</param>
+    /// <summary>
+    /// Adds the plug-in's services. Mesh calls this method once for each node in the process, before the node's host is built.
+    /// </summary>
+    /// <param name="mesh">
+    /// Adds Mesh services, and settings that the deployment can override. In <c>Mesh.Node</c>, only the settings of services can be
+    /// changed.
+    /// </param>
+    /// <param name="services">The dependency injection container. Register the dependencies of your services here.</param>
     void Configure(MeshBuilder mesh, IServiceCollection services);
 }

@@ -10,14 +10,14 @@ using Microsoft.Extensions.Options;
 
 namespace Mesh.Inspection;
 
-/// <summary>Registers the services by which a node serves <c>pbm</c>.</summary>
+/// <summary>Registers the services that a node needs to answer <c>pbm</c> commands.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class InspectionServices
 {
     /// <summary>
-    /// Adds the built-in palettes, their registry and the connection handler. The caller binds the handler to an endpoint, and
-    /// registers <see cref="MeshOptions"/>, <see cref="Akka.Actor.ActorSystem"/> and <see cref="IMeshState"/>; the last two are
-    /// resolved only when a client sends a command.
+    /// Adds the built-in palettes (groups of <c>pbm</c> commands), their registry and the connection handler. The caller must bind the
+    /// handler to an endpoint, and must register <see cref="MeshOptions"/>, <see cref="Akka.Actor.ActorSystem"/> and
+    /// <see cref="IMeshState"/>. The actor system and the state are resolved only when a client sends a command.
     /// </summary>
     public static IServiceCollection AddMeshInspection(this IServiceCollection services)
     {

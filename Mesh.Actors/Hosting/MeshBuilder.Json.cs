@@ -12,20 +12,22 @@ public sealed partial class MeshBuilder
     internal JsonSerializerOptions Json => ContractJson.With(_configureJson);
 
     /// <summary>
-    /// Adds converters of types that <c>System.Text.Json</c> doesn't know, generated contexts, and what else a program wants of its JSON.
+    /// Configures the <c>System.Text.Json</c> options that Mesh uses, for example to add converters or source-generated contexts.
     /// </summary>
     /// <remarks>
     /// <para>
-    /// It counts for arguments and results of typed services, between nodes and over HTTP, for stored state, messages and reminders, and for the
-    /// OpenAPI document. So all nodes and callers of a contract need the same, and so does each program that reads what is stored:
-    /// put it into a method beside the contract, and call that everywhere.
+    /// The options apply to the arguments and results of typed services, both between nodes and over HTTP. They also apply to stored state,
+    /// messages, reminders and the OpenAPI document. All nodes and callers of a contract must use the same options, and so must every
+    /// application that reads the stored data. Put the configuration into a method next to the contract, and call that method everywhere.
     /// </para>
     /// <para>
-    /// Not for the application's own endpoints, for which ASP.NET Core has <c>ConfigureHttpJsonOptions</c>.
+    /// The options do not apply to your application's own endpoints. For those endpoints, use <c>ConfigureHttpJsonOptions</c> of ASP.NET
+    /// Core.
     /// </para>
     /// </remarks>
     /// <param name="configure">
-    /// Changes the options, which begin as those of ASP.NET Core. Called once. It may be given before or after the services are added.
+    /// Changes the options, which start with the ASP.NET Core defaults. Mesh calls the delegate once. You can call this method before or
+    /// after you add the services.
     /// </param>
     public MeshBuilder ConfigureJson(Action<JsonSerializerOptions> configure)
     {

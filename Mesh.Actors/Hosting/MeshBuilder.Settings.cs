@@ -23,12 +23,14 @@ public sealed partial class MeshBuilder
     internal Config Settings => HoconTree.ConfigOf(_settings);
 
     /// <summary>
-    /// Sets any key of <c>reference.conf</c>, such as <c>mesh.node.port</c>. Files, the host's configuration and <c>MESH_</c> variables win
-    /// over it.
+    /// Sets any key of <c>reference.conf</c>, such as <c>mesh.node.port</c>. HOCON files, the host's configuration and <c>MESH_</c>
+    /// environment variables override the value.
     /// </summary>
-    /// <param name="key">The whole key.</param>
-    /// <param name="value">The value as HOCON writes it, without quotes: <c>4053</c>, <c>30s</c>, <c>on</c>; a list with commas.</param>
-    /// <exception cref="InvalidOperationException">The node has got its whole configuration already.</exception>
+    /// <param name="key">The full path of the key.</param>
+    /// <param name="value">
+    /// The value in HOCON syntax, without quotes, such as <c>4053</c>, <c>30s</c> or <c>on</c>. Separate the entries of a list with commas.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder Set(string key, string value)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(key);
@@ -40,12 +42,14 @@ public sealed partial class MeshBuilder
     }
 
     /// <summary>
-    /// Adds a HOCON file. It wins over settings in code and files that were added before; the host's configuration and <c>MESH_</c> variables
-    /// win over it.
+    /// Adds a HOCON configuration file. The file overrides settings in code and files that were added earlier. The host's configuration and
+    /// <c>MESH_</c> environment variables override the file.
     /// </summary>
-    /// <param name="path">Its path; a relative one begins at the host's content root, as that of <c>appsettings.json</c>.</param>
-    /// <param name="optional">Whether it may be missing.</param>
-    /// <exception cref="InvalidOperationException">The node has got its whole configuration already.</exception>
+    /// <param name="path">
+    /// The path of the file. A relative path starts at the host's content root, like the path of <c>appsettings.json</c>.
+    /// </param>
+    /// <param name="optional">Whether a missing file is ignored.</param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder AddHoconFile(string path, bool optional = false)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(path);
@@ -55,19 +59,19 @@ public sealed partial class MeshBuilder
         return this;
     }
 
-    /// <summary>Adds a service, with settings that the deployment can change.</summary>
+    /// <summary>Adds a byte-level service, and configures its settings. The deployment's configuration overrides these settings.</summary>
     /// <typeparam name="TService">See <see cref="AddService{TService}(string)"/>.</typeparam>
-    /// <param name="name">1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
-    /// <param name="configure">Changes the settings.</param>
-    /// <exception cref="ArgumentException">The name is invalid or taken, or the class is not a service.</exception>
+    /// <param name="name">The service's name: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <param name="configure">Changes the service's settings.</param>
+    /// <exception cref="ArgumentException">The name is invalid or already in use, or the class is not a service.</exception>
     public MeshBuilder AddService<TService>(string name, Action<ServiceSettings> configure)
         where TService : class => AddService<TService>(name).ConfigureService(name, configure);
 
-    /// <summary>Adds a service that implements a contract, with settings that the deployment can change.</summary>
+    /// <summary>Adds a typed service, and configures its settings. The deployment's configuration overrides these settings.</summary>
     /// <typeparam name="TContract">See <see cref="AddService{TContract, TService}()"/>.</typeparam>
-    /// <typeparam name="TService">A class with one public constructor.</typeparam>
-    /// <param name="configure">Changes the settings.</param>
-    /// <exception cref="ArgumentException">Another service has that name.</exception>
+    /// <typeparam name="TService">The class that implements the contract. The class must have one public constructor.</typeparam>
+    /// <param name="configure">Changes the service's settings.</param>
+    /// <exception cref="ArgumentException">Another service has the same name.</exception>
     public MeshBuilder AddService<TContract, TService>(Action<ServiceSettings> configure)
         where TContract : class
         where TService : class, TContract
@@ -76,9 +80,9 @@ public sealed partial class MeshBuilder
         return typeof(TContract).GetCustomAttribute<MeshServiceAttribute>() is { } contract ? ConfigureService(contract.Name, configure) : this;
     }
 
-    /// <summary>Changes settings of a service, also of one that other nodes offer.</summary>
+    /// <summary>Changes the settings of a service. The service can be one that only other nodes offer.</summary>
     /// <param name="name">The service's name.</param>
-    /// <param name="configure">Changes the settings.</param>
+    /// <param name="configure">Changes the service's settings.</param>
     public MeshBuilder ConfigureService(string name, Action<ServiceSettings> configure)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(name);
@@ -100,8 +104,8 @@ public sealed partial class MeshBuilder
         if (IsConfigured)
         {
             throw new InvalidOperationException(
-                $"{nameof(Set)} and {nameof(AddHoconFile)} belong to AddMesh of a host's builder. This node has its whole configuration already: "
-                + "put the setting there.");
+                $"{nameof(Set)} and {nameof(AddHoconFile)} cannot be used here, because this node was given its complete configuration. "
+                + "Put the setting into that configuration, or call AddMesh on the host builder (IHostApplicationBuilder).");
         }
     }
 }

@@ -10,12 +10,15 @@ public sealed partial class MeshBuilder
     internal PostgresRegistration? Postgres { get; private set; }
 
     /// <summary>
-    /// Keeps the <see cref="IState{T}"/> of typed services in PostgreSQL, so that it outlives nodes. The tables are created when a node starts.
+    /// Stores the <see cref="IState{T}"/> of typed services in PostgreSQL, so that the state survives the loss of a node. A node creates
+    /// the tables when it starts.
     /// </summary>
-    /// <param name="connectionString">That of Npgsql, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. The deployment's
-    /// configuration, <c>mesh.state.postgres</c>, wins over it.</param>
-    /// <exception cref="InvalidOperationException">The node has got its whole configuration already.</exception>
-    /// <exception cref="ArgumentNullException">There is no connection string.</exception>
+    /// <param name="connectionString">
+    /// An Npgsql connection string, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. <c>mesh.state.postgres</c> in the
+    /// deployment's configuration overrides this value.
+    /// </param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
+    /// <exception cref="ArgumentNullException">The connection string is null.</exception>
     public MeshBuilder UsePostgres(string connectionString) => SetPostgres(connectionString, registration: null);
 
     /// <summary>Stores the state of typed services in PostgreSQL, with a password that changes, such as a token of RDS IAM or Entra ID.</summary>
@@ -24,7 +27,7 @@ public sealed partial class MeshBuilder
     /// Returns the current password. Mesh calls it for each new connection, unless the connection string has a <c>Password</c> or a
     /// <c>Passfile</c>. If it throws, the connection is retried.
     /// </param>
-    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder UsePostgres(string connectionString, Func<CancellationToken, ValueTask<string>> passwordProvider)
     {
         ArgumentNullException.ThrowIfNull(passwordProvider);
@@ -37,7 +40,7 @@ public sealed partial class MeshBuilder
     /// Opens the connections, unless the deployment sets <c>mesh.state.postgres</c>. Mesh does not dispose it. It must not use multiplexing or
     /// automatic preparation.
     /// </param>
-    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder UsePostgres(NpgsqlDataSource dataSource)
     {
         ArgumentNullException.ThrowIfNull(dataSource);
@@ -47,7 +50,7 @@ public sealed partial class MeshBuilder
 
     /// <summary>Stores the state of typed services in PostgreSQL, through a data source from the container, such as that of Aspire.</summary>
     /// <param name="getDataSource">Returns the data source, once at startup. See <see cref="UsePostgres(NpgsqlDataSource)"/>.</param>
-    /// <exception cref="InvalidOperationException">The node already has its whole configuration.</exception>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     public MeshBuilder UsePostgres(Func<IServiceProvider, NpgsqlDataSource> getDataSource)
     {
         ArgumentNullException.ThrowIfNull(getDataSource);
@@ -58,7 +61,8 @@ public sealed partial class MeshBuilder
     private MeshBuilder SetPostgres(string connectionString, PostgresRegistration? registration)
     {
         Set("mesh.state.postgres", connectionString ?? throw new ArgumentNullException(
-            nameof(connectionString), "The connection string is null; one such as \"Host=db;Database=shop;Username=shop\" is wanted."));
+            nameof(connectionString),
+            "The connection string is null. Pass a connection string such as \"Host=db;Database=shop;Username=shop\"."));
         Postgres = registration;
         return this;
     }

@@ -6,7 +6,7 @@ using Mesh.TypedServices;
 
 namespace Mesh;
 
-/// <summary>Configures in code which services a node offers.</summary>
+/// <summary>Configures the services and settings of a node. <c>AddMesh</c> passes an instance to your configuration callback.</summary>
 public sealed partial class MeshBuilder
 {
     private readonly Dictionary<string, Type> _classes = []; // what people know the services by
@@ -31,31 +31,42 @@ public sealed partial class MeshBuilder
     private TypedServicesRead Read => _read ??= ReadTyped();
 
     /// <summary>
-    /// Adds a service that implements a contract. Its name is in the contract's <see cref="MeshServiceAttribute"/>, its settings are in
-    /// <c>mesh.services.NAME</c>, with defaults from <c>mesh.service-defaults</c>.
+    /// Adds a typed service, which is a class that implements a contract interface. The contract's <see cref="MeshServiceAttribute"/>
+    /// defines the service's name. The service's settings are in <c>mesh.services.NAME</c>, and their defaults are in
+    /// <c>mesh.service-defaults</c>.
     /// </summary>
     /// <remarks>
-    /// Each request gets an object of its own, in a scope of its own. The constructor takes services of the host, the <see cref="MeshKey"/> and
-    /// an <see cref="IMesh"/> for calls. If it takes an <see cref="IState{T}"/>, the service has one writer for each key, as a
-    /// <see cref="KeyedActor"/> has; otherwise its requests run at the same time. Faults of the contract and the class end the start with
-    /// a <see cref="MeshConfigurationException"/> that lists them all. If the container has a registration for the class, such as
-    /// <c>AddHttpClient&lt;TService&gt;</c>, the object is resolved from the request's scope.
+    /// <para>
+    /// Mesh creates a new object and a new dependency injection scope for each request. The constructor can take services from the
+    /// container, the <see cref="MeshKey"/>, and an <see cref="IMesh"/> for calls to other services. If the container has a registration
+    /// for the class, such as <c>AddHttpClient&lt;TService&gt;</c>, Mesh resolves the object from the request's scope.
+    /// </para>
+    /// <para>
+    /// If the constructor takes an <see cref="IState{T}"/>, requests that can change a key run one at a time, as in a
+    /// <see cref="KeyedActor"/>. Otherwise, requests run concurrently.
+    /// </para>
+    /// <para>
+    /// If the contract or the class is invalid, startup fails with a <see cref="MeshConfigurationException"/> that lists all errors.
+    /// </para>
     /// </remarks>
-    /// <typeparam name="TContract">The contract.</typeparam>
-    /// <typeparam name="TService">A class with one public constructor.</typeparam>
-    /// <exception cref="ArgumentException">Another service has that name.</exception>
+    /// <typeparam name="TContract">The contract interface.</typeparam>
+    /// <typeparam name="TService">The class that implements the contract. The class must have one public constructor.</typeparam>
+    /// <exception cref="ArgumentException">Another service has the same name.</exception>
     public MeshBuilder AddService<TContract, TService>()
         where TContract : class
         where TService : class, TContract =>
         Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations));
 
     /// <summary>
-    /// Adds a service. Its settings are in <c>mesh.services.NAME</c>, with defaults from <c>mesh.service-defaults</c>.
+    /// Adds a byte-level service, which receives and returns raw payloads. The service's settings are in <c>mesh.services.NAME</c>, and
+    /// their defaults are in <c>mesh.service-defaults</c>.
     /// </summary>
-    /// <typeparam name="TService">An <see cref="IServiceHandler"/> or a <see cref="KeyedActor"/>. The service provider supplies
-    /// its constructor's parameters when the host starts.</typeparam>
-    /// <param name="name">1 to 63 lower-case letters, digits and hyphens, a letter first.</param>
-    /// <exception cref="ArgumentException">The name is invalid or taken, or the class is not a service.</exception>
+    /// <typeparam name="TService">
+    /// An <see cref="IServiceHandler"/> or a <see cref="KeyedActor"/>. The dependency injection container supplies the constructor's
+    /// parameters when the host starts.
+    /// </typeparam>
+    /// <param name="name">The service's name: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <exception cref="ArgumentException">The name is invalid or already in use, or the class is not a service.</exception>
     public MeshBuilder AddService<TService>(string name)
         where TService : class
     {
@@ -87,7 +98,8 @@ public sealed partial class MeshBuilder
     {
         if (!_classes.TryAdd(name, type))
         {
-            throw new ArgumentException($"A service '{name}' was added before: {_classes[name]}.", nameof(name));
+            throw new ArgumentException(
+                $"A service named '{name}' was already added: {_classes[name]}. Give each service a unique name.", nameof(name));
         }
     }
 

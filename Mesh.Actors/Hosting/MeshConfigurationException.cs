@@ -2,10 +2,10 @@ using System.Collections.Immutable;
 
 namespace Mesh;
 
-/// <summary>Thrown when the configuration can't be used; lists every fault at once.</summary>
+/// <summary>The exception that is thrown when the configuration of a node is invalid. The message lists all errors.</summary>
 public sealed class MeshConfigurationException(ImmutableArray<string> faults)
     : Exception(string.Join(Environment.NewLine, faults))
 {
-    /// <summary>Each fault, with the key, the value found and the value wanted.</summary>
+    /// <summary>The configuration errors. An error about a setting has the key, the actual value and the allowed values.</summary>
     public ImmutableArray<string> Faults { get; } = faults;
 }

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace Mesh;
 
-/// <summary>Health checks of a node, for the host's own <c>/health</c>.</summary>
+/// <summary>Adds the health checks of a Mesh node to ASP.NET Core health checks.</summary>
 public static class MeshHealthChecks
 {
     /// <summary>The name and the tag of the check whether the node accepts requests.</summary>
@@ -20,12 +20,21 @@ public static class MeshHealthChecks
     private const string Storage = "mesh-state";
     private const string StateTag = "state";
 
-    /// <summary>
-    /// Adds three checks: <c>mesh</c>, tagged <c>ready</c>, fails while the node accepts no requests (<see cref="IMeshState.Readiness"/>);
-    /// <c>mesh-live</c>, tagged <c>live</c>, fails once the node has ended, so that only a restart helps;
-    /// <c>mesh-state</c>, tagged <c>state</c>, is degraded while the store of typed services can't be reached: all else goes on.
-    /// </summary>
-    /// <param name="builder">What <c>AddHealthChecks()</c> returns.</param>
+    /// <summary>Adds a readiness check, a liveness check and a check of the state store.</summary>
+    /// <remarks>
+    /// <para>
+    /// The check <c>mesh</c> has the tag <c>ready</c>. It is unhealthy while the node does not accept requests. See
+    /// <see cref="IMeshState.Readiness"/>.
+    /// </para>
+    /// <para>
+    /// The check <c>mesh-live</c> has the tag <c>live</c>. It is unhealthy after the node has exited, which only a restart can fix.
+    /// </para>
+    /// <para>
+    /// The check <c>mesh-state</c> has the tag <c>state</c>. It is degraded while the state store is unavailable. Services that do not use
+    /// the store continue to work.
+    /// </para>
+    /// </remarks>
+    /// <param name="builder">The builder that <c>AddHealthChecks()</c> returns.</param>
     public static IHealthChecksBuilder AddMesh(this IHealthChecksBuilder builder)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -41,17 +50,18 @@ public static class MeshHealthChecks
         var readiness = state.Readiness;
         var data = readiness.Checks.ToDictionary(check => check.Name, object (check) => check.Reason ?? check.Warning ?? "ok");
         return readiness.IsReady
-            ? HealthCheckResult.Healthy($"{state.NodeName} takes requests.", data)
-            : HealthCheckResult.Unhealthy($"{state.NodeName} does not take requests now: {string.Join(' ', readiness.Faults)}", data: data);
+            ? HealthCheckResult.Healthy($"{state.NodeName} is ready to accept requests.", data)
+            : HealthCheckResult.Unhealthy(
+                $"{state.NodeName} is not ready to accept requests: {string.Join(' ', readiness.Faults)}", data: data);
     }
 
     private static HealthCheckResult LiveOf(MeshRuntime runtime) => runtime.Lifecycle.HasEnded
-        ? HealthCheckResult.Unhealthy($"{runtime.Node.Name} has ended{(runtime.Lifecycle.Ending is { } end ? $": {end.Why}" : ".")}")
+        ? HealthCheckResult.Unhealthy($"{runtime.Node.Name} has exited{(runtime.Lifecycle.Ending is { } end ? $": {end.Why}" : ".")}")
         : HealthCheckResult.Healthy();
 
     private static HealthCheckResult StateOf(NodeStore store) =>
         (store.Connection.WaitReason ?? store.Health.CheckError ?? store.Health.RequestError) is { } trouble
-        ? HealthCheckResult.Degraded($"The state of typed services can't be loaded or stored: {trouble}")
+        ? HealthCheckResult.Degraded($"The state of typed services cannot be loaded or stored: {trouble}")
         : HealthCheckResult.Healthy();
 
     private sealed class Check(Func<HealthCheckResult> judge) : IHealthCheck

@@ -7,27 +7,35 @@ using Microsoft.Extensions.Hosting;
 
 namespace Mesh;
 
-/// <summary>Adds a Mesh node to a program that has a host builder.</summary>
+/// <summary>Adds a Mesh node to an application that uses a .NET host builder.</summary>
 public static class MeshHostBuilderExtensions
 {
     /// <summary>
-    /// Adds one node to the host, as <see cref="MeshHosting.AddMesh(IServiceCollection, Config, Action{MeshBuilder})"/> does, with the host's
-    /// configuration.
+    /// Adds one Mesh node to the host. Unlike <see cref="MeshHosting.AddMesh(IServiceCollection, Config, Action{MeshBuilder})"/>, this
+    /// method reads settings from the host's configuration.
     /// </summary>
-    /// <typeparam name="TBuilder">The host's builder, such as that of an ASP.NET Core application.</typeparam>
-    /// <param name="builder">The host's builder.</param>
-    /// <param name="configure">Adds the services that this node offers, and settings.</param>
+    /// <typeparam name="TBuilder">The type of the host builder, such as <c>WebApplicationBuilder</c>.</typeparam>
+    /// <param name="builder">The host builder.</param>
+    /// <param name="configure">Adds the services that this node offers, and changes settings.</param>
     /// <remarks>
-    /// Where a setting comes from, the later one wins: <c>reference.conf</c>; code (<paramref name="configure"/>); HOCON files
-    /// (<see cref="MeshBuilder.AddHoconFile"/>); the host's configuration, in the section <c>Mesh</c> with the keys of <c>mesh</c> in HOCON:
-    /// <c>appsettings.json</c> and all else that it is made of when this method is called; environment variables (<c>MESH_PORT</c>).
     /// <para>
-    /// In a program that a test runs by <c>WebApplicationFactory</c>, the node has free ports and a cluster of its own, whatever is configured.
-    /// The same applies while a build tool runs the program to generate an OpenAPI document; that node also keeps its state in memory.
+    /// Settings come from these sources, from lowest to highest precedence: <c>reference.conf</c>, code (<paramref name="configure"/>),
+    /// HOCON files (<see cref="MeshBuilder.AddHoconFile"/>), the host's configuration, and environment variables such as <c>MESH_PORT</c>.
+    /// </para>
+    /// <para>
+    /// In the host's configuration, the section <c>Mesh</c> has the same keys as <c>mesh</c> in HOCON. Mesh reads <c>appsettings.json</c>
+    /// and all other configuration providers that were added before this method is called.
+    /// </para>
+    /// <para>
+    /// When a test runs the application with <c>WebApplicationFactory</c>, the node uses free ports and forms its own cluster, regardless
+    /// of the configuration. The same applies while a build tool runs the application to generate an OpenAPI document. In that case, the
+    /// node also keeps its state in memory.
     /// </para>
     /// </remarks>
-    /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault with its source.</exception>
-    /// <exception cref="InvalidOperationException">The host has a node already.</exception>
+    /// <exception cref="MeshConfigurationException">
+    /// The configuration is invalid. The exception lists each error and its source.
+    /// </exception>
+    /// <exception cref="InvalidOperationException">The host already has a node.</exception>
     public static TBuilder AddMesh<TBuilder>(this TBuilder builder, Action<MeshBuilder>? configure = null)
         where TBuilder : IHostApplicationBuilder
     {
@@ -35,7 +43,8 @@ public static class MeshHostBuilderExtensions
         ExitCodeOnFault.Register();
         if (builder.Services.Any(service => service.ServiceType == typeof(MeshRuntime)))
         {
-            throw new InvalidOperationException("This host has a node already: call AddMesh once, and add all services there.");
+            throw new InvalidOperationException(
+                "This host already has a Mesh node. Call AddMesh only once, and add all services in that call.");
         }
 
         var mesh = new MeshBuilder();

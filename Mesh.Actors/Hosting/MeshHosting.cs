@@ -27,21 +27,24 @@ namespace Mesh;
 public static class MeshHosting
 {
     /// <summary>
-    /// Adds one node to the host. Use it through <see cref="MeshClient"/>, <see cref="IMeshState"/>, or <c>ActorSystem</c> with
-    /// <see cref="IRequiredActor{TActor}"/> of <see cref="MeshRouter"/>.
+    /// Adds one Mesh node to the host, with the given HOCON configuration. To use the node, inject <see cref="MeshClient"/> or
+    /// <see cref="IMeshState"/>. Actor code can inject <c>ActorSystem</c> and an <see cref="IRequiredActor{TActor}"/> of
+    /// <see cref="MeshRouter"/>.
     /// </summary>
-    /// <param name="services">The collection to add it to.</param>
-    /// <param name="hocon">The deployment's configuration; see <see cref="MeshConfig.Load"/>.</param>
+    /// <param name="services">The service collection to add the node to.</param>
+    /// <param name="hocon">The deployment's configuration. To load files, use <see cref="MeshConfig.Load"/>.</param>
     /// <param name="configure">Adds the services that this node offers.</param>
     /// <remarks>
-    /// Services are created when the host starts, once all of these can be resolved. If one can't be created, the start fails
-    /// with a <see cref="MeshConfigurationException"/>.
     /// <para>
-    /// When the node ends by itself, the host stops, and the process ends with the node's <see cref="ExitCode"/>, unless the program
-    /// sets another.
+    /// Mesh creates the node's services when the host starts, so their constructors can take any of the types above. If a service cannot be
+    /// created, startup fails with a <see cref="MeshConfigurationException"/>.
+    /// </para>
+    /// <para>
+    /// When the node shuts itself down, the host stops. The process exits with the node's <see cref="ExitCode"/>, unless the application
+    /// sets another code.
     /// </para>
     /// </remarks>
-    /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault.</exception>
+    /// <exception cref="MeshConfigurationException">The configuration is invalid. The exception lists all errors.</exception>
     public static IServiceCollection AddMesh(
         this IServiceCollection services,
         Config hocon,

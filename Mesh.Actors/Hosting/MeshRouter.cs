@@ -1,6 +1,8 @@
 namespace Mesh;
 
-/// <summary>The key of the routing actor in Akka.Hosting's registry: <c>IRequiredActor&lt;MeshRouter&gt;</c>.</summary>
+/// <summary>
+/// Identifies the routing actor in the Akka.Hosting registry. To get the actor, inject <c>IRequiredActor&lt;MeshRouter&gt;</c>.
+/// </summary>
 public sealed class MeshRouter
 {
     private MeshRouter()

@@ -100,7 +100,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             clock, LocalNodeQueries.Of(ManagedNode, Certificates, provider.GetRequiredService<Audit>, () => Store));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
-        Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}; it has to start anew.");
+        Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");
         _deadlines = new PacedTimer(requestClock, Node.Busy, BusyTick, IdleTick, _ => Tick());
     }
 

@@ -67,10 +67,10 @@ internal sealed class NodeLifecycle(ILogger log)
         var cause = reason switch
         {
             MeshEnd end => end.Why.TrimEnd('.'),
-            CoordinatedShutdown.ClusterDowningReason => "the cluster removed it",
-            CoordinatedShutdown.ClusterLeavingReason => "it was asked to leave the cluster",
-            CoordinatedShutdown.ClrExitReason or CoordinatedShutdown.ActorSystemTerminateReason => "its host was stopped",
-            _ => $"its actor system shut down ({reason?.GetType().Name})",
+            CoordinatedShutdown.ClusterDowningReason => "the cluster removed the node",
+            CoordinatedShutdown.ClusterLeavingReason => "the node was asked to leave the cluster",
+            CoordinatedShutdown.ClrExitReason or CoordinatedShutdown.ActorSystemTerminateReason => "the application's host was stopped",
+            _ => $"the actor system shut down ({reason?.GetType().Name})",
         };
         var code = reason is CoordinatedShutdown.ActorSystemTerminateReason ? ExitCode.Stopped : ExitCode.Of(reason);
         var remedy = code == ExitCode.BadConfiguration ? "Correct the configuration, and restart the application." : "Restart the application.";

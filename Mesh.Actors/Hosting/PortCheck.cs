@@ -82,15 +82,16 @@ internal static class PortCheck
             {
                 SocketError.AddressAlreadyInUse when IsListening(endpoint) => new(
                     port.PortKey,
-                    $"{port.PortKey} is {port.Port}; it must be a free port, and something listens there on {port.Host}."),
+                    $"{port.PortKey} is {port.Port}; it must be a free port, but the port is already in use on {port.Host}. "
+                    + "Stop the process that listens there, or choose another port."),
                 SocketError.AddressAlreadyInUse => new(
                     port.PortKey,
-                    $"{port.PortKey} is {port.Port}; it must be a free port, and an outgoing connection of this machine has it. "
-                    + "Systems give ports from 32768 up to connections: choose a lower one, or reserve it "
-                    + "(Linux: net.ipv4.ip_local_reserved_ports).",
+                    $"{port.PortKey} is {port.Port}; it must be a free port, but an outgoing connection of this machine is using the port. "
+                    + "Operating systems assign ports from 32768 upward to outgoing connections. "
+                    + "Choose a lower port, or reserve this port (Linux: net.ipv4.ip_local_reserved_ports).",
                     MayPass: true),
                 SocketError.AccessDenied =>
-                    new(port.PortKey, $"{port.PortKey} is {port.Port}; it must be a port that this user may listen on."),
+                    new(port.PortKey, $"{port.PortKey} is {port.Port}; it must be a port that this user has permission to listen on."),
                 _ => new(port.HostKey, $"{port.HostKey} is {port.Host}; it must be an address of this machine ({fault.Message})."),
             };
         }

@@ -36,7 +36,8 @@ internal sealed record ProgramConfig(Config Hocon, ImmutableArray<UnreadVariable
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
-                unreadable.Add($"{path} is named in code; it must be a file that can be read ({fault.Message.TrimEnd('.')}).");
+                unreadable.Add(
+                    $"Cannot read the configuration file {path}, which was added with AddHoconFile: {fault.Message.TrimEnd('.')}.");
             }
         }
 

@@ -31,7 +31,8 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             _current = host.Definition.Name;
             if (await TryAsync(host).ConfigureAwait(false) is { } fault)
             {
-                faults.Add($"Service {_current} can't be made from {ServiceClass.Of(host.Definition.Type!)}: {WhyNot(host.Definition, fault)}");
+                faults.Add($"Cannot create service {_current} from {ServiceClass.Of(host.Definition.Type!)}: "
+                    + $"{WhyNot(host.Definition, fault)}");
             }
         }
 
@@ -148,7 +149,8 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     {
         if (fault is InvalidOperationException && MissingOf(ServiceClass.Of(service.Type!)) is { Length: > 0 } missing)
         {
-            return $"its constructor takes {string.Join<Type>(" and ", missing)}, which this host does not provide.";
+            return $"its constructor needs {string.Join<Type>(" and ", missing)}, which the dependency injection container does not "
+                + "provide. Register the missing services.";
         }
 
         log.ServiceNotMade(fault, service.Name); // with its stack trace

@@ -31,7 +31,7 @@ internal static class ServiceFolder
             catch (Exception fault) // it is somebody else's code
             {
                 var cause = fault is TargetInvocationException { InnerException: { } inner } ? inner : fault;
-                throw new MeshConfigurationException([$"{file} can't add its services: {cause.GetType().Name}: {cause.Message}"]);
+                throw new MeshConfigurationException([$"Failed to add the services of {file}: {cause.GetType().Name}: {cause.Message}"]);
             }
         }
     }

@@ -5,8 +5,8 @@ using Mesh.Primitives;
 namespace Mesh;
 
 /// <summary>
-/// Settings of a service that its program gives: what <c>mesh.services.NAME</c> would say. Whatever is null comes from
-/// <c>mesh.service-defaults</c>; the deployment's configuration wins over all of it.
+/// The settings of a service in code. Each property corresponds to a key of <c>mesh.services.NAME</c>. A property that is null uses the
+/// value from <c>mesh.service-defaults</c>. The deployment's configuration overrides these settings.
 /// </summary>
 public sealed class ServiceSettings
 {
@@ -16,34 +16,39 @@ public sealed class ServiceSettings
     /// <summary>The routing policy for requests without a key: <c>round-robin</c>, <c>random</c> or <c>least-loaded</c>.</summary>
     public string? KeylessPolicy { get; set; }
 
-    /// <summary>Limit for a node's share of the requests in flight under <c>bounded-load</c>, as a multiple of its fair share.</summary>
+    /// <summary>
+    /// Under <c>bounded-load</c>, the maximum share of the requests in flight that one node receives, as a multiple of its fair share.
+    /// </summary>
     public double? LoadFactor { get; set; }
 
-    /// <summary>How long a new node gets only a share of its keys.</summary>
+    /// <summary>How long a new node receives only part of its keys, so that the node can warm up.</summary>
     public TimeSpan? SlowStart { get; set; }
 
-    /// <summary>Whether the next node may answer while a key's owner is suspect; must be the same on all nodes.</summary>
+    /// <summary>Whether another node can serve a key while the key's owner is suspect. The value must be the same on all nodes.</summary>
     public Affinity? Affinity { get; set; }
 
-    /// <summary>Whether requests may safely run twice, if their caller doesn't say.</summary>
+    /// <summary>Whether requests can safely run twice. This value applies when the caller does not specify idempotency.</summary>
     public bool? Idempotent { get; set; }
 
-    /// <summary>Whether an idempotent request that takes long is also sent to a second node.</summary>
+    /// <summary>Whether a slow idempotent request is also sent to a second node (hedging).</summary>
     public bool? Hedge { get; set; }
 
-    /// <summary>Number of requests that a handler runs at once on one node.</summary>
+    /// <summary>The maximum number of requests that a stateless service runs concurrently on one node.</summary>
     public int? Concurrency { get; set; }
 
-    /// <summary>Number of requests that may wait beyond that; for keyed services, that may wait or run over all keys.</summary>
+    /// <summary>
+    /// The maximum number of requests that can wait on one node. For a keyed service, the limit counts waiting and running requests of all
+    /// keys.
+    /// </summary>
     public int? QueueLimit { get; set; }
 
-    /// <summary>Number of requests that may wait for one key.</summary>
+    /// <summary>The maximum number of requests that can wait for one key.</summary>
     public int? MailboxLimit { get; set; }
 
-    /// <summary>Number of keys that may be in the memory of a node at once.</summary>
+    /// <summary>The maximum number of keys that can be active in the memory of one node.</summary>
     public int? KeyLimit { get; set; }
 
-    /// <summary>How long a key may be idle before it is stopped.</summary>
+    /// <summary>How long a key can be idle before Mesh deactivates it.</summary>
     public TimeSpan? PassivateAfter { get; set; }
 
     /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
@@ -55,16 +60,16 @@ public sealed class ServiceSettings
     /// <summary>How long the method of a message, an event or a reminder may run.</summary>
     public TimeSpan? BackgroundTimeout { get; set; }
 
-    /// <summary>Number of keys that may run messages, events and reminders on one node at the same time.</summary>
+    /// <summary>The maximum number of keys that can run messages, events and reminders on one node at the same time.</summary>
     public int? BackgroundLimit { get; set; }
 
-    /// <summary>Whether a failed message or event blocks the later ones to the same key.</summary>
+    /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder? MessageOrder { get; set; }
 
-    /// <summary>Where the <see cref="IState{T}"/> of the keys is: <c>auto</c> for the node's store, or <c>memory</c>.</summary>
+    /// <summary>Where the service's <see cref="IState{T}"/> is kept: <c>auto</c> for the node's store, or <c>memory</c>.</summary>
     public string? State { get; set; }
 
-    /// <summary>How long a key may take to save its state when it is stopped.</summary>
+    /// <summary>How long a key can take to save its state when it is deactivated.</summary>
     public TimeSpan? DeactivateTimeout { get; set; }
 
     /// <summary>The settings that are given, by the last part of their keys.</summary>

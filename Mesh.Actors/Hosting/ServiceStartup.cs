@@ -115,7 +115,7 @@ internal sealed class ServiceStartup(
 
         void ReportWaiting(string reason)
         {
-            var why = $"the start waits for the store of typed services: {reason}.";
+            var why = $"startup is waiting for the state store: {reason}.";
             runtime.WaitsFor = why.TrimEnd('.');
             runtime.State.StoreFault = new(why, OthersDoBetter: true);
             onAwaited();
@@ -141,7 +141,7 @@ internal sealed class ServiceStartup(
         }
         catch (Exception fault) // as it would end the start of the host
         {
-            runtime.End(ExitCode.Removed, $"Its services could not start: {fault}");
+            runtime.End(ExitCode.Removed, $"The node's services failed to start: {fault}");
         }
     }
 

@@ -46,7 +46,7 @@ internal sealed class StartupRequest(ServiceClass service) : IRequestServices
         protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
         {
             OnUse?.Invoke();
-            throw new InvalidOperationException($"{TypeNames.Of(targetMethod!.DeclaringType!)} can't be used without a request.");
+            throw new InvalidOperationException($"{TypeNames.Of(targetMethod!.DeclaringType!)} cannot be used outside a request.");
         }
     }
 }

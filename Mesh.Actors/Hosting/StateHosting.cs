@@ -31,7 +31,7 @@ internal static class StateHosting
     private static StateOptions OrMemory(this StateOptions state) =>
         state is { IsDefault: true, Provider: SqliteStoreProvider { Directory: var directory } }
         && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } fault
-            ? StateOptions.Without($"{directory} can't be used: {fault}")
+            ? StateOptions.Without($"the directory {directory} cannot be used: {fault}")
             : state;
 
     private static void RefuseNetwork(string directory)
@@ -39,7 +39,7 @@ internal static class StateHosting
         // DriveInfo does not accept the UNC path of a redirected Windows profile.
         if (directory.StartsWith(@"\\", StringComparison.Ordinal) || new DriveInfo(directory).DriveType == DriveType.Network)
         {
-            throw new IOException("SQLite needs a disk of this machine");
+            throw new IOException("SQLite needs a local disk, and this directory is on a network drive");
         }
     }
 
@@ -48,10 +48,10 @@ internal static class StateHosting
         from service in services
         let definition = options.DefinitionOf(service.Contract.Name)
         where service.NeedsStore && !definition.IsDurable
-        select $"{TypeNames.Of(service.Type)} takes IMessages or IReminders, which need a store; "
+        select $"{TypeNames.Of(service.Type)} uses IMessages or IReminders, which need a state store. "
             + (definition.KeepsStateInMemory
-                ? $"mesh.services.{definition.Name}.state is memory, and auto is wanted."
-                : "set mesh.state.postgres, or for nodes of one machine mesh.state.store = sqlite.");
+                ? $"mesh.services.{definition.Name}.state is memory; it must be auto."
+                : "Set mesh.state.postgres, or set mesh.state.store = sqlite if all nodes run on one machine.");
 
     internal static void AddNodeStore(this IServiceCollection services, PostgresRegistration? postgres)
     {

@@ -47,13 +47,14 @@ internal static class TopicHosting
             var definition = options.DefinitionOf(service.Contract.Name);
             if (topics.Type != typeof(TopicService))
             {
-                yield return $"{TypeNames.Of(service.Type)} has to do with events, and a service is named '{TopicKey.Service}', which is "
-                    + "the name of the one that runs topics; another name is wanted.";
+                yield return $"{TypeNames.Of(service.Type)} publishes or subscribes to events, but the application has a service named "
+                    + $"'{TopicKey.Service}'. That name is reserved for the built-in service that delivers events. "
+                    + "Rename the application's service.";
             }
             else if (definition.IsDurable != topics.IsDurable)
             {
-                yield return $"{TypeNames.Of(service.Type)} has to do with events, which are stored together with its changes; "
-                    + $"mesh.services.{(topics.IsDurable ? definition : topics).Name}.state is memory, and auto is wanted.";
+                yield return $"{TypeNames.Of(service.Type)} publishes or subscribes to events, so its state and the topics must be in the "
+                    + $"same store. mesh.services.{(topics.IsDurable ? definition : topics).Name}.state is memory; it must be auto.";
             }
         }
 
@@ -63,7 +64,8 @@ internal static class TopicHosting
             .GroupBy(topic => topic.Name, topic => topic.Type.FullName);
         foreach (var same in named.Where(same => same.Count() > 1))
         {
-            yield return $"{string.Join(" and ", same)} have one topic, '{same.Key}'; give one another with [MeshTopic(\"name\")].";
+            yield return $"The event types {string.Join(" and ", same)} have the same topic name, '{same.Key}'. "
+                + "Give one type a different topic name with [MeshTopic(\"name\")].";
         }
     }
 

@@ -4,8 +4,8 @@ using System.Security.Cryptography;
 
 namespace Mesh.Membership;
 
-/// <summary>Identifies a cluster: created when the cluster is formed, and kept for its lifetime.</summary>
-/// <param name="Value">Random.</param>
+/// <summary>Identifies a cluster. The ID is created when the cluster is formed, and does not change for the cluster's lifetime.</summary>
+/// <param name="Value">A random number.</param>
 public readonly record struct ClusterId(ulong Value)
 {
     /// <summary>
@@ -13,6 +13,6 @@ public readonly record struct ClusterId(ulong Value)
     /// </summary>
     internal static ClusterId New() => new(BinaryPrimitives.ReadUInt64LittleEndian(RandomNumberGenerator.GetBytes(sizeof(ulong))));
 
-    /// <summary>16 hexadecimal digits.</summary>
+    /// <summary>Returns the ID as 16 hexadecimal digits.</summary>
     public override string ToString() => Value.ToString("x16", CultureInfo.InvariantCulture);
 }

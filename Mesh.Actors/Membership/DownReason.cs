@@ -13,13 +13,13 @@ internal static class DownReason
     {
         if (!member.Reachable)
         {
-            return "it was unreachable";
+            return "the node was unreachable";
         }
 
         var present = members.Where(other => other.Reachable).Select(other => Voters.AddressOf(other.Address)).ToHashSet();
         var missing = voters.Where(voter => !present.Contains(voter)).ToArray();
         return voters.Length - missing.Length < Voters.Majority(voters.Length)
-            ? $"this side of the cluster has no majority of voters without {string.Join(" and ", missing.AsEnumerable())}"
-            : "by an operator, or by itself";
+            ? $"this side of the cluster has no quorum without the voters {string.Join(" and ", missing.AsEnumerable())}"
+            : "requested by an operator, or by the node itself";
     }
 }

@@ -18,13 +18,17 @@ internal static class JoinBlock
         }
 
         string[] late = [.. view.Members.Where(member => member.Voter && !HasRole(member)).Select(member => member.Name)];
-        return late is [var first, ..] ? AlarmOf(late, $"{first} and start it again: it became a voter while it ran, and counts for them after its next start.")
+        return late is [var first, ..]
+            ? AlarmOf(late, $"{first}. That node became a voter while it was running, and counts as a voter for admitting new nodes "
+                + "only after a restart.")
             : voters.Majority < voters.MajorityAtStart
-                ? AlarmOf([self.Name], $"{self.Name} and start it again: it leads the cluster, and waits for as many voters as were a majority when it started.")
+                ? AlarmOf([self.Name], $"{self.Name}. That node is the cluster's leader, and still requires the number of voters that was "
+                    + "a majority when it started.")
             : null;
     }
 
-    private static Alarm AlarmOf(string[] nodes, string whom) => new("voters-not-restarted", nodes[0], [.. nodes], $"New nodes can't join. Stop {whom}");
+    private static Alarm AlarmOf(string[] nodes, string whom) => new(
+        "voters-not-restarted", nodes[0], [.. nodes], $"New nodes cannot join the cluster. Restart {whom}");
 
     private static bool HasRole(MeshMember member) => member.Roles.Contains(NodeRoles.Voter);
 }

@@ -34,7 +34,10 @@ internal sealed class MembershipActor : ReceiveActor
             }
 
             var gone = MemberRoles.Read(change.Member, false);
-            _log.MemberRemoved(gone.Name, gone.Address, change.PreviousStatus == MemberStatus.Down ? "it was downed" : "it left");
+            _log.MemberRemoved(
+                gone.Name,
+                gone.Address,
+                change.PreviousStatus == MemberStatus.Down ? "the node was marked as Down" : "the node left gracefully");
             Become(_state.Without(change.Member.UniqueAddress));
         });
         Receive<ClusterEvent.IMemberEvent>(change => OnChange(change.Member));

@@ -6,17 +6,17 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <summary>One member of the cluster according to Akka's gossip, with what Mesh reads from its roles.</summary>
-/// <param name="Name">The stable name: the same after a restart, so that the node gets its keys back.</param>
-/// <param name="Node">Address and incarnation (<see cref="UniqueAddress.Uid"/>).</param>
-/// <param name="Status">Akka's status, agreed on by gossip.</param>
-/// <param name="Reachable">False while some observer of Akka's membership can't reach it.</param>
-/// <param name="Roles">All Akka roles, sorted.</param>
-/// <param name="Services">The services it offers (<c>service:</c> roles), sorted.</param>
-/// <param name="Weight">Its share of each ring relative to the others; 1 to 100.</param>
-/// <param name="DataPort">The port of its data plane, on the host of <paramref name="Node"/>.</param>
-/// <param name="Voter">Whether it is a voter: one of the configured seeds, until voters change.</param>
-/// <param name="AppVersion">The version of the node's program.</param>
+/// <summary>A member of the cluster, as reported by Akka.NET gossip and the member's roles.</summary>
+/// <param name="Name">The node's name. The name stays the same after a restart, so that the node gets its keys back.</param>
+/// <param name="Node">The node's address and incarnation (<see cref="UniqueAddress.Uid"/>).</param>
+/// <param name="Status">The member's status in the Akka.NET cluster.</param>
+/// <param name="Reachable">False while at least one member that monitors this member cannot reach it.</param>
+/// <param name="Roles">All Akka.NET roles of the member, sorted.</param>
+/// <param name="Services">The services that the member offers (its <c>service:</c> roles), sorted.</param>
+/// <param name="Weight">The member's share of each hash ring relative to other members, from 1 to 100.</param>
+/// <param name="DataPort">The port of the member's data plane, on the host of <paramref name="Node"/>.</param>
+/// <param name="Voter">Whether the member is a voter. The voters are the configured seeds until an operator changes the voters.</param>
+/// <param name="AppVersion">The version of the node's application.</param>
 public sealed record MeshMember(
     string Name,
     UniqueAddress Node,
@@ -32,10 +32,10 @@ public sealed record MeshMember(
     /// <summary>The address of the node's control plane.</summary>
     public Address Address => Node.Address;
 
-    /// <summary>Whether it keeps an actor for each key of that service.</summary>
+    /// <summary>Returns whether the member hosts the service as a keyed service, which has an actor or state for each key.</summary>
     public bool KeepsStateOf(string service) => Roles.Contains(NodeRoles.KeyedPrefix + service);
 
-    /// <summary>Whether its affinity for that service is strict.</summary>
+    /// <summary>Returns whether the member hosts the service with strict affinity.</summary>
     public bool IsStrictFor(string service) => Roles.Contains(NodeRoles.StrictPrefix + service);
 
     /// <summary>Whether that service is typed on this member: it has a contract with methods, instead of taking bytes.</summary>
@@ -67,7 +67,7 @@ public sealed record MeshMember(
     /// <summary>Whether it records the subscriptions and the expiry of stored keys. Releases before 1.3.0 don't.</summary>
     internal bool KnowsKeyMetadata => Roles.Contains(NodeRoles.KeyMetadata);
 
-    /// <summary>Differs for each start of the node.</summary>
+    /// <summary>A number that is different for each start of the node.</summary>
     public int Incarnation => Node.Uid;
 
     /// <summary>The node's name and incarnation.</summary>

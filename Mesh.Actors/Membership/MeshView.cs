@@ -4,12 +4,12 @@ using Akka.Cluster;
 
 namespace Mesh.Membership;
 
-/// <summary>This node's view of the cluster. Immutable: replaced as a whole when membership changes.</summary>
-/// <param name="Version">Counts this node's views, for display; never compared between nodes.</param>
+/// <summary>An immutable snapshot of the cluster as this node sees it. The node creates a new view when membership changes.</summary>
+/// <param name="Version">The sequence number of the view on this node, for display. Do not compare versions from different nodes.</param>
 /// <param name="Self">This node, or null before it has joined.</param>
 /// <param name="Members">All members, sorted by name.</param>
-/// <param name="Leader">Akka's leader, or null while there is none.</param>
-/// <param name="Services">One entry for each service that some member offers.</param>
+/// <param name="Leader">The address of the Akka.NET cluster leader, or null while there is no leader.</param>
+/// <param name="Services">One entry for each service that at least one member offers.</param>
 public sealed record MeshView(
     long Version,
     MeshMember? Self,
@@ -17,7 +17,7 @@ public sealed record MeshView(
     Akka.Actor.Address? Leader,
     FrozenDictionary<string, ServiceView> Services)
 {
-    /// <summary>The view of a node that is in no cluster yet.</summary>
+    /// <summary>The view of a node that has not joined a cluster yet.</summary>
     public static MeshView Empty { get; } =
         new(0, null, [], null, FrozenDictionary<string, ServiceView>.Empty);
 
@@ -31,7 +31,9 @@ public sealed record MeshView(
 
 /// <summary>This node's view of one service.</summary>
 /// <param name="Name">The service's name.</param>
-/// <param name="Ring">The ring over the members that offer it.</param>
-/// <param name="RingVersion">Counts this node's rings of the service, for display; never compared between nodes.</param>
-/// <param name="Members">The ring's members, in the same order.</param>
+/// <param name="Ring">The hash ring of the members that offer the service.</param>
+/// <param name="RingVersion">
+/// The sequence number of the service's ring on this node, for display. Do not compare versions from different nodes.
+/// </param>
+/// <param name="Members">The members on the ring, in the same order as the ring's own list of members.</param>
 public sealed record ServiceView(string Name, Ring Ring, long RingVersion, ImmutableArray<MeshMember> Members);

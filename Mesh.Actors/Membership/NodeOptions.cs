@@ -3,15 +3,17 @@ using Mesh.Membership;
 
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.node</c> section.</summary>
-/// <param name="Name">The stable name; unique in the cluster.</param>
-/// <param name="Hostname">The host name or address at which peers reach this node.</param>
-/// <param name="BindHostname">The address to listen on; the hostname when it is an address of this machine.</param>
-/// <param name="Port">The control plane's port.</param>
-/// <param name="DataPort">The data plane's port; 0 lets the system choose.</param>
-/// <param name="Seeds">The nodes to join through, which are the voters. Empty for a node on its own.</param>
-/// <param name="Roles">The operator's own Akka roles.</param>
-/// <param name="Weight">Share of each ring relative to the others; 1 to 100.</param>
+/// <summary>The identity and addresses of a node (<c>mesh.node</c>).</summary>
+/// <param name="Name">The node's name. The name must be unique in the cluster, and should stay the same after a restart.</param>
+/// <param name="Hostname">The host name or address at which other nodes reach this node.</param>
+/// <param name="BindHostname">The address to listen on. The default is the host name, if that is an address of this machine.</param>
+/// <param name="Port">The port for cluster membership (the control plane).</param>
+/// <param name="DataPort">The port for requests between nodes (the data plane). With 0, the operating system chooses a port.</param>
+/// <param name="Seeds">
+/// The nodes that this node contacts to join the cluster. The seeds are also the initial voters. The list is empty for a single node.
+/// </param>
+/// <param name="Roles">Additional Akka.NET roles that the operator defines.</param>
+/// <param name="Weight">The node's share of each hash ring relative to other nodes, from 1 to 100.</param>
 public sealed record NodeOptions(
     string Name,
     string Hostname,
@@ -22,10 +24,10 @@ public sealed record NodeOptions(
     ImmutableArray<string> Roles,
     int Weight)
 {
-    /// <summary>The number of threads that the process creates without delay.</summary>
+    /// <summary>The minimum number of thread pool threads, which the process creates without delay.</summary>
     public required int MinThreads { get; init; }
 
-    /// <summary>The node's zone; empty for none.</summary>
+    /// <summary>The node's zone, or an empty string if the node has no zone.</summary>
     public required string Zone { get; init; }
 
     /// <summary>The directory for the node's own persistent files; null if it has no persistent storage.</summary>

@@ -5,28 +5,29 @@ using Mesh.Membership;
 namespace Mesh.Configuration;
 
 /// <summary>
-/// The Akka roles by which a node announces its services and settings, so that membership and rings come from the same gossip.
+/// The Akka.NET roles that a node uses to announce its services and settings. Because these values are roles, membership and hash rings
+/// come from the same gossip.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRoles
 {
-    /// <summary>The role of the configured seeds, whose majority decides.</summary>
+    /// <summary>The role of a voter. A majority of the voters is the cluster's quorum.</summary>
     public const string Voter = "voter";
 
-    /// <summary>The prefix of the role for a service that the node offers; one role for each.</summary>
+    /// <summary>The prefix of the role for a service that the node offers. The node has one such role for each service.</summary>
     public const string ServicePrefix = "service:";
 
     /// <summary>
-    /// The prefix of the role for a service that has an actor for each key; in addition to its <see cref="ServicePrefix"/> role.
+    /// The prefix of the role for a service that has an actor for each key. The service also has a <see cref="ServicePrefix"/> role.
     /// </summary>
     public const string KeyedPrefix = "keyed:";
 
     /// <summary>
-    /// The prefix of the role for a keyed service with strict affinity; in addition to its <see cref="KeyedPrefix"/> role.
+    /// The prefix of the role for a keyed service with strict affinity. The service also has a <see cref="KeyedPrefix"/> role.
     /// </summary>
     public const string StrictPrefix = "strict:";
 
-    /// <summary>The prefix of the role for the weight; a node without such a role has weight 1.</summary>
+    /// <summary>The prefix of the role for the node's weight. A node without this role has weight 1.</summary>
     public const string WeightPrefix = "weight:";
 
     /// <summary>The prefix of the role for the port of the data plane.</summary>
@@ -79,20 +80,23 @@ public static class NodeRoles
         WeightPrefix, DataPortPrefix,
     ];
 
-    /// <summary>Whether only Mesh may set a role.</summary>
+    /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
         role is Voter or ConfirmsReads or KeyMetadata || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
-    /// <summary>Whether the node is one of its seeds, or has none.</summary>
+    /// <summary>
+    /// Returns whether the node is a voter. Unless the voters were changed, a node is a voter if it is one of its own seeds or has no
+    /// seeds.
+    /// </summary>
     public static bool IsVoter(NodeOptions node) =>
         Voters.Of(node).Contains(Voters.AddressOf(node));
 
     /// <summary>Returns all roles of a node, in a fixed order.</summary>
     /// <param name="node">The node.</param>
-    /// <param name="services">The names of the services that it offers.</param>
-    /// <param name="keyed">The names of those that have an actor for each key.</param>
-    /// <param name="strict">The names of those whose affinity is strict.</param>
-    /// <param name="dataPort">The port that its data plane listens on; 1 to 65,535.</param>
+    /// <param name="services">The names of the services that the node offers.</param>
+    /// <param name="keyed">The names of the services that have an actor for each key.</param>
+    /// <param name="strict">The names of the services that have strict affinity.</param>
+    /// <param name="dataPort">The port that the node's data plane listens on, from 1 to 65,535.</param>
     public static ImmutableArray<string> Of(
         NodeOptions node,
         IEnumerable<string> services,

@@ -5,7 +5,7 @@ using Mesh.Configuration;
 namespace Mesh.Membership;
 
 /// <summary>The voters of a cluster. Each change makes the next list. Immutable.</summary>
-/// <remarks>See <c>docs/decisions/0027-voters-that-change.md</c>.</remarks>
+/// <remarks>See <c>docs/internals/decisions/0027-voters-that-change.md</c>.</remarks>
 /// <param name="Number">0 for the configured seeds; one more with each change.</param>
 /// <param name="Addresses">The addresses of the voters' control planes, in a fixed order; 1 to <see cref="Most"/>.</param>
 internal sealed record VoterList(long Number, ImmutableArray<HostPort> Addresses)

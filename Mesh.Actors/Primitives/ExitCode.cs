@@ -2,20 +2,22 @@ using Akka.Actor;
 
 namespace Mesh;
 
-/// <summary>Exit codes of a node's process. Supervisors restart it on <see cref="Removed"/> only.</summary>
+/// <summary>The exit codes of a node's process. A supervisor should restart the process only after <see cref="Removed"/>.</summary>
 public static class ExitCode
 {
     /// <summary>The node was asked to stop or to leave the cluster.</summary>
     public const int Stopped = 0;
 
-    /// <summary>The cluster removed this incarnation, or the node stopped by itself; it must restart.</summary>
+    /// <summary>
+    /// The cluster removed the node, or the node shut itself down, for example after losing its quorum. Restart the node.
+    /// </summary>
     public const int Removed = 70;
 
-    /// <summary>The node can't run with its configuration; a restart changes nothing.</summary>
+    /// <summary>The node's configuration is invalid. Correct the configuration before you restart the node.</summary>
     public const int BadConfiguration = 78;
 
-    /// <summary>Maps the reason of an actor system's shutdown to an exit code.</summary>
-    /// <param name="reason">Why coordinated shutdown ran; null if it never did.</param>
+    /// <summary>Returns the exit code for the reason of an actor system's shutdown.</summary>
+    /// <param name="reason">The reason of the coordinated shutdown, or null if no coordinated shutdown ran.</param>
     public static int Of(CoordinatedShutdown.Reason? reason) => reason switch
     {
         MeshEnd end => end.ExitCode,

@@ -2,9 +2,9 @@ using Mesh.Primitives;
 
 namespace Mesh.Configuration;
 
-/// <summary>A host and a port. Equal to another as DNS compares host names: without letter case, and without a dot at the end.</summary>
-/// <param name="Host">A host name or an address.</param>
-/// <param name="Port">1 to 65,535.</param>
+/// <summary>A host and a port. Host names are compared as in DNS, which ignores letter case and a trailing dot.</summary>
+/// <param name="Host">A host name or an IP address.</param>
+/// <param name="Port">The port, from 1 to 65,535.</param>
 public sealed record HostPort(string Host, int Port)
 {
     /// <inheritdoc/>

@@ -10,7 +10,7 @@ internal static class JsonGuard
     /// <exception cref="JsonException">The list is null or has a null entry.</exception>
     public static ImmutableArray<T> List<T>(ImmutableArray<T> items)
         where T : class =>
-        items.IsDefault || items.Any(item => item is null) ? throw new JsonException("A list has a null, or is one.") : items;
+        items.IsDefault || items.Any(item => item is null) ? throw new JsonException("A list is null, or contains a null element.") : items;
 
     /// <summary>Returns the list of numbers if there is one.</summary>
     /// <exception cref="JsonException">The list is null.</exception>

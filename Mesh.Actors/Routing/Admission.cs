@@ -31,19 +31,23 @@ internal static class Admission
         {
             return Rejected(
                 Reason.InvalidRequestId,
-                $"the request id has {requestId.Length} characters, or some that are not visible ASCII; wanted 1 to "
-                + $"{RequestOptions.MaxRequestIdLength} that are.");
+                $"the request ID has {requestId.Length} characters; it must have 1 to {RequestOptions.MaxRequestIdLength} characters, all "
+                + "of them visible ASCII.");
         }
 
         if (deadline <= TimeSpan.Zero || deadline > limits.MaxDeadline)
         {
             return Rejected(
                 Reason.InvalidDeadline,
-                $"the deadline is {deadline.TotalMilliseconds} ms; it must be above 0 and at most "
-                + $"{limits.MaxDeadline.TotalMilliseconds} ms, which is mesh.requests.max-deadline.");
+                $"the deadline is {deadline.TotalMilliseconds} ms; it must be above 0 and at most {limits.MaxDeadline.TotalMilliseconds} "
+                + "ms (mesh.requests.max-deadline).");
         }
 
-        return routes is null ? Rejected(Reason.UnknownService, $"no member offers a service '{service}'.") : null;
+        return routes is null
+            ? Rejected(
+                Reason.UnknownService,
+                $"no node in the cluster offers the service '{service}'. Check the name, and that a node with the service is running.")
+            : null;
     }
 
     private static RequestResult Rejected(Reason reason, string detail) =>

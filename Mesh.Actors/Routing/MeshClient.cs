@@ -4,7 +4,8 @@ using Mesh.Routing;
 namespace Mesh;
 
 /// <summary>
-/// Sends requests from inside a node, by the same routes as the routing actor but without a message to it. Thread-safe.
+/// Sends byte-level requests from inside a node. The client uses the same routes as the routing actor, but does not send a message to that
+/// actor. This class is thread-safe.
 /// </summary>
 public sealed class MeshClient
 {
@@ -12,20 +13,31 @@ public sealed class MeshClient
 
     internal MeshClient(RequestRouter router) => _router = router;
 
-    /// <summary>Sends one request. Never throws when it fails: see <see cref="RequestResult.Outcome"/>.</summary>
+    /// <summary>Sends one request. A failed request does not throw an exception, so check <see cref="RequestResult.Outcome"/>.</summary>
     /// <remarks>
-    /// Await the result exactly once: the object behind it is reused afterwards, and held until then. A request that is answered
-    /// on this node starts on the calling thread, so this method returns when the handler has returned its task. If a handler may
-    /// block, call this from a thread-pool thread, or ask the routing actor, which no handler delays.
-    /// <para>While the node starts, requests wait for it until their deadline. After the node has exited, they fail at once with the
-    /// reason for the exit.</para>
+    /// <para>
+    /// Await the returned task exactly once. The task uses a pooled object, which is held until you await the task and is then reused.
+    /// </para>
+    /// <para>
+    /// A request that this node serves itself starts on the calling thread, so this method returns only after the handler has returned its
+    /// task. If a handler can block, call this method from a thread pool thread, or send the request to the routing actor, which handlers
+    /// never delay.
+    /// </para>
+    /// <para>
+    /// While the node starts, requests wait until their deadline. After the node has exited, requests fail immediately with the reason for
+    /// the exit.
+    /// </para>
     /// </remarks>
     /// <param name="service">The service's name.</param>
-    /// <param name="key">1 to 1,024 bytes of UTF-8; null lets the service's keyless policy choose the node.</param>
-    /// <param name="payload">The bytes to send; they must not change until the request has ended.</param>
+    /// <param name="key">
+    /// The key, which must have 1 to 1,024 bytes in UTF-8. With null, the service's keyless policy chooses the node.
+    /// </param>
+    /// <param name="payload">The bytes to send. Do not modify the bytes until the request has completed.</param>
     /// <param name="options">Optional settings of the request.</param>
-    /// <param name="cancellation">Ends the request: as <see cref="Outcome.Unknown"/> when it may have run, otherwise as
-    /// <see cref="Outcome.Rejected"/>.</param>
+    /// <param name="cancellation">
+    /// Cancels the request. The outcome is <see cref="Outcome.Unknown"/> if the request may have run, and <see cref="Outcome.Rejected"/>
+    /// otherwise.
+    /// </param>
     public ValueTask<RequestResult> SendAsync(
         string service,
         string? key,

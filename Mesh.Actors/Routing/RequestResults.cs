@@ -17,7 +17,7 @@ internal static class RequestResults
             return Failed(request) ?? Of(request) with
             {
                 Reason = answer.Reason,
-                Detail = $"an earlier attempt may have run; the latest did not: {answer.Detail}",
+                Detail = $"an earlier attempt may have run, but the last attempt did not run: {answer.Detail}",
             };
         }
 
@@ -34,10 +34,10 @@ internal static class RequestResults
     public static RequestResult ConnectionLost(PendingRequest request, string cause) => Of(request) with
     {
         Reason = Reason.ConnectionLost,
-        Detail = $"the connection to {request.Peer?.Name} was lost while the request was under way: {cause}."
+        Detail = $"the connection to {request.Peer?.Name} was lost while the request was in flight: {cause}. The request may have run."
             + (request.Retry?.Losses < RetryPolicy.MaxLosses
                 ? ""
-                : $" It is the second that this request took with it, so it is sent to no other node."),
+                : $" The connections to two nodes were lost while running this request, so it will not be retried."),
     };
 
     /// <summary>The deadline passed while the request was at a node, or waited on this one.</summary>
@@ -45,7 +45,7 @@ internal static class RequestResults
         ? Of(request) with
         {
             Reason = Reason.DeadlineExceeded,
-            Detail = $"{request.Peer?.Name} did not reply before the deadline.",
+            Detail = $"{request.Peer?.Name} did not reply before the deadline. The request may have run.",
         }
         : request.MayHaveRun ? Overdue(request) : WaitExpired(request);
 
@@ -57,7 +57,7 @@ internal static class RequestResults
             return Failed(request) ?? Of(request) with
             {
                 Reason = Reason.DeadlineExceeded,
-                Detail = "an attempt may have run, and the deadline passed before another could be made.",
+                Detail = "the deadline passed before the request could be retried. An earlier attempt may have run.",
             };
         }
 
@@ -65,25 +65,25 @@ internal static class RequestResults
         {
             Outcome = Outcome.Rejected,
             Reason = Reason.Expired,
-            Detail = "the deadline passed before the request was sent.",
+            Detail = "the deadline passed before the request was sent. The request did not run.",
         };
     }
 
     /// <summary>The caller cancelled, or this node stopped, while the request was at a node, or waited on this one.</summary>
-    public static RequestResult Cancelled(PendingRequest request, string who = "the caller cancelled") =>
+    public static RequestResult Cancelled(PendingRequest request, string who = "the caller canceled the request") =>
         request.Peer is WaitingRequests
             ? CancelledBefore(request, who)
-            : Of(request) with { Reason = Reason.Cancelled, Detail = $"{who} while the request was under way." };
+            : Of(request) with { Reason = Reason.Cancelled, Detail = $"{who} while the request was in flight. The request may have run." };
 
     /// <summary>The caller cancelled before the request was sent again, or at all.</summary>
-    public static RequestResult CancelledBefore(PendingRequest request, string who = "the caller cancelled") =>
+    public static RequestResult CancelledBefore(PendingRequest request, string who = "the caller canceled the request") =>
         Of(request) with
         {
             Outcome = request.MayHaveRun ? Outcome.Unknown : Outcome.Rejected,
             Reason = Reason.Cancelled,
             Detail = request.MayHaveRun
-                ? $"{who}; an attempt may have run."
-                : $"{who} before the request was sent to a node that took it.",
+                ? $"{who}. An earlier attempt may have run."
+                : $"{who} before any node accepted the request. The request did not run.",
         };
 
     public static RequestResult Stopped(PendingRequest request) => Cancelled(request, "this node stopped");
@@ -91,7 +91,10 @@ internal static class RequestResults
     /// <summary>The request waited on this node, which is out of its cluster for good.</summary>
     public static RequestResult Removed(PendingRequest request) => request.MayHaveRun
         ? Failed(request) ?? Stopped(request)
-        : Unreachable(request, Reason.NoCandidate, "this node is in no cluster any more, and stops: ask another one.");
+        : Unreachable(
+            request,
+            Reason.NoCandidate,
+            "this node has been removed from the cluster and is shutting down. Send the request to another node.");
 
     public static RequestResult NoNodeLeft(PendingRequest request) => Failed(request) ?? Of(request) with
     {
@@ -102,8 +105,8 @@ internal static class RequestResults
             : WasOverloaded(request) ? Reason.Overloaded
             : Reason.NoCandidate,
         Detail = request.Tried.Length == 0
-            ? $"no member offers '{request.Service}' any more."
-            : $"no node is left for '{request.Service}'; tried: {string.Join(", ", request.Tried)}.",
+            ? $"no node offers the service '{request.Service}' anymore. Start a node that offers the service, and retry."
+            : $"no other node is available for the service '{request.Service}'. Nodes tried: {string.Join(", ", request.Tried)}.",
         RetryAfter = !request.MayHaveRun && WasOverloaded(request) ? RetryAfter : null,
     };
 
@@ -111,7 +114,7 @@ internal static class RequestResults
     {
         Outcome = request.MayHaveRun ? Outcome.Unknown : Outcome.Rejected,
         Reason = Reason.Overloaded,
-        Detail = $"too much waits for the connection to {peer} already.",
+        Detail = $"the send buffer of the connection to {peer} is full (mesh.links.max-outbox). Retry later.",
         RetryAfter = RetryAfter,
     };
 
@@ -119,7 +122,7 @@ internal static class RequestResults
     {
         Outcome = Outcome.Rejected,
         Reason = Reason.Overloaded,
-        Detail = $"{limit} requests are under way on this node already.",
+        Detail = $"this node already has {limit} requests in flight (mesh.requests.max-in-flight). Retry later.",
         RetryAfter = RetryAfter,
     };
 
@@ -128,7 +131,7 @@ internal static class RequestResults
     {
         Outcome = Outcome.Unreachable,
         Reason = Reason.NoCandidate,
-        Detail = "this node is in no cluster yet, or no more.",
+        Detail = "this node is not a member of a cluster, because it is starting or stopping. Retry later, or use another node.",
     };
 
     /// <summary>A request that has waited for the start of its node.</summary>
@@ -136,9 +139,10 @@ internal static class RequestResults
     {
         Outcome = Outcome.Unreachable,
         Reason = Reason.NoCandidate,
-        Detail = "this node is in no cluster yet: it was still starting at the deadline. Await IMeshState.WaitUntilReadyAsync() before, in "
-            + "ExecuteAsync of a BackgroundService: the host starts no node while it waits for the StartAsync of a service that was "
-            + "added before.",
+        Detail = "this node has not joined a cluster yet: it was still starting at the deadline. "
+            + "Await IMeshState.WaitUntilReadyAsync() before the call, for example in ExecuteAsync of a BackgroundService. "
+            + "Do not call Mesh from StartAsync of a hosted service that was registered before AddMesh, because the host starts the node "
+            + "only after that method has completed.",
     };
 
     /// <summary>The result of a request that was cancelled while it waited for the start of its node.</summary>
@@ -146,7 +150,7 @@ internal static class RequestResults
     {
         Outcome = Outcome.Rejected,
         Reason = Reason.Cancelled,
-        Detail = "the caller cancelled while this node was starting.",
+        Detail = "the caller canceled the request while this node was starting. The request did not run.",
     };
 
     /// <summary>Nodes that offer the service start or stop, or this node does: callers should ask again.</summary>
@@ -154,15 +158,15 @@ internal static class RequestResults
     {
         Outcome = Outcome.Unreachable,
         Reason = Reason.NoCandidate,
-        Detail = $"no member offers '{service}' at this moment: nodes are starting or stopping.",
+        Detail = $"no node offers the service '{service}' at the moment, because nodes are starting or stopping. Retry later.",
     };
 
     public static RequestResult Poisonous(string requestId) => new()
     {
         Outcome = Outcome.Rejected,
         Reason = Reason.Poisonous,
-        Detail = $"request id {requestId} took {RetryPolicy.MaxLosses} connections with it within "
-            + $"{PoisonRequestTracker.Window.TotalSeconds} s, and may be what ended their nodes: it is not sent again.",
+        Detail = $"{RetryPolicy.MaxLosses} connections were lost within {PoisonRequestTracker.Window.TotalSeconds} s while running request "
+            + $"ID {requestId}. The request may have crashed those nodes, so it is not sent again. Check the logs of those nodes.",
     };
 
     private static TimeSpan RetryAfter => TimeSpan.FromSeconds(1);
@@ -173,20 +177,24 @@ internal static class RequestResults
     private static RequestResult WaitExpired(PendingRequest request) => request.Retry?.LastReason switch
     {
         Reason.Moved => Unreachable(
-            request, Reason.Moved, "its key is moving to another node, and had not arrived there by the deadline."),
+            request, Reason.Moved, "the key is moving to another node, and the move did not finish before the deadline. Retry later."),
         Reason.NoLease => Unreachable(
-            request, Reason.NoLease, "the owner of its key had no lease, out of sight of a majority of voters."),
+            request,
+            Reason.NoLease,
+            "the key's owner had no lease, because it could not reach a quorum (a majority of the voters). "
+            + "Check the voters and the network, and retry."),
         Reason.Overloaded => Of(request) with
         {
             Outcome = Outcome.Rejected,
             Reason = Reason.Overloaded,
-            Detail = "the nodes that were asked had too much to do until its deadline.",
+            Detail = "the nodes that received the request were overloaded until the deadline. Retry later.",
             RetryAfter = RetryAfter,
         },
         _ => Unreachable(
             request,
             Reason.NoCandidate,
-            "the owner of its key was suspect, not connected or leaving until the deadline, and no other node may answer."),
+            "the key's owner was suspect, disconnected or leaving until the deadline, and no other node is allowed to serve the key. "
+            + "Retry later."),
     };
 
     private static RequestResult Unreachable(PendingRequest request, Reason reason, string detail) =>

@@ -67,7 +67,7 @@ internal sealed class RouterActor : ReceiveActor, IWithTimers
     {
         if (request.Service is null)
         {
-            Sender.Tell(new Status.Failure(new ArgumentException("The request names no service; a name is wanted.")));
+            Sender.Tell(new Status.Failure(new ArgumentException("The request has no service name. Set MeshRequest.Service.")));
             return;
         }
 

@@ -18,7 +18,10 @@ internal sealed class AbandonedHandlers(ServiceDefinition service, ILogger log)
 
     /// <summary>The answer to their callers, who no longer wait.</summary>
     public static AttemptReply Answer { get; } = new(
-        Outcome.Unknown, Reason.DeadlineExceeded, default, "the handler goes on past the deadline and was given up.");
+        Outcome.Unknown,
+        Reason.DeadlineExceeded,
+        default,
+        "the handler kept running after the deadline, and Mesh stopped waiting for it. The handler may still complete.");
 
     /// <summary>Whether no more may be abandoned: so many hang that waiting for a place is pointless.</summary>
     public bool IsFull => Volatile.Read(ref _count) >= service.Concurrency;

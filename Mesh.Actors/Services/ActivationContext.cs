@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Passed to a key's actor before its first request.</summary>
+/// <summary>Identifies a keyed actor. Mesh passes this context to the actor before the first request.</summary>
 /// <param name="Service">The service that the actor belongs to.</param>
 /// <param name="Key">The actor's key.</param>
 /// <param name="Term">See <see cref="Request.Term"/>.</param>

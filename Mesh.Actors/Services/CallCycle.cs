@@ -30,7 +30,7 @@ internal static class CallCycle
 
     /// <summary>The answer to such a request.</summary>
     public static AttemptReply AnswerToEndless(in IncomingRequest request) => AttemptReply.Rejected(
-        Reason.CallCycle, $"these calls go round in a circle, each for the answer of the next, and would never end. {Describe(request)}");
+        Reason.CallCycle, $"endless recursion: these calls form a cycle, and each call waits for the next. {Describe(request)}");
 
     /// <summary>The answer to a request that waits for an actor which waits for that request.</summary>
     /// <param name="request">The request.</param>
@@ -38,10 +38,10 @@ internal static class CallCycle
     public static AttemptReply AnswerTo(in IncomingRequest request, bool hasReaders = false) => AttemptReply.Rejected(
         Reason.CallCycle,
         hasReaders
-            ? $"its key waits for this answer, so it would never run. Call a [ReadOnly] method, or pass on what is needed. "
-                + $"{Describe(request)}"
-            : "the actor that this request is for waits for its answer, so it would never run. Let that actor answer first, "
-                + $"or keep what both need in an actor of its own. {Describe(request)}");
+            ? $"deadlock: the target key is waiting for this call. Call a [ReadOnly] method, or pass the data as an argument. "
+              + $"{Describe(request)}"
+            : $"deadlock: the target actor is waiting for this request. Let that actor reply first, or move the shared data to a separate "
+              + $"actor. {Describe(request)}");
 
     /// <summary>Names a key of a service, shortened so that it fits into a reply.</summary>
     public static string NameOf(string service, string key) =>
@@ -67,6 +67,6 @@ internal static class CallCycle
             names.Insert(2, "…");
         }
 
-        return $"The calls: {string.Join(" → ", names)}.";
+        return $"Call chain: {string.Join(" → ", names)}.";
     }
 }

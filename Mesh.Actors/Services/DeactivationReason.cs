@@ -3,18 +3,21 @@ namespace Mesh;
 /// <summary>Why a key's actor is stopped.</summary>
 public enum DeactivationReason
 {
-    /// <summary>It got no request for the service's <c>passivate-after</c>.</summary>
+    /// <summary>
+    /// The actor received no request for the duration of the service's <c>passivate-after</c> setting, or was stopped earlier to stay
+    /// within <c>key-limit</c>.
+    /// </summary>
     Idle,
 
-    /// <summary>Another node owns the key, and serves it once this actor has stopped.</summary>
+    /// <summary>The key has moved to another node, which serves the key after this actor has stopped.</summary>
     Moved,
 
-    /// <summary>The node is leaving.</summary>
+    /// <summary>The node is leaving the cluster.</summary>
     Draining,
 
     /// <summary>
-    /// The node can't reach a majority of voters, so another node may own the key already. Write nothing that such a node may
-    /// have written, unless your store rejects older terms (<see cref="Request.Term"/>).
+    /// The node cannot reach a quorum (a majority of the voters), so another node may already own the key. Do not save state that could
+    /// overwrite that node's changes, unless your store rejects writes with an older <see cref="Request.Term"/>.
     /// </summary>
     LeaseLost,
 }

@@ -1,6 +1,8 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.requests.dedup-</c> keys.</summary>
-/// <param name="Window">How long an answered request id is remembered.</param>
-/// <param name="MemoryBytes">Memory limit for all of them.</param>
+/// <summary>
+/// The settings for deduplication by request ID (<c>mesh.requests.dedup-window</c> and <c>mesh.requests.dedup-memory</c>).
+/// </summary>
+/// <param name="Window">How long a node remembers the reply to a request that has an ID.</param>
+/// <param name="MemoryBytes">The maximum memory for all remembered replies, in bytes.</param>
 public sealed record DedupOptions(TimeSpan Window, int MemoryBytes);

@@ -180,5 +180,5 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
     }
 
     private static AttemptReply Reused { get; } = AttemptReply.Rejected(
-        Reason.RequestIdReused, "the request id was used for another payload here; each request needs a new one.");
+        Reason.RequestIdReused, "the request ID was already used with a different payload. Use a new ID for each distinct request.");
 }

@@ -1,6 +1,6 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.drain</c> section.</summary>
-/// <param name="Announce">How long a draining node still accepts requests.</param>
-/// <param name="Timeout">Time limit of the whole drain.</param>
+/// <summary>The graceful shutdown settings (<c>mesh.drain</c>).</summary>
+/// <param name="Announce">How long a node continues to accept requests after it has announced its shutdown.</param>
+/// <param name="Timeout">The time limit of the whole drain. The node cancels requests that are still running after this time.</param>
 public sealed record DrainOptions(TimeSpan Announce, TimeSpan Timeout);

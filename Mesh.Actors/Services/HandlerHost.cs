@@ -64,8 +64,10 @@ internal sealed class HandlerHost(
             case AdmissionResult.Never:
                 Overload(
                     request,
-                    $"'{Definition.Name}' runs {Definition.Concurrency} requests here; "
-                    + (_abandoned.IsFull ? "as many that were given up still run." : $"{Definition.QueueLimit} wait."));
+                    $"service '{Definition.Name}' is overloaded on this node: {Definition.Concurrency} requests are running (concurrency), "
+                    + (_abandoned.IsFull
+                        ? "and as many abandoned handlers have not returned. Make the handler observe its cancellation token."
+                        : $"and {Definition.QueueLimit} are waiting (queue-limit). Retry later."));
                 break;
             case AdmissionResult.Elsewhere:
                 Refuse(request);

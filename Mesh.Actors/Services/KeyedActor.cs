@@ -4,33 +4,35 @@ using Mesh.Services;
 namespace Mesh;
 
 /// <summary>
-/// A service with one actor per key, on the node that owns the key. The key's first request creates the actor; it stops after
-/// being idle for the service's <c>passivate-after</c>. It handles one request at a time.
+/// A byte-level service with one actor for each key. The actor runs on the node that owns the key, and handles one request at a time. The
+/// key's first request creates the actor. The actor stops after it has been idle for the service's <c>passivate-after</c> setting.
 /// </summary>
 /// <remarks>
 /// <para>
-/// A handler that throws ends its request as <see cref="Outcome.HandlerFailed"/>, and the actor restarts with new state:
-/// <see cref="OnActivate"/> runs again, but <see cref="OnDeactivate"/> doesn't, because the state that a failed handler left must
-/// not be saved. A handler that throws after its token was cancelled ends only its request: the actor stays, with the state that
-/// the handler left. <see cref="MeshException.Refused"/> is a reply: it declines the request, and the actor stays, too.
+/// If <see cref="HandleAsync"/> throws, the request completes with <see cref="Outcome.HandlerFailed"/>, and the actor restarts as a new
+/// instance. <see cref="OnActivate"/> runs again. <see cref="OnDeactivate"/> does not run, because the fields that a failed handler left
+/// must not be saved. There are two exceptions. If the handler throws after its token was canceled, only the request fails, and the actor
+/// keeps its fields as the handler left them. If the handler throws <see cref="MeshException.Refused"/>, the request is refused, and the
+/// actor also keeps running.
 /// </para>
 /// <para>
-/// The constructor also runs once when the node starts, without a key, to verify that it succeeds; initialize anything that
-/// depends on the key in <see cref="OnActivate"/>. Fields are in memory: they are lost when the actor stops and when the key moves to
-/// another node, unless these two methods save and load them.
+/// The constructor also runs once without a key when the node starts, to verify that the actor can be created. Initialize anything that
+/// depends on the key in <see cref="OnActivate"/>. Fields exist only in memory. They are lost when the actor stops or the key moves to
+/// another node, unless you save them in <see cref="OnDeactivate"/> and load them in <see cref="OnActivate"/>.
 /// </para>
 /// <para>
-/// If the constructor takes an <see cref="IState{T}"/>, that is the key's state, as in typed services: <see cref="HandleAsync"/> finds it
-/// loaded, and what a request has changed of it is kept when the request has succeeded, and dropped otherwise. It can only be used there.
+/// If the constructor takes an <see cref="IState{T}"/>, that object is the key's state, as in a typed service. Mesh loads the state before
+/// it calls <see cref="HandleAsync"/>. Mesh keeps the changes if the request succeeds, and discards them otherwise. You can use the state
+/// only inside <see cref="HandleAsync"/>.
 /// </para>
 /// <para>
-/// The same holds for the actor's timers (<see cref="IWithTimers"/>): only requests keep an actor, so a timer that is due after
-/// <c>passivate-after</c> never fires. For work that must happen at a certain time, save that time, and have a scheduler outside the
-/// actor send its key a request then.
+/// The actor's timers (<see cref="IWithTimers"/>) also exist only in memory. Only requests keep an actor alive, so a timer that is due
+/// after <c>passivate-after</c> never fires. For work that must run at a certain time, use the reminders of a typed service. Alternatively,
+/// save the time, and let an external scheduler send a request to the key.
 /// </para>
 /// <para>
-/// While a handler waits for an answer, its actor takes no other request. If the answer needs the same actor, the request for it ends
-/// as <see cref="Reason.CallCycle"/>.
+/// While the handler awaits a call, the actor handles no other request. If that call needs the same actor, the call fails with
+/// <see cref="Reason.CallCycle"/>.
 /// </para>
 /// </remarks>
 public abstract partial class KeyedActor : UntypedActor
@@ -40,48 +42,50 @@ public abstract partial class KeyedActor : UntypedActor
     /// <summary>The state injected into its constructor; null for none.</summary>
     internal IActorState? State { get; set; }
 
-    /// <summary>Loads the key's state before the first request is handled; requests wait for it.</summary>
+    /// <summary>Loads the key's state before the first request is handled. Requests wait until this method has completed.</summary>
     /// <remarks>
-    /// An exception ends the waiting requests as <see cref="Outcome.HandlerFailed"/>; the next request gets a new actor.
+    /// If this method throws, the waiting requests complete with <see cref="Outcome.HandlerFailed"/>. The next request creates a new actor.
     /// </remarks>
     /// <param name="context">The service and key of the actor.</param>
     /// <param name="cancellation">
-    /// Cancelled when the actor must stop: another node owns its key, the node drains or stops, or it must not do strict work any
-    /// more. Waiting requests are then answered so that they are sent to another node; an activation that ignores this delays the
-    /// release of its key. Not cancelled at a caller's deadline: the next caller can use the state.
+    /// Canceled when the actor must stop: the key has moved to another node, the node is draining or stopping, or the node has lost its
+    /// lease. Waiting requests are then sent to another node. An activation that ignores the token delays the move of its key. The token is
+    /// not canceled at a caller's deadline, because the next caller can use the loaded state.
     /// </param>
     protected virtual ValueTask OnActivate(ActivationContext context, CancellationToken cancellation) => default;
 
     /// <summary>
-    /// Saves the key's state after the last request was answered. Under strict affinity no other node serves the key before this
-    /// has completed. Exceptions are logged.
+    /// Saves the key's state after the last request has completed. With strict affinity, no other node serves the key until this method has
+    /// completed. Mesh logs exceptions from this method.
     /// </summary>
     /// <remarks>
-    /// Not called when the process dies, nor when a handler stopped its own actor, or threw while nothing was cancelled.
+    /// Mesh does not call this method if the process crashes, if a handler stopped its own actor, or if a handler threw while its token was
+    /// not canceled.
     /// </remarks>
     /// <param name="reason">Why the actor stops.</param>
     /// <param name="cancellation">
-    /// Cancelled after the service's <c>deactivate-timeout</c>; after that, nothing waits for it any more.
+    /// Canceled after the service's <c>deactivate-timeout</c>. After that time, Mesh stops waiting for this method.
     /// </param>
     protected virtual ValueTask OnDeactivate(DeactivationReason reason, CancellationToken cancellation) => default;
 
-    /// <summary>Handles one request; the next one starts when this has completed.</summary>
+    /// <summary>Handles one request. The next request starts after this method has completed.</summary>
     /// <remarks>
-    /// After an await that did not complete synchronously, the actor's <c>Context</c> is unavailable: read what you need from it
-    /// before. Fields remain safe to use. Pass the token on, and change fields after the last await that takes it: whatever such
-    /// a call throws once the token is cancelled, the actor continues with its fields as they are then.
+    /// The actor's <c>Context</c> is unavailable after an await that did not complete synchronously, so read what you need before the
+    /// await. Fields remain safe to use. Pass the cancellation token to the methods that you call, and change fields only after the last
+    /// await that takes the token. If such a call throws after the token was canceled, the actor continues with its fields as they are at
+    /// that moment.
     /// </remarks>
-    /// <param name="request">The request; its key is this actor's key.</param>
+    /// <param name="request">The request. Its key is this actor's key.</param>
     /// <param name="cancellation">
-    /// Cancelled when no caller waits for the reply any more, when the node stops, and under strict affinity when it has lost its
-    /// lease; see <see cref="IServiceHandler.HandleAsync"/>. A call that ignores it keeps its key waiting: order, and never
-    /// running two calls of a key at once, matter more.
+    /// Canceled when no caller is waiting for the reply, when the node stops, or, with strict affinity, when the node loses its lease. See
+    /// <see cref="IServiceHandler.HandleAsync"/>. A handler that ignores the token blocks its key, because Mesh never runs two requests for
+    /// one key at the same time.
     /// </param>
     protected abstract ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation);
 
     /// <summary>
-    /// Handles a message that isn't a request, for example from one of the actor's own timers. Such messages do not keep an actor that
-    /// gets no requests from being stopped.
+    /// Handles a message that is not a request, such as a message from one of the actor's timers. These messages do not prevent an idle
+    /// actor from being stopped.
     /// </summary>
     protected virtual void OnMessage(object message) => Unhandled(message);
 

@@ -63,7 +63,7 @@ internal sealed partial class KeyedCall
             case ActorCallEnd.HasActivated:
                 return EndUnbegun(
                     host.InterruptedAt(Deadline).Reason == Reason.Cancelled
-                        ? AttemptReply.Rejected(Reason.Cancelled, "the caller cancelled before the handler began.")
+                        ? AttemptReply.Rejected(Reason.Cancelled, "the caller canceled the request before the handler started.")
                         : ServiceHost.Expired);
             case ActorCallEnd.NotActivated:
                 if (!activation.IsCancelled || !ServiceHost.IsCancellation(end.Cause))

@@ -26,7 +26,10 @@ internal sealed partial class KeyedCall(
     /// idempotent requests are sent again.
     /// </summary>
     private static readonly AttemptReply CutOff = new(
-        Outcome.Unknown, Reason.StoreUnavailable, default, "the request was cut off on its node while it ran.");
+        Outcome.Unknown,
+        Reason.StoreUnavailable,
+        default,
+        "the request was interrupted on its node while it was running. The method may have had side effects.");
 
     private CancellationTokenSource? _cancellation; // from the start of the call until it ends or is tracked
     private RunningRequest? _tracked;

@@ -88,6 +88,7 @@ internal sealed partial class KeyedHost
         }
 
         Interlocked.Decrement(ref _unanswered);
-        Overload(call.Request, $"the actor of this key of '{Definition.Name}' stops before it comes to its requests.");
+        Overload(call.Request, $"the actor for this key of '{Definition.Name}' stopped twice before it could handle the request. "
+            + "Check whether the actor stops itself, and retry later.");
     }
 }

@@ -24,8 +24,8 @@ internal sealed partial class KeyedHost
         Interlocked.Decrement(ref _unanswered);
         Overload(
             request,
-            $"{Definition.MailboxLimit} requests for this key of '{Definition.Name}' wait already, or one that runs does not "
-            + "end.");
+            $"this key of '{Definition.Name}' is overloaded: either {Definition.MailboxLimit} requests are already waiting "
+            + "(mailbox-limit), or a running request has not returned after its deadline. Retry later.");
     }
 
     /// <summary>Answers a counted request whose key has no actor, because the key limit is reached.</summary>
@@ -34,6 +34,7 @@ internal sealed partial class KeyedHost
         Interlocked.Decrement(ref _unanswered);
         Overload(
             request,
-            $"{KeyLimit} keys of '{Definition.Name}' are in memory here, as many as mesh.services.{Definition.Name}.key-limit allows.");
+            $"this node already has {KeyLimit} keys of '{Definition.Name}' in memory, which is the limit "
+            + $"(mesh.services.{Definition.Name}.key-limit). Retry later, raise the limit, or add nodes.");
     }
 }

@@ -8,25 +8,36 @@ internal sealed partial class KeyedHost
 {
     /// <summary>The answer to a strict call whose lease ended while it ran.</summary>
     public static AttemptReply LeaseLostWhileRunning { get; } = new(
-        Outcome.Unknown, Reason.NoLease, default, "this node lost its lease while the request ran.");
+        Outcome.Unknown,
+        Reason.NoLease,
+        default,
+        "the node lost its lease (no quorum) while the request was running. The request may have taken effect.");
 
     /// <summary>The answer to a call whose actor was stopped while its handler was running.</summary>
     public static AttemptReply Aborted { get; } = new(
-        Outcome.Unknown, Reason.Cancelled, default, "the key's actor was stopped while its handler went on.");
+        Outcome.Unknown,
+        Reason.Cancelled,
+        default,
+        "the key's actor was stopped while its handler was running. The request may have taken effect.");
 
     /// <summary>For a key that another node owns, or soon will: the caller's node waits until it knows the new owner.</summary>
-    public AttemptReply Moved => AttemptReply.Rejected(Reason.Moved, $"this key of '{Definition.Name}' is moving, and not served here.");
+    public AttemptReply Moved => AttemptReply.Rejected(
+        Reason.Moved, $"this key of '{Definition.Name}' is moving to another node, and this node does not serve it. Retry later.");
 
     /// <summary>Strict calls can only go to the key's owner, so they wait; others go to the next node.</summary>
     public AttemptReply Unavailable => Definition.IsStrict
         ? Moved
-        : AttemptReply.Rejected(Reason.Draining, $"'{Definition.Name}' is starting or stopping here.");
+        : AttemptReply.Rejected(Reason.Draining, $"service '{Definition.Name}' is starting or stopping on this node. Retry later.");
 
     /// <summary>Why all requests are rejected: other nodes store the service's state, and this node lacks their store. Usually null.</summary>
     public string? MissingStore { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     private AttemptReply NoLease => new(
-        Outcome.Unreachable, Reason.NoLease, default, $"'{Definition.Name}' is strict, and this node has no lease.");
+        Outcome.Unreachable,
+        Reason.NoLease,
+        default,
+        $"this node has no lease, because it cannot reach a quorum (a majority of the voters). "
+        + $"Service '{Definition.Name}' has strict affinity, and needs the lease.");
 
     /// <summary>Why a request for the key at this position is refused; null if it is accepted.</summary>
     /// <param name="position">See <see cref="PositionOf"/>.</param>

@@ -93,7 +93,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         if (request.Key is null)
         {
             request.Answer(AttemptReply.Rejected(
-                Reason.KeyRequired, $"'{Definition.Name}' has an actor for each key; a key is wanted."));
+                Reason.KeyRequired, $"service '{Definition.Name}' needs a key, but the request has none. Send the request with a key."));
             return;
         }
 
@@ -106,7 +106,8 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         if (Interlocked.Increment(ref _unanswered) > Definition.QueueLimit)
         {
             Interlocked.Decrement(ref _unanswered);
-            Overload(request, $"{Definition.QueueLimit} requests for '{Definition.Name}' wait or run here already.");
+            Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
+                + "waiting or running (queue-limit). Retry later.");
             return;
         }
 

@@ -22,7 +22,7 @@ internal sealed partial class KeyedServiceActor
     private int _checkedRings; // number of rings that were checked for keys of other nodes
     private Action? _unsubscribe;
 
-    private KeyOwnershipGuard Keys => _host.Strict ?? throw new InvalidOperationException("this node has no incarnation yet");
+    private KeyOwnershipGuard Keys => _host.Strict ?? throw new InvalidOperationException("this node's actor system has not started yet");
 
     /// <summary>Whether there is work to stop, also of keys that are stopping, or a lease to wait for.</summary>
     private bool DependsOnLease => !_host.Activations.IsEmpty || _stopping.Count > 0 || _gaining.Count > 0 || Keys.State.Unfenced.Any();

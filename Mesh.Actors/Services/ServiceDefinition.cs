@@ -3,16 +3,17 @@ using Mesh.Services;
 namespace Mesh.Configuration;
 
 /// <summary>
-/// The settings that a node needs to offer a service or to route to it, from code and <c>mesh.services.NAME</c>.
+/// The effective settings that a node uses to host a service or to route requests to the service. The settings come from code and from
+/// <c>mesh.services.NAME</c>.
 /// </summary>
 public sealed record ServiceDefinition
 {
-    /// <summary>The service's name: 1 to 63 lower-case letters, digits and hyphens, starting with a letter.</summary>
+    /// <summary>The service's name: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</summary>
     public required string Name { get; init; }
 
     /// <summary>
-    /// The class that handles the requests, an <see cref="IServiceHandler"/> or a <see cref="KeyedActor"/>; null on a node that
-    /// only routes to the service.
+    /// The class that handles the requests, such as an <see cref="IServiceHandler"/> or a <see cref="KeyedActor"/>. The value is null on a
+    /// node that only routes requests to the service.
     /// </summary>
     public Type? Type { get; init; }
 
@@ -20,7 +21,8 @@ public sealed record ServiceDefinition
     public bool IsKeyed => Type is not null && (Type.IsAssignableTo(typeof(KeyedActor)) || Type.IsAssignableTo(typeof(IKeyedService)));
 
     /// <summary>
-    /// Whether two nodes must never serve the same key: true for keyed actors, unless their affinity is preferred.
+    /// Whether two nodes must never serve the same key at the same time. The value is true for a keyed service, unless its affinity is
+    /// preferred.
     /// </summary>
     public bool IsStrict => IsKeyed && Affinity != Affinity.Preferred;
 
@@ -31,44 +33,50 @@ public sealed record ServiceDefinition
     public required string KeylessPolicy { get; init; }
 
     /// <summary>
-    /// Limit for a node's share of the requests in flight under <c>bounded-load</c>, as a multiple of its fair share; 1.01 to 10.
-    /// Null means 1.5 for keyed actors and 1.25 for handlers.
+    /// Under <c>bounded-load</c>, the maximum share of the requests in flight that one node receives, as a multiple of its fair share. The
+    /// range is 1.01 to 10. Null means 1.5 for keyed actors and 1.25 for handlers.
     /// </summary>
     public required double? LoadFactor { get; init; }
 
-    /// <summary>How long a new node gets only a share of its keys; zero disables slow start.</summary>
+    /// <summary>How long a new node receives only part of its keys. Zero disables slow start.</summary>
     public required TimeSpan SlowStart { get; init; }
 
-    /// <summary>Whether a route may leave a suspect owner at once; <see cref="IsStrict"/> is the effective setting.</summary>
+    /// <summary>
+    /// The configured affinity, which determines whether another node can serve a key while its owner is suspect. <see cref="IsStrict"/>
+    /// has the effective value.
+    /// </summary>
     public required Affinity Affinity { get; init; }
 
-    /// <summary>Whether requests may safely run twice, if the caller doesn't specify it.</summary>
+    /// <summary>Whether requests can safely run twice. This value applies when the caller does not specify idempotency.</summary>
     public required bool Idempotent { get; init; }
 
     /// <summary>
-    /// Whether an idempotent request that takes longer than nearly all others is also sent to a second node; not for keyed
-    /// actors.
+    /// Whether an idempotent request that is slower than 95% of recent requests is also sent to a second node (hedging). Does not apply to
+    /// keyed actors.
     /// </summary>
     public required bool Hedge { get; init; }
 
-    /// <summary>Number of requests that a handler runs at once; 1 upward. Not used by keyed actors.</summary>
+    /// <summary>
+    /// The maximum number of requests that a handler runs concurrently on one node. The minimum is 1. Does not apply to keyed actors.
+    /// </summary>
     public required int Concurrency { get; init; }
 
     /// <summary>
-    /// Number of requests that may wait beyond that; 0 upward. For keyed actors: that may wait or run, over all keys.
+    /// The maximum number of requests that can wait on one node. The minimum is 0. For keyed actors, the limit counts waiting and running
+    /// requests of all keys.
     /// </summary>
     public required int QueueLimit { get; init; }
 
-    /// <summary>Number of requests that may wait for one key's actor; 1 upward.</summary>
+    /// <summary>The maximum number of requests that can wait for one key. The minimum is 1.</summary>
     public required int MailboxLimit { get; init; }
 
     /// <summary>
-    /// Number of keys that may have an actor on a node at once; 1 upward. Null means as many as fit into the memory that the process may
-    /// use.
+    /// The maximum number of keys that can be active on one node. The minimum is 1. Null means that the limit is derived from the memory
+    /// that is available to the process.
     /// </summary>
     public int? KeyLimit { get; init; }
 
-    /// <summary>How long a keyed actor may be idle before it is stopped.</summary>
+    /// <summary>How long a keyed actor can be idle before Mesh stops it.</summary>
     public required TimeSpan PassivateAfter { get; init; }
 
     /// <summary>How long a key keeps its in-memory state without a request; zero means forever. Does not apply to stored state.</summary>
@@ -81,12 +89,12 @@ public sealed record ServiceDefinition
     public TimeSpan BackgroundTimeout { get; init; } = DefaultBackgroundTimeout;
 
     /// <summary>
-    /// Number of keys that may run messages, events and reminders on a node at the same time; 1 upward. Null means a quarter of
-    /// <see cref="QueueLimit"/>.
+    /// The maximum number of keys that can run messages, events and reminders on one node at the same time. The minimum is 1. Null means a
+    /// quarter of <see cref="QueueLimit"/>.
     /// </summary>
     public int? BackgroundLimit { get; init; }
 
-    /// <summary>Whether a failed message or event blocks the later ones to the same key.</summary>
+    /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder MessageOrder { get; init; }
 
     /// <summary>The <see cref="BackgroundTimeout"/> unless <c>mesh.requests.default-deadline</c> is longer.</summary>
@@ -102,17 +110,19 @@ public sealed record ServiceDefinition
     public required TimeSpan DeactivateTimeout { get; init; }
 }
 
-/// <summary>Whether a route may leave a suspect owner at once, or only when ownership has moved.</summary>
+/// <summary>Specifies whether another node can serve a key while the key's owner is suspect.</summary>
 public enum Affinity
 {
-    /// <summary>Strict for keyed actors, preferred for handlers.</summary>
+    /// <summary>Mesh uses <see cref="Strict"/> for keyed services, and <see cref="Preferred"/> for stateless services.</summary>
     Auto,
 
-    /// <summary>While the owner is suspect, the next node on the preference list answers.</summary>
+    /// <summary>
+    /// While the owner is suspect, the next node on the key's preference list serves the key. Two nodes can briefly serve the same key.
+    /// </summary>
     Preferred,
 
     /// <summary>
-    /// Requests wait for the owner until membership assigns the key to another node; two nodes never serve the same key.
+    /// Requests wait for the owner until the cluster assigns the key to another node. Two nodes never serve the same key at the same time.
     /// </summary>
     Strict,
 }

@@ -69,7 +69,7 @@ internal abstract class ServiceHost(
         }
         else if (Running.TakeEarlyCancellation(request.Sink, request.Id))
         {
-            request.Answer(AttemptReply.Rejected(Reason.Cancelled, "the caller cancelled before the handler began."));
+            request.Answer(AttemptReply.Rejected(Reason.Cancelled, "the caller canceled the request before the handler started."));
         }
         else
         {
@@ -105,7 +105,7 @@ internal abstract class ServiceHost(
 
     /// <summary>The answer to a request that waited in a queue past its deadline.</summary>
     public static AttemptReply Expired { get; } =
-        AttemptReply.Rejected(Reason.Expired, "the deadline passed before the handler began.");
+        AttemptReply.Rejected(Reason.Expired, "the deadline passed before the handler started. The request did not run.");
 
     /// <summary>The answer of a handler that ended because it was cancelled.</summary>
     /// <param name="deadline">When its last caller stopped waiting.</param>
@@ -117,7 +117,8 @@ internal abstract class ServiceHost(
 
     /// <summary>Answers that this node takes no new work, so that the request is sent to another.</summary>
     protected static void Refuse(in IncomingRequest request) =>
-        request.Answer(AttemptReply.Rejected(Reason.Draining, $"this node takes no new work for '{request.Service}'."));
+        request.Answer(AttemptReply.Rejected(
+            Reason.Draining, $"this node is draining, and accepts no new requests for '{request.Service}'."));
 
     /// <summary>Answers that a bounded queue is full.</summary>
     protected static void Overload(in IncomingRequest request, string what) =>

@@ -71,7 +71,7 @@ internal sealed class ServiceHosts(
     {
         if (!_hosts.TryGetValue(request.Service, out var host))
         {
-            request.Answer(AttemptReply.Rejected(Reason.UnknownService, $"'{request.Service}' is not offered here."));
+            request.Answer(AttemptReply.Rejected(Reason.UnknownService, $"this node does not offer the service '{request.Service}'."));
         }
         else if (request.Key is not null && RequestKey.FaultOf(request.Key) is { } fault)
         {

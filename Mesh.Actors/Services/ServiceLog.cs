@@ -2,42 +2,78 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Services;
 
-/// <summary>Log messages about the services that this node hosts: events 1600 to 1699 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log messages about the services that this node hosts: events 1600 to 1699 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class ServiceLog
 {
-    [LoggerMessage(1600, LogLevel.Error, "The handler of '{Service}' threw")]
+    [LoggerMessage(
+        1600,
+        LogLevel.Error,
+        "Unhandled exception in service '{Service}'. This attempt to run the request failed. "
+        + "Use the stack trace to fix the service's code.")]
     public static partial void HandlerThrew(this ILogger log, Exception fault, string service);
 
     [LoggerMessage(
         1601,
         LogLevel.Warning,
-        "{Count} handlers of '{Service}' ignored their cancellation for 250 ms and were given up; {Running} still run")]
+        "Abandoned {Count} handlers of service '{Service}', because they ignored their cancellation token for 250 ms. "
+        + "{Running} abandoned handlers are still running. Make the handler observe the token, or increase the callers' deadlines.")]
     public static partial void HandlersGivenUp(this ILogger log, int count, string service, int running);
 
-    [LoggerMessage(1602, LogLevel.Warning, "'{Service}' stops what it runs, {Keys} keys: this node has no lease")]
+    [LoggerMessage(
+        1602,
+        LogLevel.Warning,
+        "Suspending service '{Service}' ({Keys} active keys): this node has lost its lease, because it cannot reach a quorum. "
+        + "Running requests are canceled. Check the voters and the network.")]
     public static partial void StrictWorkStopped(this ILogger log, string service, int keys);
 
-    [LoggerMessage(1603, LogLevel.Error, "The actor of a key of '{Service}' could not be activated")]
+    [LoggerMessage(
+        1603,
+        LogLevel.Error,
+        "Failed to activate an actor of service '{Service}'. Requests for the actor's key fail until activation succeeds. "
+        + "Check the exception and the actor's OnActivate method.")]
     public static partial void ActivationFailed(this ILogger log, Exception fault, string service);
 
-    [LoggerMessage(1604, LogLevel.Error, "An actor of '{Service}' could not be deactivated ({Reason})")]
+    [LoggerMessage(
+        1604,
+        LogLevel.Error,
+        "Failed to deactivate an actor of service '{Service}' (reason for stopping: {Reason}). "
+        + "OnDeactivate threw an exception or exceeded deactivate-timeout, so unsaved state may be lost. Check the exception.")]
     public static partial void DeactivationFailed(this ILogger log, Exception fault, string service, DeactivationReason reason);
 
-    [LoggerMessage(1605, LogLevel.Error, "'{Service}' could not be made")]
+    [LoggerMessage(
+        1605,
+        LogLevel.Error,
+        "Failed to create service '{Service}': its constructor, or the constructor of a dependency, threw an exception. "
+        + "The node cannot start until you fix the cause.")]
     public static partial void ServiceNotMade(this ILogger log, Exception fault, string service);
 
-    [LoggerMessage(1606, LogLevel.Warning, "The start waits for '{Service}': its constructor, or one of what that takes, does not return")]
+    [LoggerMessage(
+        1606,
+        LogLevel.Warning,
+        "Startup is waiting for service '{Service}': its constructor, or the constructor of a dependency, has not returned. "
+        + "Move slow or blocking work out of the constructor.")]
     public static partial void ServiceTakesLong(this ILogger log, string service);
 
-    [LoggerMessage(1607, LogLevel.Warning, "An actor of '{Service}' stopped ({Reason}) with {Timers} timers, which will not fire")]
+    [LoggerMessage(
+        1607,
+        LogLevel.Warning,
+        "Timers lost: an actor of service '{Service}' stopped ({Reason}) with {Timers} active timers, which will not fire. "
+        + "For work that must run at a certain time, use the reminders of a typed service or an external scheduler, or increase "
+        + "passivate-after.")]
     public static partial void TimersLost(this ILogger log, string service, DeactivationReason reason, int timers);
 
-    [LoggerMessage(1608, LogLevel.Information, "This node answers for keys of '{Service}' in place of {Silent}, which is silent")]
+    [LoggerMessage(
+        1608,
+        LogLevel.Information,
+        "Failover: this node serves stored keys of service '{Service}' in place of {Silent}, which is not responding. "
+        + "This continues until the owner recovers or is removed. No action is needed on this node.")]
     public static partial void StandsIn(this ILogger log, string service, string silent);
 
     [LoggerMessage(
         1609,
         LogLevel.Warning,
-        "A request for key '{Key}' of '{Service}' ignores that its deadline has passed. Until it ends, others for this key are refused")]
+        "Hung request: a request for key '{Key}' of service '{Service}' is still running after its deadline. "
+        + "Other requests for this key are rejected until it returns. Make the method observe its cancellation token. "
+        + "To free the key now, restart this node.")]
     public static partial void RequestHangs(this ILogger log, string service, string key);
 }

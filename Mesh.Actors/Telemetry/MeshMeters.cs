@@ -1,29 +1,29 @@
 namespace Mesh;
 
-/// <summary>The names of Mesh's meters (<c>System.Diagnostics.Metrics</c>). <c>docs/metrics.md</c> lists what each measures.</summary>
+/// <summary>The names of Mesh's meters (<c>System.Diagnostics.Metrics</c>). <c>docs/reference/metrics.md</c> lists the metrics.</summary>
 public static class MeshMeters
 {
-    /// <summary>Requests of the node's callers, their attempts and retries.</summary>
+    /// <summary>The meter for requests that callers send through this node, including attempts and retries.</summary>
     public const string Requests = "Mesh.Requests";
 
-    /// <summary>The services that run on the node.</summary>
+    /// <summary>The meter for the services that run on this node.</summary>
     public const string Services = "Mesh.Services";
 
-    /// <summary>The data plane, and the health of peers as the node sees it.</summary>
+    /// <summary>The meter for connections between nodes, and for the health of peers as this node sees it.</summary>
     public const string Links = "Mesh.Links";
 
-    /// <summary>Members, rings and the lease.</summary>
+    /// <summary>The meter for cluster members, hash rings and the lease.</summary>
     public const string Cluster = "Mesh.Cluster";
 
-    /// <summary>The node itself: whether it is ready, what delays its work, and whom it refused.</summary>
+    /// <summary>The meter for this node's readiness, processing delays and refused connections.</summary>
     public const string Node = "Mesh.Node";
 
-    /// <summary>Forwarded HTTP requests.</summary>
+    /// <summary>The meter for HTTP requests that are forwarded to upstreams.</summary>
     public const string Upstreams = "Mesh.Upstreams";
 
-    /// <summary>Certificates and their expiry.</summary>
+    /// <summary>The meter for the expiration of certificates.</summary>
     public const string Certificates = "Mesh.Certificates";
 
-    /// <summary>All meters, as a pattern for OpenTelemetry's <c>AddMeter</c>.</summary>
+    /// <summary>A pattern that matches all of Mesh's meters. Pass the pattern to OpenTelemetry's <c>AddMeter</c>.</summary>
     public const string All = "Mesh.*";
 }

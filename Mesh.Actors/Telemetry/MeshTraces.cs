@@ -2,12 +2,12 @@ namespace Mesh;
 
 /// <summary>The name of Mesh's activity source (<c>System.Diagnostics.ActivitySource</c>).</summary>
 /// <remarks>
-/// Mesh continues traces, and starts none: a request has spans if its caller's current activity is
-/// recorded, or the <see cref="MeshRequest.Trace"/> that it was given. The code that starts a trace decides
-/// whether it is recorded, as the gateway does.
+/// Mesh continues existing traces, but does not start traces. A request has spans if the caller's current activity is recorded, or if the
+/// request's <see cref="MeshRequest.Trace"/> is recorded. The code that starts a trace, such as the HTTP gateway, makes the sampling
+/// decision.
 /// </remarks>
 public static class MeshTraces
 {
-    /// <summary>The name for OpenTelemetry's <c>AddSource</c>.</summary>
+    /// <summary>The name to pass to OpenTelemetry's <c>AddSource</c>.</summary>
     public const string SourceName = "Mesh";
 }

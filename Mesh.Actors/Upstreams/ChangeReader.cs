@@ -33,7 +33,8 @@ internal sealed class ChangeReader(Config settings)
         {
             foreach (var host in definition.AllHosts.Intersect(other.Definition.AllHosts, HostName.Comparer))
             {
-                reader.Fault($"The host {host} is {other.Definition.Name}'s; it must be one upstream's.");
+                reader.Fault($"The host {host} already belongs to the upstream {other.Definition.Name}; each host name must belong to only "
+                    + "one upstream.");
             }
         }
 
@@ -59,7 +60,7 @@ internal sealed class ChangeReader(Config settings)
     {
         if (!InstanceValidator.IsId(id))
         {
-            return (null, [$"The instance's id is {Setting.Show(id)}; it must be {InstanceValidator.WantedId}."]);
+            return (null, [$"The instance ID is {Setting.Show(id)}; it must be {InstanceValidator.WantedId}."]);
         }
 
         var part = id.Contains('.') ? $"\"{id}\"" : id;
@@ -73,14 +74,15 @@ internal sealed class ChangeReader(Config settings)
         var others = view.Find(service)?.Instances.Select(placed => placed.Instance) ?? [];
         foreach (var other in others.Where(other => instance is not null && other.Id != id && other.Address == instance.Address))
         {
-            reader.Fault($"The address {other.Address} is instance {other.Id}'s already; each server must be there once.");
+            reader.Fault(
+                $"The address {other.Address} already belongs to the instance {other.Id}; each address must be registered only once.");
         }
 
         foreach (var other in others
             .Where(other => !replaces && instance is not null && other.Id == id && other.Address != instance.Address))
         {
-            reader.Fault($"The id {id} is that of {other.Address} already; it must be another one, or the request must say "
-                + "?replace=true.");
+            reader.Fault($"The instance ID {id} is already registered with the address {other.Address}. "
+                + "Use another ID, or add ?replace=true to the request.");
         }
 
         return reader.Faults is { IsEmpty: false } unfit
@@ -92,7 +94,7 @@ internal sealed class ChangeReader(Config settings)
     {
         if (!InstanceValidator.IsName(service))
         {
-            return (null, [$"The upstream's name is {Setting.Show(service)}; it must be {InstanceValidator.WantedName}."]);
+            return (null, [$"The upstream name is {Setting.Show(service)}; it must be {InstanceValidator.WantedName}."]);
         }
 
         try
@@ -100,7 +102,7 @@ internal sealed class ChangeReader(Config settings)
             using var document = JsonDocument.Parse(Encodings.ToUtf8(json), Strict);
             if (document.RootElement.ValueKind != JsonValueKind.Object)
             {
-                return (null, [$"The body is JSON of kind {document.RootElement.ValueKind}; it must be an object."]);
+                return (null, [$"The request body is JSON of kind {document.RootElement.ValueKind}; it must be an object."]);
             }
 
             var lines = new List<string>();
@@ -121,11 +123,11 @@ internal sealed class ChangeReader(Config settings)
         }
         catch (JsonException fault)
         {
-            return (null, [$"The body is no JSON that can be read; {Setting.Printable(fault.Message.TrimEnd('.'))}."]);
+            return (null, [$"The request body is not valid JSON: {Setting.Printable(fault.Message.TrimEnd('.'))}."]);
         }
         catch (InvalidOperationException)
         {
-            return (null, ["The body is no JSON that can be read; it has text that is no Unicode."]);
+            return (null, ["The request body is not valid JSON: a string is not valid Unicode."]);
         }
     }
 
@@ -138,8 +140,8 @@ internal sealed class ChangeReader(Config settings)
             isEmpty = false;
             if (property.Name.Length == 0 || property.Name.Any(letter => letter is '"' or '\\' || char.IsControl(letter)))
             {
-                faults.Add($"{path} has a key {Setting.Show(property.Name)}; it must be of other letters than quotes, backslashes and "
-                    + "control characters, and not empty.");
+                faults.Add($"{path} has the invalid key {Setting.Show(property.Name)}; a key must not be empty, or contain quotes, "
+                    + "backslashes or control characters.");
                 continue;
             }
 
@@ -162,7 +164,7 @@ internal sealed class ChangeReader(Config settings)
                     lines.Add($"{SettingsTree.QuotedPath(at)} = {(value.GetBoolean() ? "on" : "off")}");
                     break;
                 default:
-                    faults.Add($"{at} is {value.ValueKind}; it must be text, a number, true, false, a list of texts or an object.");
+                    faults.Add($"{at} is {value.ValueKind}; it must be a string, a number, true, false, an array of strings or an object.");
                     break;
             }
         }

@@ -78,7 +78,7 @@ public sealed class TokenStoreTests
     [InlineData("ci { scopes = [mesh.read], hashes = [mesh_abc] }", "ci.hashes[0] is a token itself; it must be the SHA-256")]
     [InlineData("ci { scopes = [mesh.root, \"mesh.invoke\", \"mesh.read:x\"], hashes = [@] }", "ci.scopes[0] is mesh.root;", "ci.scopes[2] is mesh.read:x;")]
     [InlineData("ci { scopes = [mesh.read], hashes = [@], hash = 1 }", "ci.hash is unknown;")]
-    [InlineData("\"a b\" { scopes = [mesh.read], hashes = [@] }", "\"a b\" is no caller's name;")]
+    [InlineData("\"a b\" { scopes = [mesh.read], hashes = [@] }", "\"a b\" is not a valid caller's name;")]
     [InlineData("a { scopes = [mesh.read], hashes = [@, @] }", " has one hash 2 times, for a;")]
     public void AFaultSaysWhatWasFoundAndWanted(string token, params string[] faults)
     {

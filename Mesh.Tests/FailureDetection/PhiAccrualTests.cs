@@ -200,7 +200,7 @@ public sealed class PhiAccrualTests
             () => new PhiAccrual(new PhiAccrualOptions(double.NaN, 0, none, Ms(-1), none, Ms(-1))));
 
         Assert.Equal(6, fault.Message.Split("must be").Length - 1);
-        Assert.Contains("The samples are 0; they must be 1 to 65536.", fault.Message, StringComparison.Ordinal);
+        Assert.Contains("The maximum number of samples is 0; it must be 1 to 65536.", fault.Message, StringComparison.Ordinal);
     }
 
     private static PhiAccrual Beating(PhiAccrualOptions options, int beats)

@@ -19,7 +19,7 @@ public sealed class HealthCheckTests
         state.Readiness = new([new("member", "this node is in no cluster; Up is wanted."), new("lease", null)]);
         var (status, entry) = await CheckAsync(provider);
         Assert.Equal(HealthStatus.Unhealthy, status);
-        Mentions.All(entry.Description, "node1", "not take requests", "in no cluster; Up is wanted.");
+        Mentions.All(entry.Description, "node1", "not ready to accept requests", "in no cluster; Up is wanted.");
         Assert.Equal("ok", entry.Data["lease"]);
     }
 

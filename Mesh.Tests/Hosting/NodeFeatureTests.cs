@@ -37,7 +37,7 @@ public sealed class NodeFeatureTests : IDisposable
     public void ANodeThatWouldNotFindUpstreamsIsNotReady()
     {
         _upstreams.Attach(new SilentActor());
-        Mentions.All(Check("upstreams").Reason, "upstreams", "not read yet");
+        Mentions.All(Check("upstreams").Reason, "not loaded", "upstreams", "yet");
 
         _upstreams.IsLoaded = true;
         Assert.True(Check("upstreams").Passes);

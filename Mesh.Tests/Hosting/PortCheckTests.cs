@@ -23,9 +23,9 @@ public sealed class PortCheckTests
         var taken = Assert.Single(PortCheck.Find([Port(server.LocalEndpoint)]));
 
         Assert.True(held.MayPass);
-        Assert.Contains("an outgoing connection of this machine has it", held.Text, StringComparison.Ordinal);
+        Assert.Contains("an outgoing connection of this machine is using the port", held.Text, StringComparison.Ordinal);
         Assert.False(taken.MayPass);
-        Mentions.All(taken.Text, "free port", "something listens", "127.0.0.1");
+        Mentions.All(taken.Text, "free port", "already in use", "127.0.0.1");
     }
 
     [Fact]

@@ -160,7 +160,7 @@ public sealed class ProgramConfigTests
         Assert.Equal(4053, Read(mesh => mesh.AddHoconFile("none.conf", optional: true), "{}").Node.Port);
 
         var fault = Assert.Single(Faults(mesh => mesh.AddHoconFile("none.conf"), "{}"));
-        Mentions.All(fault, "none.conf", "in code", "can be read");
+        Mentions.All(fault, "Cannot read", "none.conf", "AddHoconFile");
     }
 
     [Fact]

@@ -36,7 +36,7 @@ public sealed class ServiceFolderTests : IDisposable
 
         var fault = Assert.Throws<MeshConfigurationException>(() => ServiceFolder.Configure(_folder.FullName, mesh, new ServiceCollection()));
 
-        Mentions.All(Assert.Single(fault.Faults), file, "can't add", "ArgumentException", "'added'", "added before");
+        Mentions.All(Assert.Single(fault.Faults), "Failed to add", file, "ArgumentException", "'added'", "already added");
     }
 
     [LinuxFact(Requires.SymbolicLinks)]
@@ -69,7 +69,7 @@ public sealed class ServiceFolderTests : IDisposable
         var fault = Assert.Throws<MeshConfigurationException>(() => services.AddMesh(
             ConfigurationFactory.ParseString("mesh.node.name = mine"), mesh => ServiceFolder.Configure(_folder.FullName, mesh, services)));
 
-        Assert.StartsWith($"{file} can't add its services: InvalidOperationException: Set and AddHoconFile", Assert.Single(fault.Faults), StringComparison.Ordinal);
+        Assert.StartsWith($"Failed to add the services of {file}: InvalidOperationException: Set and AddHoconFile", Assert.Single(fault.Faults), StringComparison.Ordinal);
     }
 
     [Fact]

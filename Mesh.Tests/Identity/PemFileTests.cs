@@ -163,7 +163,7 @@ public sealed class PemFileTests : IDisposable
         using var own = request.Create(signing, signing.NotBefore, signing.NotAfter, [1]);
         File.WriteAllLines(_files.Certificate, [own.ExportCertificatePem(), between.ExportCertificatePem()]);
 
-        Mentions.All(Assert.Single(FaultsUnder(root)), "peers would refuse", "CN=between", "authorities");
+        Mentions.All(Assert.Single(FaultsUnder(root)), "Other nodes would reject", "CN=between", "authorities");
         Assert.Empty(FaultsUnder(root, between));
 
         string[] FaultsUnder(params X509Certificate2[] authorities)

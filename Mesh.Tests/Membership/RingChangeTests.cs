@@ -10,8 +10,8 @@ public sealed class RingChangeTests
     [Fact]
     public void ARingOfASingleNodeIsTheFirst()
     {
-        Assert.Equal("the first here", RingChange.Moves(null, Two));
-        Assert.Equal("the first here", RingChange.Moves(Ring.Empty, Two));
+        Assert.Equal("this is the first ring on this node", RingChange.Moves(null, Two));
+        Assert.Equal("this is the first ring on this node", RingChange.Moves(Ring.Empty, Two));
     }
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class RingChangeTests
     }
 
     [Fact]
-    public void TheSameRingMovesNothing() => Assert.Equal("no key moves", RingChange.Moves(Two, Two));
+    public void TheSameRingMovesNothing() => Assert.Equal("no keys move", RingChange.Moves(Two, Two));
 
     [Fact]
     public void OfVeryManyOnlyTheFirstAreNamed()

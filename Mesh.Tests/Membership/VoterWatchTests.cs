@@ -51,18 +51,18 @@ public sealed class VoterWatchTests
         var voter = Assert.Single(_watch.Judge([Silent("n2", 0)], View([Members.Of("n1"), moved]), out _));
 
         Assert.True(voter.IsNew);
-        Mentions.All(VoterText.Advice(voter), "n2", "n2:5053", "no vote", "former address", "pbm mesh voters replace n2:4053 n2");
+        Mentions.All(VoterText.Advice(voter), "n2", "n2:5053", "not a voter", "previous address", "pbm mesh voters replace n2:4053 n2");
     }
 
     [Fact]
     public void SilentVotersAreListedWithTheirTimes() => Assert.Equal(
-        "n2:4053 since 2026-11-23 00:34 UTC, n3:4053 since this node has started",
+        "n2:4053 since 2026-11-23 00:34 UTC, n3:4053 since this node started",
         VoterText.List([Silent("n2", 121), Silent("n3", 0) with { For = null }], Now));
 
     [Theory]
     [InlineData(true, "n1 n2 n3", "by an operator")]
     [InlineData(true, "n1 n2", "by an operator")]
-    [InlineData(true, "n1 w", "no majority", "without n2:4053 and n3:4053")]
+    [InlineData(true, "n1 w", "no quorum", "without the voters n2:4053 and n3:4053")]
     [InlineData(false, "n1 n2 n3", "unreachable")]
     public void ALostMajorityIsTheReasonWhyAReachableMemberIsDown(bool reachable, string present, params string[] why)
     {

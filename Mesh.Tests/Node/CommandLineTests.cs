@@ -127,14 +127,14 @@ public sealed class CommandLineTests : IDisposable
     }
 
     [Theory]
-    [InlineData("MESH_NODE_PORT", "MESH_NODE_PORT (perhaps MESH_PORT)")] // the name that follows from the key
-    [InlineData("MESH_SEED", "MESH_SEED (perhaps MESH_SEEDS)")]
+    [InlineData("MESH_NODE_PORT", "MESH_NODE_PORT (perhaps you meant MESH_PORT)")] // the name that follows from the key
+    [InlineData("MESH_SEED", "MESH_SEED (perhaps you meant MESH_SEEDS)")]
     [InlineData("MESH_SERVICE_HOST", "MESH_SERVICE_HOST")]
     public async Task AVariableThatNothingReadsIsTold(string name, string told)
     {
         Assert.Equal(0, await Run([("MESH_PORT", "4053"), (name, "4153"), ("MESHES", "1")], "--check-config"));
 
-        Assert.Equal([$"  unread    {told}: no setting has this variable"], _out.ToString().Split(Environment.NewLine).Where(line => line.Contains("unread")));
+        Assert.Equal([$"  unread    {told}: no Mesh setting reads this variable"], _out.ToString().Split(Environment.NewLine).Where(line => line.Contains("unread")));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class NodeLogTests
         Assert.Equal(["a is away", null, "b is away"], new[] { "a is away", "a is away", "b is away" }.Select(Told));
         Assert.Equal([" said", " said"], new[] { " said", " said" }.Select(text => lines.Of(LogLevel.Information, AkkaCategory, text, null)?.Message));
         clock.Advance(TimeSpan.FromMinutes(1));
-        Assert.Equal("a is away (1 more like it were left out)", Told("a is away"));
+        Assert.Equal("a is away (1 similar messages were suppressed)", Told("a is away"));
 
         string? Told(string text) => lines.Of(LogLevel.Warning, AkkaCategory, text, null)?.Message;
     }

@@ -68,8 +68,8 @@ public sealed class NodePlansTests
 
     [Theory]
     [InlineData("mesh.gateway.host = there", "mesh.gateway.host is there", "IP address", "localhost")]
-    [InlineData("mesh.gateway.port = 4053", "mesh.gateway.port is 4053", "another port", "mesh.node.port")]
-    [InlineData("mesh.gateway.port = 9110", "mesh.gateway.port is 9110", "another port", "petabridge.cmd.port")]
+    [InlineData("mesh.gateway.port = 4053", "mesh.gateway.port is 4053", "different from", "mesh.node.port")]
+    [InlineData("mesh.gateway.port = 9110", "mesh.gateway.port is 9110", "different from", "petabridge.cmd.port")]
     public void AFaultOfTheGatewayIsToldWithTheOthers(string hocon, params string[] fault) =>
         Mentions.Each(TestPlans.Read(1, hocon).Faults.Select(TestDeployment.WithoutOrigin), fault);
 
@@ -83,7 +83,7 @@ public sealed class NodePlansTests
 
         var endpoints = TestPlans.Of(1, $"{deployment}\nmesh.node.data-port = {taken}").SelectMany(plan => plan.Endpoints);
         Mentions.Each(
-            PortCheck.Find(endpoints).Select(fault => fault.Text), [$"mesh.node.data-port is {taken}", "something listens", "127.0.0.1"]);
+            PortCheck.Find(endpoints).Select(fault => fault.Text), [$"mesh.node.data-port is {taken}", "already in use", "127.0.0.1"]);
     }
 
     [Fact]

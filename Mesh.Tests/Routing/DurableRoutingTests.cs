@@ -164,7 +164,7 @@ public sealed class DurableRoutingTests
         five.Router.SendAsync("s", RoutingRig.Key, "hello"u8.ToArray(), default, default).AsTask();
 
         Assert.Single(preferred[4].Sent);
-        Assert.Matches("silent .* stands in", five.Router.Explain("s", RoutingRig.Key)!.Rule);
+        Assert.Matches("not responding .* stands in", five.Router.Explain("s", RoutingRig.Key)!.Rule);
     }
 
     [Fact]

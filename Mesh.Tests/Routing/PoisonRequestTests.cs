@@ -17,7 +17,7 @@ public sealed class PoisonRequestTests
 
         var result = await sent;
         Assert.Equal((Outcome.Unknown, Reason.ConnectionLost, 2), (result.Outcome, result.Reason, result.Attempts));
-        Assert.Contains("sent to no other node", result.Detail, StringComparison.Ordinal);
+        Assert.Contains("will not be retried", result.Detail, StringComparison.Ordinal);
         Assert.Empty(_rig.Preferred[2].Sent);
 
         var again = await _rig.Send(idempotent: true, id: "poison");

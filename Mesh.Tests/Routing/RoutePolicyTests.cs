@@ -69,7 +69,7 @@ public sealed class RoutePolicyTests
         owner.IsSuspect = true;
 
         Assert.Equal(owner, Chosen());
-        Assert.Contains("not silent", RouteExplainer.Of(rig.Routes, RoutingRig.Key, Position).Rule, StringComparison.Ordinal);
+        Assert.Contains("still responds", RouteExplainer.Of(rig.Routes, RoutingRig.Key, Position).Rule, StringComparison.Ordinal);
 
         owner.IsSilent = true;
 

@@ -76,7 +76,7 @@ public sealed class SlowStartRouteTests
         var explained = RouteExplainer.Of(routes, RoutingRig.Key, Ring.PositionOf(RoutingRig.Key));
 
         Assert.Equal(rig.Preferred[1].Name, explained.Chosen);
-        Assert.Contains("the owner is new and has 0 % of its keys", explained.Rule, StringComparison.Ordinal);
+        Assert.Contains("the owner is in slow start with 0 % of its keys", explained.Rule, StringComparison.Ordinal);
         Assert.Equal([0, 1, 1], explained.PreferenceList.Select(candidate => candidate.KeyShare));
     }
 

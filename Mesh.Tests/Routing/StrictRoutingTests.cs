@@ -219,7 +219,7 @@ public sealed class StrictRoutingTests
         var explained = RouteExplainer.Of(_rig.Routes, RoutingRig.Key, Mesh.Membership.Ring.PositionOf(RoutingRig.Key));
 
         Assert.Equal(("strict", Owner.Name, null), (explained.Affinity, explained.Chosen, explained.Next));
-        Assert.Contains("wait here for the owner", explained.Rule, StringComparison.Ordinal);
+        Assert.Contains("requests wait for the owner", explained.Rule, StringComparison.Ordinal);
     }
 
     private static (Outcome, Reason, int) EndOf(in RequestResult result) =>

@@ -43,7 +43,7 @@ public sealed class CallCycleTests : KeyedActorTest
         var answer = await AnswerTo(Send(calls));
 
         Assert.Equal(Outcome.Replied, answer.Outcome);
-        Assert.EndsWith($"The calls: {told}.", Text(answer), StringComparison.Ordinal);
+        Assert.EndsWith($"Call chain: {told}.", Text(answer), StringComparison.Ordinal);
         Assert.StartsWith($"{Reason.CallCycle}: ", Text(answer), StringComparison.Ordinal);
     }
 

@@ -65,7 +65,7 @@ public sealed class HangingHandlerTests : HandlerTest
         Assert.Single(Log.Lines);
         Pass(hosts, TimeSpan.FromSeconds(10));
         Assert.Equal(2, Log.Lines.Count);
-        Assert.StartsWith("4 handlers of 's'", Log.Lines.Last().Text, StringComparison.Ordinal);
+        Assert.StartsWith("Abandoned 4 handlers of service 's'", Log.Lines.Last().Text, StringComparison.Ordinal);
         Handler.Release();
         await Eventually.Async(() => Running.Count == 0, () => $"{Running.Count} run", Patience);
     }

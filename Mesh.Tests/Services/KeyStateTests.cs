@@ -101,7 +101,7 @@ public sealed class KeyStateTests : ActorTest
         var text = Encoding.UTF8.GetString((await rig.Ask("a", "read")).Payload.Span);
 
         Assert.StartsWith($"{Reason.CallCycle}: ", text, StringComparison.Ordinal);
-        Assert.EndsWith("The calls: s/a → s/b → s/a.", text, StringComparison.Ordinal);
+        Assert.EndsWith("Call chain: s/a → s/b → s/a.", text, StringComparison.Ordinal);
     }
 
     [Fact]

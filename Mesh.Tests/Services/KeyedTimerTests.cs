@@ -39,7 +39,7 @@ public sealed class KeyedTimerTests : KeyedActorTest
         Assert.Equal(isTold, told is not null);
         if (isTold)
         {
-            Mentions.All(told, "'s'", "(Idle)", "1 timers");
+            Mentions.All(told, "'s'", "(Idle)", "1 active timers");
         }
     }
 

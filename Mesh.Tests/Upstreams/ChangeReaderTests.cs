@@ -11,10 +11,10 @@ public sealed class ChangeReaderTests
 
     public static TheoryData<byte[], string> Bodies => new()
     {
-        { [.. "{\"key\":\""u8, 0xC3, 0x28, .. "\"}"u8], "text that is no Unicode" },
-        { [.. "{\""u8, 0xFF, .. "\":1}"u8], "text that is no Unicode" },
-        { [.. "{\"hosts\":[\""u8, 0x80, .. "\"]}"u8], "text that is no Unicode" },
-        { Encoding.UTF8.GetBytes("{\"key\":\"\\ud800\"}"), "text that is no Unicode" },
+        { [.. "{\"key\":\""u8, 0xC3, 0x28, .. "\"}"u8], "a string is not valid Unicode" },
+        { [.. "{\""u8, 0xFF, .. "\":1}"u8], "a string is not valid Unicode" },
+        { [.. "{\"hosts\":[\""u8, 0x80, .. "\"]}"u8], "a string is not valid Unicode" },
+        { Encoding.UTF8.GetBytes("{\"key\":\"\\ud800\"}"), "a string is not valid Unicode" },
         { Encoding.UTF8.GetBytes("{\"\":t\0"), "'t?' is an invalid JSON literal" },
     };
 
@@ -24,7 +24,7 @@ public sealed class ChangeReaderTests
     {
         var fault = Assert.Single(Reader.ReadUpstream("orders", body, UpstreamView.Empty).Faults);
 
-        Assert.StartsWith("The body is no JSON that can be read; ", fault, StringComparison.Ordinal);
+        Assert.StartsWith("The request body is not valid JSON: ", fault, StringComparison.Ordinal);
         Assert.Contains(wanted, fault, StringComparison.Ordinal);
         Assert.DoesNotContain(fault, char.IsControl);
     }

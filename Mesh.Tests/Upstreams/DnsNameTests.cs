@@ -90,7 +90,7 @@ public sealed class DnsNameTests
         ["mesh.upstreams.orders.dns is http://10.0.0.1", DnsName.Wanted],
         ["mesh.upstreams.orders.dns", "http://a.internal twice"],
         ["mesh.upstreams.orders.dns is https://_http._tcp.a.internal", DnsName.WantedOfService],
-        ["mesh.upstreams.orders.dns", "9 names", "8 at most"]);
+        ["mesh.upstreams.orders.dns", "9 names", "at most 8"]);
 
     [Theory]
     [InlineData("[\"10.0.0.53\", \"10.0.0.54:5353\", \"[::1]:54\", \"::2\"]", "10.0.0.53:53 10.0.0.54:5353 [::1]:54 [::2]:53")]

@@ -44,7 +44,8 @@ public sealed class UpstreamCatalogTests
 
         Assert.Equal(1, Assert.Single(view.Find("orders")!.Instances).Instance.Weight);
         Assert.Equal(
-            "mesh.upstreams.orders/a is configured differently: what n2, n3 say holds, not what n1 says.",
+            "Conflicting upstream configuration: mesh.upstreams.orders/a is configured differently on different nodes. "
+            + "The configuration of n2, n3 is used, and the configuration of n1 is ignored. Use the same configuration on all nodes.",
             Assert.Single(view.Conflicts));
     }
 

@@ -66,7 +66,7 @@ public sealed class UpstreamReaderTests
     [InlineData("Orders")]
     public void AnUpstreamsNameIsADnsLabel(string name) => Mentions.Each(
         TestDeployment.Faults($$"""mesh.upstreams.{{name}} { key = none }"""),
-        [$"mesh.upstreams.{name} is no upstream", "DNS label", "1 to 63"]);
+        [$"mesh.upstreams.{name} is not a valid upstream name", "DNS label", "1 to 63"]);
 
     [Theory]
     [InlineData("ftp://a")]
@@ -85,7 +85,7 @@ public sealed class UpstreamReaderTests
         var fault = Assert.Single(TestDeployment.Faults($$"""mesh.upstreams.orders.instances.a.address = "{{address}}" """));
 
         Assert.StartsWith("mesh.upstreams.orders.instances.a.address is ", fault, StringComparison.Ordinal);
-        Mentions.All(fault, "http:// or https://", "no path, query or user");
+        Mentions.All(fault, "http:// or https://", "without a path, query or user");
     }
 
     [Fact]
@@ -126,6 +126,6 @@ public sealed class UpstreamReaderTests
         var fault = Assert.Single(TestDeployment.Faults(
             $$"""mesh.upstreams.orders.instances.a { address = "http://a", metadata { text = {{new string('x', 2_000)}} } }"""));
 
-        Assert.Equal("mesh.upstreams.orders.instances.a.metadata has 2004 bytes; it must have 1024 at most.", fault);
+        Assert.Equal("mesh.upstreams.orders.instances.a.metadata has 2004 bytes; the maximum is 1024.", fault);
     }
 }

@@ -75,7 +75,7 @@ public sealed class TypedServiceTests(ITestOutputHelper output)
         await cluster.Cut(owner); // for longer than its lease, and not long enough to remove it
         await cluster.Reconnect(owner);
 
-        Assert.Contains(log, line => line.Contains("'cart' stops what it runs", StringComparison.Ordinal));
+        Assert.Contains(log, line => line.Contains("Suspending service 'cart'", StringComparison.Ordinal));
         Assert.Equal(owner, cluster.OwnerOf<ICart>("anna").Name);
         Assert.Single((await cluster.Get<ICart>("anna").Show()).Lines);
     }

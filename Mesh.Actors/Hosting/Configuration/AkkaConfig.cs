@@ -13,10 +13,10 @@ using Mesh.Upstreams;
 
 namespace Mesh.Configuration;
 
-/// <summary>Translates Mesh's options to Akka.NET's configuration.</summary>
+/// <summary>Builds the Akka.NET configuration from Mesh's options.</summary>
 public static class AkkaConfig
 {
-    /// <summary>The name of every node's actor system, which is part of each node's address.</summary>
+    /// <summary>The name of the actor system on every node. The name is part of each node's address.</summary>
     public const string SystemName = ControlPlaneAddress.SystemName;
 
     /// <summary>The key of <see cref="StableAfter"/>.</summary>
@@ -45,11 +45,13 @@ public static class AkkaConfig
 
     /// <summary>Builds the Akka.NET configuration of a node.</summary>
     /// <param name="options">The node's options.</param>
-    /// <param name="services">The names of the services that it offers.</param>
-    /// <param name="dataPort">The port that its data plane listens on; 1 to 65,535.</param>
-    /// <param name="deployment">The deployment's configuration. Its <c>akka</c> section overrides Mesh's defaults, but not what
-    /// Mesh must control: provider, addresses, seeds, roles, serializers, untrusted mode and the end of the process. Its
-    /// <c>akka.cluster.app-version</c> is published with the node's name appended.</param>
+    /// <param name="services">The names of the services that the node offers.</param>
+    /// <param name="dataPort">The port that the node's data plane listens on, from 1 to 65,535.</param>
+    /// <param name="deployment">
+    /// The deployment's configuration. Its <c>akka</c> section overrides Mesh's defaults, except for the settings that Mesh must control:
+    /// the provider, addresses, seeds, roles, serializers, untrusted mode and process termination. The node publishes
+    /// <c>akka.cluster.app-version</c> with the node's name appended.
+    /// </param>
     public static Config Build(MeshOptions options, IEnumerable<string> services, int dataPort, Config? deployment = null)
     {
         ArgumentNullException.ThrowIfNull(options);
@@ -83,9 +85,9 @@ public static class AkkaConfig
         }
     }
 
-    /// <summary>The address of a node's control plane.</summary>
-    /// <param name="node">The node.</param>
-    /// <param name="tls">Whether the cluster uses TLS: either all of its nodes do, or none.</param>
+    /// <summary>Returns the Akka.NET address of a node's control plane.</summary>
+    /// <param name="node">The node's host and control plane port.</param>
+    /// <param name="tls">Whether the cluster uses TLS. Either all nodes of a cluster use TLS, or none do.</param>
     public static string AddressOf(HostPort node, bool tls = false) => ControlPlaneAddress.Of(node, tls);
 
     private static string OfThisNode(MeshOptions options, string[] services, int dataPort, Config own)

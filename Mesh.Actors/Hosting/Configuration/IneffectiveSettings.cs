@@ -8,8 +8,9 @@ namespace Mesh.Hosting;
 internal static class IneffectiveSettings
 {
     private const string Defaults = "mesh.service-defaults";
-    private const string OnlyKeyed = "it applies only to services that have state or an actor for each key. Remove it.";
-    private const string OnlyStored = "it applies only to services whose state is in a store. Configure a store (mesh.state), or remove it.";
+    private const string OnlyKeyed = "it applies only to services that have state or an actor for each key. Remove the setting.";
+    private const string OnlyStored =
+        "it applies only to services whose state is in a store. Configure a store (mesh.state), or remove the setting.";
 
     private static readonly Rule[] Rules =
     [
@@ -30,7 +31,10 @@ internal static class IneffectiveSettings
         new("deactivate-timeout", (service, _) => !service.IsKeyed, OnlyKeyed),
         new("concurrency", (service, _) => service.IsKeyed,
             "this service runs one request at a time for each key. To limit the requests over all keys, set queue-limit."),
-        new("hedge", (service, _) => service.Hedge && service.IsKeyed, "requests to a service with state or actors are never hedged. Remove it."),
+        new(
+            "hedge",
+            (service, _) => service.Hedge && service.IsKeyed,
+            "requests to a service with state or actors are never hedged. Remove the setting."),
     ];
 
     /// <summary>Returns each such setting, with the reason and the remedy.</summary>

@@ -6,18 +6,20 @@ using Mesh.Primitives;
 
 namespace Mesh.Configuration;
 
-/// <summary>Combines the layers of configuration: <c>reference.conf</c>, then files, then the environment on top.</summary>
+/// <summary>Loads Mesh's configuration. Files override <c>reference.conf</c>, and environment variables override files.</summary>
 /// <remarks>
-/// The environment overrides files because it is set per node, files per deployment; a file can bind a key to a different
-/// variable. An empty variable counts as unset, because compose files can't leave one out; so does a <see cref="ServiceLink"/>.
+/// Environment variables have the highest precedence because they are set per node, while files are shared by a deployment. A file can bind
+/// a key to a different variable. An empty variable is treated as unset, because Docker Compose files cannot omit a variable. A service
+/// link that Kubernetes sets, such as <c>tcp://10.0.0.1:80</c>, is also treated as unset.
 /// </remarks>
 public static class MeshConfig
 {
-    /// <summary>Combines <c>reference.conf</c>, these sources and the environment.</summary>
+    /// <summary>Combines <c>reference.conf</c>, the given sources and the environment variables.</summary>
     /// <param name="sources">The sources, lowest precedence first.</param>
-    /// <param name="environment">Returns the value of a variable; null when it is unset.</param>
-    /// <returns>The configuration; or the faults that keep sources from being read, a sentence each, and no
-    /// configuration.</returns>
+    /// <param name="environment">Returns the value of an environment variable, or null if the variable is not set.</param>
+    /// <returns>
+    /// The configuration. If a source cannot be parsed, the configuration is null, and <c>Faults</c> has one message for each error.
+    /// </returns>
     public static (Config? Config, ImmutableArray<string> Faults) Load(
         IEnumerable<HoconSource> sources,
         Func<string, string?> environment)
@@ -48,8 +50,8 @@ public static class MeshConfig
         return (FromEnvironment(layers, environment).WithFallback(config), []);
     }
 
-    /// <summary>Combines <c>reference.conf</c> and the environment.</summary>
-    /// <param name="environment">Returns the value of a variable; null when it is unset.</param>
+    /// <summary>Combines <c>reference.conf</c> and the environment variables.</summary>
+    /// <param name="environment">Returns the value of an environment variable, or null if the variable is not set.</param>
     public static Config Reference(Func<string, string?> environment) => Load([], environment).Config!;
 
     /// <summary>The keys that <c>reference.conf</c> and these sources bind to variables.</summary>

@@ -8,18 +8,20 @@ using Mesh.Upstreams;
 
 namespace Mesh.Configuration;
 
-/// <summary>All settings of the <c>mesh</c> section. The defaults are in <c>hocon/reference.conf</c> only.</summary>
+/// <summary>
+/// The settings of the <c>mesh</c> configuration section. <c>hocon/reference.conf</c> defines and documents the defaults.
+/// </summary>
 /// <param name="Node">This node's name, addresses and roles.</param>
 /// <param name="Formation">How the node joins or forms a cluster.</param>
-/// <param name="Ring">How rings are built; must be the same on all nodes.</param>
-/// <param name="Requests">Deadlines and limits of requests.</param>
-/// <param name="Links">The data plane's connections.</param>
-/// <param name="Detection">When a peer is suspect.</param>
-/// <param name="Lease">How long a lease granted by the voters lasts, and when a node without one ends.</param>
-/// <param name="Ejection">When routes avoid a node that keeps failing.</param>
-/// <param name="Pbm">Where the pbm host listens.</param>
-/// <param name="ServiceDefaults">The settings of a service that its own section does not override; the name is empty.</param>
-/// <param name="Services">The services that have a section, by name.</param>
+/// <param name="Ring">How hash rings are built. These settings must be the same on all nodes.</param>
+/// <param name="Requests">The deadlines and limits of requests.</param>
+/// <param name="Links">The settings of the connections that carry requests between nodes (the data plane).</param>
+/// <param name="Detection">The failure detection settings.</param>
+/// <param name="Lease">How long a lease from the voters lasts, and when a node without a lease exits.</param>
+/// <param name="Ejection">When routing avoids a node that keeps failing requests.</param>
+/// <param name="Pbm">The address and port on which the node accepts <c>pbm</c> connections.</param>
+/// <param name="ServiceDefaults">The default settings of services. The name of this definition is empty.</param>
+/// <param name="Services">The services that have a configuration section, sorted by name.</param>
 public sealed record MeshOptions(
     NodeOptions Node,
     FormationOptions Formation,
@@ -33,30 +35,30 @@ public sealed record MeshOptions(
     ServiceDefinition ServiceDefaults,
     ImmutableArray<ServiceDefinition> Services)
 {
-    /// <summary>How long request ids are remembered, and in how much memory.</summary>
+    /// <summary>The time and memory limits for deduplication by request ID.</summary>
     public required DedupOptions Dedup { get; init; }
 
-    /// <summary>How many routing decisions are recorded; 0 for none.</summary>
+    /// <summary>The number of routing decisions that the node records. A value of 0 disables recording.</summary>
     public required int Decisions { get; init; }
 
-    /// <summary>The certificates by which nodes authenticate each other.</summary>
+    /// <summary>The certificates that nodes use to authenticate each other.</summary>
     public required TlsOptions Tls { get; init; }
 
     /// <summary>
-    /// The deployment's own serializers that may read messages from other nodes, as "Namespace.Class, Assembly".
+    /// The additional Akka.NET serializers that are allowed to read messages from other nodes, each as "Namespace.Class, Assembly".
     /// </summary>
     public required ImmutableArray<string> Serializers { get; init; }
 
-    /// <summary>How a node drains before it leaves.</summary>
+    /// <summary>How the node drains (finishes its work) before it leaves the cluster.</summary>
     public required DrainOptions Drain { get; init; }
 
-    /// <summary>How many log lines <c>pbm log</c> can show, and the format of the log.</summary>
+    /// <summary>The log's level and format, and the number of lines that the node keeps for <c>pbm log</c>.</summary>
     public required LogOptions Log { get; init; }
 
     /// <summary>Where the audit log is written.</summary>
     public required AuditOptions Audit { get; init; }
 
-    /// <summary>How requests to upstreams are forwarded.</summary>
+    /// <summary>How HTTP requests are forwarded to upstreams.</summary>
     public required HttpOptions Http { get; init; }
 
     /// <summary>Where the state of typed services is.</summary>
@@ -91,7 +93,9 @@ public sealed record MeshOptions(
     /// <summary>The settings for routes to upstreams.</summary>
     internal UpstreamRoutingOptions UpstreamRouting => new(Http, Node.Zone, Ring.PointsPerWeight, Detection, Ejection, Requests.Retry);
 
-    /// <summary>Finds the definition of a service by name; returns the defaults for one without a section.</summary>
+    /// <summary>
+    /// Returns the definition of a service. If the service has no configuration section, the definition has the default settings.
+    /// </summary>
     public ServiceDefinition DefinitionOf(string service) =>
         Services.FirstOrDefault(definition => definition.Name == service) ?? ServiceDefaults with { Name = service };
 

@@ -11,7 +11,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Configuration;
 
-/// <summary>Reads and validates <see cref="MeshOptions"/>, and reports all faults at once.</summary>
+/// <summary>Reads and validates <see cref="MeshOptions"/>, and reports all configuration errors at once.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class MeshOptionsReader
 {
@@ -23,10 +23,12 @@ public static class MeshOptionsReader
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
     /// <summary>
-    /// Reads the options. Settings missing from the configuration come from <c>reference.conf</c> and the environment.
+    /// Reads the options. Settings that the configuration omits come from <c>reference.conf</c> and the environment variables.
     /// </summary>
-    /// <param name="config">The deployment's configuration; see <see cref="MeshConfig.Load"/> for files.</param>
-    /// <returns>The options; or every fault, a sentence each, and no options.</returns>
+    /// <param name="config">The deployment's configuration. To load files, use <see cref="MeshConfig.Load"/>.</param>
+    /// <returns>
+    /// The options. If the configuration is invalid, the options are null, and <c>Faults</c> has one message for each error.
+    /// </returns>
     public static (MeshOptions? Options, ImmutableArray<string> Faults) Read(Config config)
     {
         ArgumentNullException.ThrowIfNull(config);
@@ -132,7 +134,7 @@ public static class MeshOptionsReader
             }
             else
             {
-                settings.Fault(Path, Setting.Show(text), "IP addresses, with a port where it is not 53");
+                settings.Fault(Path, Setting.Show(text), "a list of IP addresses, each with a port unless the port is 53");
             }
         }
 

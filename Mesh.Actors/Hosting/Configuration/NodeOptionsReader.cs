@@ -83,7 +83,7 @@ internal static partial class NodeOptionsReader
         var name = given.Length == 0 ? machine.HostName : given;
         if (!NodeIdentity.IsName(name))
         {
-            var origin = given.Length == 0 ? "empty, and the host name of this machine is " : string.Empty;
+            var origin = given.Length == 0 ? "empty, and the default (the host name of this machine) is " : string.Empty;
             settings.Fault(Path, origin + Setting.Show(name), "1 to 63 letters, digits, '-', '_' and '.'");
         }
 
@@ -101,7 +101,8 @@ internal static partial class NodeOptionsReader
         }
         else if (IPAddress.TryParse(hostname, out var address) && address.Equals(IPAddress.Any))
         {
-            settings.Fault(Path, hostname, "an address that peers can reach; listen on every interface with bind-hostname");
+            settings.Fault(
+                Path, hostname, "an address that other nodes can reach. To listen on every interface, set mesh.node.bind-hostname");
         }
 
         return hostname;
@@ -171,17 +172,21 @@ internal static partial class NodeOptionsReader
         {
             if (seeds[i] is null)
             {
-                settings.Fault($"{Path}[{i}]", Setting.Show(entries[i]), "host:port with a name or an IPv4 address and a port from 1 to 65535");
+                settings.Fault(
+                    $"{Path}[{i}]", Setting.Show(entries[i]), "host:port, with a host name or an IPv4 address and a port from 1 to 65535");
             }
             else if (seeds.IndexOf(seeds[i]) is var first && first < i)
             {
-                settings.Fault($"{Path}[{i}]", seeds[i], $"another node than {Path}[{first}]");
+                settings.Fault($"{Path}[{i}]", seeds[i], $"different from {Path}[{first}]");
             }
         }
 
         if (seeds.Length > MaxVoters)
         {
-            settings.Fault(Path, $"a list of {seeds.Length}", $"one of {MaxVoters} at most, since a majority of all seeds must agree");
+            settings.Fault(
+                Path,
+                $"a list of {seeds.Length} seeds",
+                $"a list of at most {MaxVoters}, because the seeds are the voters and a majority of them must agree");
         }
 
         return [.. seeds.OfType<HostPort>()];
@@ -204,7 +209,11 @@ internal static partial class NodeOptionsReader
             var role = roles[i];
             if (NodeRoles.IsReserved(role))
             {
-                settings.Fault($"{Path}[{i}]", Setting.Show(role), "a role of your own: Mesh itself gives \"voter\", service:, keyed:, strict:, weight: and data:");
+                settings.Fault(
+                    $"{Path}[{i}]",
+                    Setting.Show(role),
+                    "a role that is not reserved. Mesh reserves \"voter\" and prefixes such as "
+                    + "\"service:\", \"keyed:\", \"strict:\", \"weight:\" and \"data:\"");
             }
             else if (!NodeIdentity.IsName(role))
             {
@@ -212,7 +221,7 @@ internal static partial class NodeOptionsReader
             }
             else if (roles.IndexOf(role) < i)
             {
-                settings.Fault($"{Path}[{i}]", role, "given once");
+                settings.Fault($"{Path}[{i}]", role, "listed only once");
             }
         }
 

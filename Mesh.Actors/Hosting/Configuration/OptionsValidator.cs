@@ -39,7 +39,7 @@ internal static class OptionsValidator
     {
         if (one.Port == other.Port && one.Port != 0 && settings.AreValid(one.Path, other.Path))
         {
-            settings.Fault(one.Path, one.Port, $"another port than {other.Path}");
+            settings.Fault(one.Path, one.Port, $"different from {other.Path}");
         }
     }
 
@@ -56,7 +56,7 @@ internal static class OptionsValidator
             settings.Fault(
                 Duration,
                 Quantity.Show(lease.Duration),
-                $"below four fifths of {AkkaConfig.StableAfterKey} ({Quantity.Show(stableAfter.Value)})");
+                $"less than 80% of {AkkaConfig.StableAfterKey} ({Quantity.Show(stableAfter.Value)})");
         }
     }
 
@@ -83,7 +83,7 @@ internal static class OptionsValidator
         var (wait, duration) = (options.Formation.SoleSeedWait, options.Lease.Duration);
         if (wait < duration * 1.25 && settings.AreValid(Wait, Duration))
         {
-            settings.Fault(Wait, Quantity.Show(wait), $"at least five quarters of {Duration} ({Quantity.Show(duration)})");
+            settings.Fault(Wait, Quantity.Show(wait), $"at least 1.25 times {Duration} ({Quantity.Show(duration)})");
         }
     }
 
@@ -97,7 +97,7 @@ internal static class OptionsValidator
         var isSole = node.Seeds.Length <= 1 && NodeRoles.IsVoter(node);
         if (options.Formation.Alone && isSole && !NodeOptionsReader.IsLoopback(node.Hostname) && settings.AreValid(Alone, "mesh.node.hostname", "mesh.node.seeds"))
         {
-            settings.Fault(Alone, "on", $"off where mesh.node.hostname ({node.Hostname}) is no loopback address");
+            settings.Fault(Alone, "on", $"off, because mesh.node.hostname ({node.Hostname}) is not a loopback address");
         }
     }
 

@@ -20,21 +20,21 @@ internal static class PbmOptionsValidator
         }
 
         var name = options.Node.Name;
-        var found = $"{Host} is {options.Pbm.Host}, where others reach pbm";
+        var found = $"{Host} is {options.Pbm.Host}, so other machines can reach the pbm port";
         if (options.Tls.Files is null && settings.AreValid($"{Tls}.ca", $"{Tls}.certificate", $"{Tls}.key"))
         {
             settings.Fault(
-                $"{found}, and there is no TLS; it must be 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or there must be certificates: "
-                + $"`pbm certs init -d certs` and `pbm certs node {name} -d certs` make them, "
-                + "mesh.tls.directory = certs (MESH_TLS_DIRECTORY=certs) has them used.");
+                $"{found}, but TLS is not configured. Either listen on 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or configure TLS: create "
+                + $"certificates with `pbm certs init -d certs` and `pbm certs node {name} -d certs`, and set mesh.tls.directory = certs "
+                + "(MESH_TLS_DIRECTORY=certs).");
         }
 
         if (!AnyForPbm(options.Tokens))
         {
             settings.Fault(
-                $"{found}, and nobody has a token for it; it must be 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or there must be a token with the "
-                + $"scope {AccessScope.Operator} or {AccessScope.Viewer}: `pbm token NAME --scope {AccessScope.Operator} -d certs` makes one, "
-                + "--config certs/NAME.conf has it known.");
+                $"{found}, but no access token for pbm is configured. Either listen on 127.0.0.1 (MESH_PBM_HOST=127.0.0.1), or configure a "
+                + $"token with the scope {AccessScope.Operator} or {AccessScope.Viewer}: create the token with `pbm token NAME --scope "
+                + $"{AccessScope.Operator} -d certs`, and start the node with --config certs/NAME.conf.");
         }
     }
 

@@ -13,7 +13,7 @@ internal static class ServiceDefinitionReader
 {
     private const string Services = "mesh.services";
     private const string Defaults = "mesh.service-defaults";
-    private const string WantedName = "1 to 63 lower-case letters, digits and hyphens, a letter first";
+    private const string WantedName = "1 to 63 lowercase letters, digits and hyphens, starting with a letter";
     internal const string OwnerPolicy = "consistent-hash";
     private const int MaxQueue = 1_048_576;
     private const int MaxKeys = 100_000_000;
@@ -36,7 +36,7 @@ internal static class ServiceDefinitionReader
     {
         if (!NameRules.IsService(name))
         {
-            throw new ArgumentException($"The service's name is {Setting.Show(name)}; it must be {WantedName}.", nameof(name));
+            throw new ArgumentException($"The service name is {Setting.Show(name)}; it must be {WantedName}.", nameof(name));
         }
 
         if (ServiceTypes.FaultOf(type) is { } fault)
@@ -55,8 +55,8 @@ internal static class ServiceDefinitionReader
         var section = $"{Services}.{service.Name}";
         if (service is { Affinity: Affinity.Strict, IsKeyed: false, Type: not null })
         {
-            yield return $"{section}.affinity is strict; it must be preferred or auto for {ServiceClass.Of(service.Type)}, which is a handler: "
-                + "one instance answers for all keys, so that there is nothing to hand over. A KeyedActor can be strict.";
+            yield return $"{section}.affinity is strict; it must be preferred or auto, because {ServiceClass.Of(service.Type)} is a "
+                + "stateless handler: one instance serves all keys. Strict affinity needs a KeyedActor or a service with state.";
         }
 
         if (json is not null && service.Type is { } actor)
@@ -70,14 +70,14 @@ internal static class ServiceDefinitionReader
         if (service is { Affinity: Affinity.Preferred, IsKeyed: true }
             && (ServiceClass.Of(service.Type!) != service.Type || ActorStates.TypeOf(service.Type) is not null))
         {
-            yield return $"{section}.affinity is preferred; it must be strict or auto for {ServiceClass.Of(service.Type!)}, which has state: "
-                + "two nodes would each have their own.";
+            yield return $"{section}.affinity is preferred; it must be strict or auto, because {ServiceClass.Of(service.Type!)} has state. "
+                + "With preferred affinity, two nodes could each keep a separate copy of a key's state.";
         }
 
         if (service is { IsStrict: true, Policy: not OwnerPolicy })
         {
-            yield return $"{section}.policy is {service.Policy}; it must be {OwnerPolicy} for a service of strict affinity, "
-                + $"whose keys have one owner, or {section}.affinity preferred.";
+            yield return $"{section}.policy is {service.Policy}; it must be {OwnerPolicy}, because the service has strict affinity and "
+                + $"each key has one owner. To use this policy, set {section}.affinity to preferred.";
         }
     }
 
@@ -129,7 +129,7 @@ internal static class ServiceDefinitionReader
         "auto" => Affinity.Auto,
         "preferred" => Affinity.Preferred,
         "strict" => Affinity.Strict,
-        _ => throw new ArgumentOutOfRangeException(nameof(word), word, "There is no such affinity."),
+        _ => throw new ArgumentOutOfRangeException(nameof(word), word, "The affinity must be auto, preferred or strict."),
     };
 
     private static IEnumerable<string> Names(SettingsReader settings)
@@ -142,7 +142,7 @@ internal static class ServiceDefinitionReader
         {
             if (!NameRules.IsService(name))
             {
-                settings.Fault($"{Services}.{Setting.Show(name)} is no service's name; it must be {WantedName}.");
+                settings.Fault($"{Services}.{Setting.Show(name)} is not a valid service name; it must be {WantedName}.");
                 continue;
             }
 

@@ -7,7 +7,7 @@ namespace Mesh.Hosting;
 internal static class ServiceTypes
 {
     internal const string Wanted =
-        "\"Namespace.Class, Assembly\" of a class that is an IServiceHandler or a KeyedActor and can be created";
+        "the name (\"Namespace.Class, Assembly\") of an IServiceHandler or KeyedActor class that can be instantiated";
 
     /// <summary>Where users' assemblies are searched for, so that the ready-made node hosts them without a rebuild.</summary>
     private static readonly string[] Folders = [AppContext.BaseDirectory, ServicesFolder];
@@ -30,10 +30,10 @@ internal static class ServiceTypes
         }
         catch (Exception fault) when (fault is IOException or BadImageFormatException or ArgumentException or TypeLoadException)
         {
-            return (null, $"which can't be loaded ({fault.Message.TrimEnd('.')})");
+            return (null, $"which cannot be loaded ({fault.Message.TrimEnd('.')})");
         }
 
-        return type is null ? (null, "which can't be found") : FaultOf(type) is { } why ? (null, why) : (type, null);
+        return type is null ? (null, "which cannot be found") : FaultOf(type) is { } why ? (null, why) : (type, null);
     }
 
     /// <summary>Why a class can't be a service, worded as the middle of a sentence; null when it can.</summary>
@@ -41,13 +41,13 @@ internal static class ServiceTypes
     {
         if (!type.IsAssignableTo(typeof(IServiceHandler)) && !type.IsAssignableTo(typeof(KeyedActor)))
         {
-            return "which is neither";
+            return "which neither implements IServiceHandler nor derives from KeyedActor";
         }
 
         return type is { IsClass: true, IsAbstract: false, ContainsGenericParameters: false }
             && type.GetConstructors().Length > 0
             ? null
-            : "which is abstract, generic or without a public constructor";
+            : "which is abstract, is generic or has no public constructor";
     }
 
     private static Assembly? Resolve(AssemblyName name) => Folders

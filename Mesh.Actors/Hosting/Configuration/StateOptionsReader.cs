@@ -15,7 +15,7 @@ internal static class StateOptionsReader
     private const string Postgres = "mesh.state.postgres";
     private const string LocalDirectory = "mesh.state.local-directory";
     private const string StateFile = SqliteDatabase.FileName;
-    private const string NeedDatabase = "nodes on several machines need a database";
+    private const string NeedDatabase = "nodes on several machines need a shared PostgreSQL database";
     private const string NoHome = "neither XDG_STATE_HOME nor HOME is set";
 
     internal static StateOptions Read(SettingsReader settings, NodeOptions node, Func<string, string?> environment, NodeEnvironment machine)
@@ -35,7 +35,8 @@ internal static class StateOptionsReader
             case "postgres":
                 return InPostgres(settings, connection);
             case "auto" when directory.Length > 0 && connection.Length > 0:
-                settings.Fault($"{Directory} and {Postgres} both have a value; one of them is wanted, or mesh.state.store.");
+                settings.Fault(
+                    $"{Directory} and {Postgres} are both set. Remove one of the two settings, or choose the store with mesh.state.store.");
                 return StateOptions.InMemory;
             case "auto" when directory.Length > 0:
                 return Sqlite(settings, directory);
@@ -52,10 +53,10 @@ internal static class StateOptionsReader
     private static StateOptions ByDefault(NodeOptions node, Func<string, string?> environment, NodeEnvironment machine) =>
         machine.Program.IsTest ? StateOptions.InMemory
         : !NodeOptionsReader.IsLoopback(node.Hostname) ? StateOptions.Without(NeedDatabase)
-        : NodeEnvironment.IsContainer(environment) ? StateOptions.Without("the files of a container end with it")
+        : NodeEnvironment.IsContainer(environment) ? StateOptions.Without("files in a container are lost when the container is removed")
         : FindSharedDirectories(node, environment, machine) is [var directory, .. var others]
             ? StateOptions.ByDefault(directory, others.FirstOrDefault())
-        : StateOptions.Without($"there is no directory for it, because {NoHome}");
+        : StateOptions.Without($"there is no default directory for the state file, because {NoHome}");
 
     /// <summary>Whether all that this node knows of its cluster is on its machine.</summary>
     private static bool IsOnOneMachine(NodeOptions node) =>
@@ -85,7 +86,7 @@ internal static class StateOptionsReader
             return new(new SqliteStoreProvider(directory)) { IgnoredDirectory = ignored };
         }
 
-        settings.Fault(Directory, "\"\"", $"a directory, because {NoHome}");
+        settings.Fault(Directory, "\"\"", $"set to a directory, because {NoHome}");
         return StateOptions.InMemory;
     }
 
@@ -104,8 +105,8 @@ internal static class StateOptionsReader
             // It is refused below.
         }
 
-        settings.Fault($"{Postgres} is {(connection.Length == 0 ? "empty" : "no connection string of Npgsql")}; "
-            + "one like \"Host=db;Database=shop;Username=shop;Password=…\" is wanted.");
+        settings.Fault($"{Postgres} is {(connection.Length == 0 ? "empty" : "not a valid Npgsql connection string")}; it must be a "
+            + "connection string such as \"Host=db;Database=shop;Username=shop;Password=…\".");
         return StateOptions.InMemory;
     }
 }

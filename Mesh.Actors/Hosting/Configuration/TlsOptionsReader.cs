@@ -33,7 +33,10 @@ internal static class TlsOptionsReader
 
         foreach (var (key, _) in missing)
         {
-            settings.Fault($"{Section}.{key}", "empty", "a file, as the others are, or mesh.tls.directory to find it in");
+            settings.Fault(
+                $"{Section}.{key}",
+                "empty",
+                "the path of a PEM file, because another TLS file is configured. Alternatively, set mesh.tls.directory");
         }
 
         return files;

@@ -29,12 +29,14 @@ internal static class UnknownVariables
                 .Where(name => name.StartsWith(Prefix, StringComparison.Ordinal) && bindings.All(binding => binding.Variable != name))
                 .Order(StringComparer.Ordinal)
                 .Select(name => new UnreadVariable(
-                    SuggestionFor(name, bindings) is { } suggestion ? $"{name} (perhaps {suggestion})" : name, "no setting has this variable")),
+                    SuggestionFor(name, bindings) is { } suggestion ? $"{name} (perhaps you meant {suggestion})" : name,
+                    "no Mesh setting reads this variable")),
             .. bindings
                 .Where(binding => environment(binding.Variable) is { } value && ServiceLink.Is(value))
                 .Select(binding => new UnreadVariable(
                     binding.Variable,
-                    $"{environment(binding.Variable)!.Trim()} is what Kubernetes sets for a service of that name, and no value for {string.Join('.', binding.Path)}"))
+                    $"its value {environment(binding.Variable)!.Trim()} is a service link that Kubernetes sets for a Service of that name, "
+                    + $"and is not a valid value for {string.Join('.', binding.Path)}"))
                 .Distinct(),
         ];
     }

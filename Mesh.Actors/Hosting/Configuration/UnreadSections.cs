@@ -48,5 +48,6 @@ internal static class UnreadSections
 internal sealed record UnreadSection(string Name, string? Meant, Setting First)
 {
     public override string ToString() =>
-        First.WithOrigin($"{Name} is a section that nothing reads; it must be {Meant ?? "mesh, akka or petabridge.cmd"}.");
+        First.WithOrigin(
+            $"{Name} is an unknown configuration section and is ignored; it must be {Meant ?? "mesh, akka or petabridge.cmd"}.");
 }

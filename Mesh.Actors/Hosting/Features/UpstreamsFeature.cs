@@ -12,7 +12,8 @@ internal sealed class UpstreamsFeature(ManagedNode node, UpstreamRoutingOptions 
 
     public string Name => "upstreams";
 
-    public ReadinessCheck Readiness => new(Name, _registry.IsLoaded ? null : "what the cluster knows of upstreams was not read yet.");
+    public ReadinessCheck Readiness =>
+        new(Name, _registry.IsLoaded ? null : "this node has not loaded the list of upstreams from the cluster yet.");
 
     public FeatureActor? DescribeActor(FeatureContext context)
     {

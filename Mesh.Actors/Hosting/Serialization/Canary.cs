@@ -3,17 +3,20 @@ using System.Runtime.Serialization;
 
 namespace Mesh.Serialization;
 
-/// <summary>A type like those that do harm when they are constructed: it records that it was.</summary>
+/// <summary>
+/// A harmless type that records whether it was instantiated. At startup, Mesh uses this type to detect serializers that create any type
+/// that a message names.
+/// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class Canary
 {
     [ThreadStatic]
     private static bool _built;
 
-    /// <summary>The constructor that most serializers call.</summary>
+    /// <summary>Records the instantiation. Most serializers call this constructor.</summary>
     public Canary() => _built = true;
 
-    /// <summary>The constructor that Akka calls for exceptions.</summary>
+    /// <summary>Records the instantiation. Akka.NET calls this constructor for exceptions.</summary>
     public Canary(SerializationInfo info, StreamingContext context)
     {
         _ = (info, context);

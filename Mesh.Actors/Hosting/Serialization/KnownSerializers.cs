@@ -64,13 +64,16 @@ internal static class KnownSerializers
             }
 
             yield return known is null || MayBeNamed(identifier)
-                ? $"Serializer {name} (identifier {identifier}) reads what comes from other nodes; {Key} must name it, or akka.actor.serializers must not have it."
-                : $"Serializer {name} has the identifier {identifier}; it must have another, since that is {known.Name}'s.";
+                ? $"Serializer {name} (identifier {identifier}) is not allowed to read messages from other nodes. "
+                  + $"Add the serializer to {Key}, or remove it from akka.actor.serializers."
+                : $"Serializer {name} has the identifier {identifier}, which is reserved for {known.Name}. "
+                  + "Give the serializer another identifier.";
         }
 
         foreach (var name in named.Where(name => !present.Values.Any(serializer => serializer.GetType().TypeQualifiedName() == name)))
         {
-            yield return $"{Key} names {name}; no serializer of akka.actor.serializers is of that type.";
+            yield return $"{Key} lists {name}, but akka.actor.serializers has no serializer of that type. "
+                + "Register the serializer, or remove the entry.";
         }
     }
 

@@ -15,8 +15,8 @@ using Mesh.Upstreams;
 namespace Mesh.Serialization;
 
 /// <summary>
-/// Serializes the messages of the control plane: requests and results of the routing actor, bootstrap messages, queries between
-/// nodes, and the entries about upstreams in the distributed data. Accepts nothing else, and writes no type names.
+/// Serializes Mesh's control plane messages: requests and results of the routing actor, cluster formation messages, queries between nodes,
+/// and replicated upstream entries. The serializer accepts no other types, and writes no type names.
 /// </summary>
 public sealed class MeshSerializer : SerializerWithStringManifest
 {
@@ -43,8 +43,8 @@ public sealed class MeshSerializer : SerializerWithStringManifest
 
     /// <summary>
     /// The fallback configuration for an actor system outside the cluster that sends requests to the routing actor through a
-    /// <c>ClusterClient</c>: the serializers of a node, and their limits on incoming messages. With TLS it also needs a
-    /// <see cref="Remoting.RemotingSetup"/>.
+    /// <c>ClusterClient</c>. The configuration has the same serializers and the same limits on incoming messages as a node. If the cluster
+    /// uses TLS, the actor system also needs a <see cref="Remoting.RemotingSetup"/>.
     /// </summary>
     public static Config ClusterClientConfig { get; } = EmbeddedConfig.Read("serializers.conf")
         .WithFallback(ConfigurationFactory.ParseString(
@@ -65,7 +65,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         BootstrapMessage message => BootstrapFormat.ManifestOf(message),
         NodeQueryMessage message => NodeQueryFormat.ManifestOf(message),
         UpstreamEntry => UpstreamFormat.Manifest,
-        _ => throw new ArgumentException($"{o.GetType()} is not for this serializer.", nameof(o)),
+        _ => throw new ArgumentException($"MeshSerializer does not support the type {o.GetType()}.", nameof(o)),
     };
 
     /// <inheritdoc/>
@@ -96,7 +96,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                     UpstreamFormat.Write(writer, entry);
                     break;
                 default:
-                    throw new ArgumentException($"{obj.GetType()} is not for this serializer.", nameof(obj));
+                    throw new ArgumentException($"MeshSerializer does not support the type {obj.GetType()}.", nameof(obj));
             }
         }
 
@@ -130,14 +130,14 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                 TracedRequestManifest => ReadRequest(reader) with { Trace = ReadTrace(reader) },
                 OversizedRequestManifest => ReadOversizedRequest(reader),
                 ResultManifest => ReadResult(reader),
-                _ => throw new SerializationException($"manifest '{manifest}' is not known."),
+                _ => throw new SerializationException($"Cannot deserialize a message with the unknown manifest '{manifest}'."),
             };
             var left = reader.BaseStream.Length - reader.BaseStream.Position;
-            return left == 0 ? message : throw new FormatException($"{left} bytes are left over");
+            return left == 0 ? message : throw new FormatException($"{left} unexpected bytes follow the message");
         }
         catch (Exception fault) when (fault is IOException or ArgumentException or FormatException or OverflowException)
         {
-            throw new SerializationException($"'{manifest}' can't be read: {fault.Message}", fault);
+            throw new SerializationException($"Cannot deserialize a message with the manifest '{manifest}': {fault.Message}", fault);
         }
     }
 
@@ -190,7 +190,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
                     0 => null,
                     1 => false,
                     2 => true,
-                    var other => throw new FormatException($"idempotent is {other}; 0 to 2 are wanted"),
+                    var other => throw new FormatException($"the idempotent field is {other}; it must be 0 to 2"),
                 },
                 RequestId = ReadText(reader),
             },
@@ -216,7 +216,7 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         var outcome = (Outcome)reader.ReadByte();
         return new RequestResult
         {
-            Outcome = Enum.IsDefined(outcome) ? outcome : throw new FormatException($"outcome {outcome} is none"),
+            Outcome = Enum.IsDefined(outcome) ? outcome : throw new FormatException($"outcome {outcome} is not defined"),
             Reason = (Reason)reader.ReadByte(),
             Payload = ReadPayload(reader),
             Detail = ReadText(reader),
@@ -261,6 +261,6 @@ public sealed class MeshSerializer : SerializerWithStringManifest
         var left = reader.BaseStream.Length - reader.BaseStream.Position;
         return length >= 0 && length <= left
             ? reader.ReadBytes(length)
-            : throw new FormatException($"a payload of {length} bytes is announced; {left} are there");
+            : throw new FormatException($"the payload length is {length} bytes, but {left} bytes remain");
     }
 }

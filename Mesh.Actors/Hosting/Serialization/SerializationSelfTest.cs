@@ -29,8 +29,9 @@ internal static class SerializationSelfTest
         [
             .. KnownSerializers.Faults(present, named),
             .. built.Select(identifier =>
-                $"Serializer {present[identifier].GetType().TypeQualifiedName()} (identifier {identifier}) built a type that a message named; "
-                + $"{SettingOf(system, present[identifier].GetType())} lets it, and must not."),
+                $"Serializer {present[identifier].GetType().TypeQualifiedName()} (identifier {identifier}) is unsafe: in a startup test, "
+                + "it created an object of a type that the message named. Remove or replace the serializer, which is registered by "
+                + $"{SettingOf(system, present[identifier].GetType())}."),
         ];
 
         // Such a serializer creates any type with a parameterless constructor; a deployment that names it accepts that.

@@ -254,7 +254,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         {
             _host.End(
                 ExitCode.BadConfiguration,
-                $"mesh.node.name is {self.Name}; it must be another than that of the node at {Voters.AddressOf(holder.Address)}.");
+                $"mesh.node.name is {self.Name}; it must be unique, but the node at {Voters.AddressOf(holder.Address)} has the same name.");
         }
     }
 

@@ -68,7 +68,7 @@ internal static class BootstrapFormat
     {
         if (manifest.StartsWith("formation-", StringComparison.Ordinal) && reader.BaseStream.Length > MaxBytes)
         {
-            throw new FormatException($"it has {reader.BaseStream.Length} bytes; at most {MaxBytes} are wanted");
+            throw new FormatException($"the message has {reader.BaseStream.Length} bytes; the maximum is {MaxBytes}");
         }
 
         return manifest switch
@@ -97,7 +97,7 @@ internal static class BootstrapFormat
     private static VoterList? ReadVoters(BinaryReader reader) =>
         ReadNumber(reader) is not { } number ? null
         : ReadSeeds(reader) is { Length: > 0 and <= VoterList.Most } voters ? new(number, voters)
-        : throw new FormatException($"list {number} does not have 1 to {VoterList.Most} voters");
+        : throw new FormatException($"voter list {number} must have 1 to {VoterList.Most} voters");
 
     /// <summary>Reads the database at the end of a query; nodes of 0.9.0 and earlier send none.</summary>
     private static DatabaseId? ReadDatabase(BinaryReader reader) =>
@@ -169,12 +169,12 @@ internal static class BootstrapFormat
         var count = reader.ReadByte();
         return count <= MaxEntries
             ? count
-            : throw new FormatException($"{count} entries are announced; at most {MaxEntries} are wanted");
+            : throw new FormatException($"the list has {count} entries; the maximum is {MaxEntries}");
     }
 
     /// <summary>Rejects control characters: texts end up in logs, where those could move the cursor.</summary>
     private static string ReadText(BinaryReader reader) =>
         reader.ReadString() is var text && text.Length <= MaxChars && !text.Any(char.IsControl)
             ? text
-            : throw new FormatException($"a text has control characters, or more than {MaxChars} characters");
+            : throw new FormatException($"a string has control characters, or more than {MaxChars} characters");
 }

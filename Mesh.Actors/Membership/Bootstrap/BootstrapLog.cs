@@ -3,18 +3,33 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Membership;
 
-/// <summary>Log events about finding a cluster: 1100 to 1199 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about finding a cluster: 1100 to 1199 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class BootstrapLog
 {
-    [LoggerMessage(1100, LogLevel.Information, "In no cluster: {Why}")]
+    [LoggerMessage(
+        1100,
+        LogLevel.Information,
+        "Waiting to join a cluster: {Why}. If this continues, check that a majority of the nodes in mesh.node.seeds are running and "
+        + "reachable.")]
     public static partial void InNoCluster(this ILogger log, string why);
 
-    [LoggerMessage(1101, LogLevel.Information, "Forms cluster {Cluster} at {Member}")]
+    [LoggerMessage(
+        1101,
+        LogLevel.Information,
+        "Forms cluster {Cluster}: this node ({Member}) found no existing cluster, and starts a new one. "
+        + "No action is needed, unless you expected this node to join a running cluster.")]
     public static partial void ClusterFormed(this ILogger log, ClusterId cluster, HostPort member);
 
-    [LoggerMessage(1102, LogLevel.Information, "Joins cluster {Cluster} at {Member}")]
+    [LoggerMessage(
+        1102,
+        LogLevel.Information,
+        "Joins cluster {Cluster}: this node found an existing cluster, and joins it through {Member}. No action is needed.")]
     public static partial void ClusterJoined(this ILogger log, ClusterId cluster, HostPort member);
 
-    [LoggerMessage(1103, LogLevel.Warning, "{Asker} takes the name of the lost node at {Address}, which is downed for it")]
+    [LoggerMessage(
+        1103,
+        LogLevel.Warning,
+        "Replacing an unreachable node: {Asker} is joining with the same name as the unreachable node at {Address}, so the unreachable "
+        + "node is marked as Down. No action is needed, unless two machines have the same mesh.node.name.")]
     public static partial void NameTaken(this ILogger log, string asker, string address);
 }

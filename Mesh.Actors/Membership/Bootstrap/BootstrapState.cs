@@ -119,8 +119,9 @@ internal sealed record BootstrapState
     public BootstrapDecision? Overdue(TimeSpan now) =>
         Attempt is { } attempt && now - attempt.Since >= Rules.Options.GiveUpAfter
             ? new BootstrapDecision.GivesUp(
-                $"this node was not Up within {Quantity.Show(Rules.Options.GiveUpAfter)} (mesh.formation.give-up-after) of "
-                + "joining or forming a cluster; it must start anew.")
+                $"this node did not become a full member (Up) within {Quantity.Show(Rules.Options.GiveUpAfter)} "
+                + "(mesh.formation.give-up-after) of joining or forming a cluster. Check that the nodes can reach each other, and restart "
+                + "this node.")
             : null;
 
     /// <summary>
@@ -156,7 +157,7 @@ internal sealed record BootstrapState
     {
         if (!Rules.IsVoter)
         {
-            return new BootstrapDecision.Waits("no seed has told of a cluster yet, and this node is none of them");
+            return new BootstrapDecision.Waits("no seed node has reported a cluster yet, and only seed nodes can form one");
         }
 
         if (!Rules.Guarded && fresh.IsEmpty && (Rules.IsSole || now - _began >= Settle / 2))
@@ -173,7 +174,7 @@ internal sealed record BootstrapState
         if (candidates.Length < Rules.Majority)
         {
             return new BootstrapDecision.Waits(
-                $"{candidates.Length} of {Rules.Voters.Length} voters are there to form a cluster; {Rules.Majority} are wanted. "
+                $"{candidates.Length} of {Rules.Voters.Length} voters are available, and {Rules.Majority} are needed to form a cluster. "
                 + $"Missing: {string.Join(", ", Rules.Voters.Except(candidates.Select(one => one.Voter)))}");
         }
 
@@ -183,15 +184,15 @@ internal sealed record BootstrapState
         if (votes < Rules.Majority)
         {
             return new BootstrapDecision.Waits(VoteAt(now) is { } other && other != Rules.Self
-                ? $"{other} is to form the cluster"
-                : "a majority of voters is there, and has not agreed yet who of them forms a cluster");
+                ? $"this node has voted for {other} to form the cluster"
+                : "a majority of the voters is available, but has not yet agreed which voter forms the cluster");
         }
 
         var majoritySince = candidates.Select(one => one.Since).Order().ElementAt(Rules.Majority - 1);
         var allAnswered = Rules.Voters.All(voter => voter == Rules.Self || fresh.ContainsKey(voter));
         return allAnswered || now - majoritySince >= Settle
             ? new BootstrapDecision.Forms()
-            : new BootstrapDecision.Waits("a majority of voters is there; the others may be about to come");
+            : new BootstrapDecision.Waits("a majority of the voters is available, and waits briefly for the remaining voters");
     }
 
     /// <summary>
@@ -201,12 +202,14 @@ internal sealed record BootstrapState
     {
         var wait = Rules.Options.SoleSeedWait;
         return Attempt is { IsFormed: false } attempt
-                ? new BootstrapDecision.Waits($"cluster {attempt.Cluster} has fallen silent, and may still let this node in")
+                ? new BootstrapDecision.Waits($"cluster {attempt.Cluster} has stopped responding, but may still admit this node")
             : now - LastDialledAt < wait
-                ? new BootstrapDecision.Waits("members of a cluster look for this node, and are about to call")
+                ? new BootstrapDecision.Waits(
+                    "members of an existing cluster are trying to connect to this node, and are expected to announce their cluster")
             : Rules.Options.Alone || now - _began >= wait
                 ? new BootstrapDecision.Forms()
-            : new BootstrapDecision.Waits("the only seed listens for a cluster that it was in");
+            : new BootstrapDecision.Waits("this node is the only seed, and waits to hear from a previous cluster before it forms a new one "
+                + "(mesh.formation.sole-seed-wait)");
     }
 
     private ImmutableDictionary<HostPort, (BootstrapMessage Message, TimeSpan At, TimeSpan Since)> FreshAt(TimeSpan now) =>

@@ -13,11 +13,12 @@ internal static class ClusterMergePolicy
 
         var loses = own.HasQuorum == other.HasQuorum ? own.Id.Value > other.Id.Value : other.HasQuorum;
         return loses
-            ? $"this node is in cluster {own.Id} ({Show(own)}), and there is cluster {other.Id} ({Show(other)}); the one "
-                + "without a majority of voters ends, else the one with the larger id."
+            ? $"two separate clusters were found. This node is in cluster {own.Id} ({Show(own)}), and the other is cluster {other.Id} "
+              + $"({Show(other)}). The cluster without a quorum shuts down; in a tie, the cluster with the larger ID does. "
+              + "Restart this node, so that it joins the other cluster."
             : null;
     }
 
     private static string Show(ClusterStatus status) =>
-        $"{status.ReachableVoters} voters in sight, {(status.HasQuorum ? "a" : "no")} majority";
+        $"{status.ReachableVoters} voters reachable, {(status.HasQuorum ? "has a" : "no")} quorum";
 }

@@ -1,7 +1,9 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.formation</c> section.</summary>
-/// <param name="Alone">Whether the only seed forms a cluster at once.</param>
-/// <param name="SoleSeedWait">How long the only seed otherwise waits to hear from a former cluster.</param>
-/// <param name="GiveUpAfter">How long a node that joins or forms a cluster may take to become Up.</param>
+/// <summary>The settings for joining or forming a cluster (<c>mesh.formation</c>).</summary>
+/// <param name="Alone">Whether a node that is its own only seed forms a cluster immediately.</param>
+/// <param name="SoleSeedWait">How long the only seed otherwise waits to hear from a previous cluster before it forms a new cluster.</param>
+/// <param name="GiveUpAfter">
+/// How long a node can take to become Up after it joins or forms a cluster. After this time, the node exits.
+/// </param>
 public sealed record FormationOptions(bool Alone, TimeSpan SoleSeedWait, TimeSpan GiveUpAfter);

@@ -41,7 +41,8 @@ internal sealed record JoinPolicy(
             // majority of voters, this side may be the one that is partitioned off.
             var isLost = Status is { HasQuorum: true } && !holder.Reachable
                 && holder.Status is MemberStatus.Joining or MemberStatus.WeaklyUp or MemberStatus.Up;
-            var wait = new Wait($"the name {asker.Name} is held by a node at {Voters.AddressOf(holder.Address)} that is not well");
+            var wait = new Wait($"the name {asker.Name} is still in use by an unhealthy or departing node at "
+                + $"{Voters.AddressOf(holder.Address)}, which the cluster must remove first");
             return (wait, isLost ? holder.Address : null);
         }
 
@@ -60,19 +61,20 @@ internal sealed record JoinPolicy(
     {
         if (Math.Min(asker.MaxVersion, Self.MaxVersion) < Math.Max(asker.MinVersion, Self.MinVersion))
         {
-            yield return $"this program speaks versions {asker.MinVersion} to {asker.MaxVersion} of the data plane; it must "
-                + $"speak one of {Self.MinVersion} to {Self.MaxVersion}, as {Self} does.";
+            yield return $"this node supports data plane protocol versions {asker.MinVersion} to {asker.MaxVersion}, but {Self} supports "
+                + $"versions {Self.MinVersion} to {Self.MaxVersion}. Run compatible versions of Mesh on all nodes.";
         }
 
         if (asker.SharedSettings != Self.SharedSettings)
         {
-            yield return $"the settings that all nodes share are {asker.SharedSettings}; they must be {Self.SharedSettings}, as on {Self}.";
+            yield return $"the settings that must be equal on all nodes are {asker.SharedSettings}; they must be {Self.SharedSettings}, as "
+                + $"on {Self}.";
         }
 
         if (Self.List > 0 && asker.List is null)
         {
-            yield return $"this program is older than Mesh 0.8.0; it must be 0.8.0 or later, since the voters have changed: "
-                + $"they are {List(Self.Seeds)} by the word of {Self}.";
+            yield return $"this node runs a version older than Mesh 0.8.0; it must run 0.8.0 or later, because the voters have been "
+                + $"changed. According to {Self}, the voters are {List(Self.Seeds)}.";
         }
 
         // Each node counts leases and fences by its own list. The order matters only to nodes that form a cluster. If the lists have
@@ -91,9 +93,10 @@ internal sealed record JoinPolicy(
         if (asker.Database is { } database && Self.Database is { } own && database.Id != own.Id)
         {
             var fault = database.Name == own.Name
-                ? $"the database {own.Name} is not the one that {Self} has opened: it was made anew since, or each machine has its own."
-                : $"mesh.state.postgres names the database {database.Name}; it must name that of the cluster, {own.Name}, as on {Self}.";
-            yield return $"{fault} Keys of this node would seem to be empty.";
+                ? $"the database {own.Name} is not the same database that {Self} has opened. "
+                  + "Either the database was recreated, or each machine connects to a separate server."
+                : $"mesh.state.postgres names the database {database.Name}; it must name the cluster's database, {own.Name}, as on {Self}.";
+            yield return $"{fault} The keys of this node would appear to be empty.";
         }
 
         // If the node that was asked is a member, it is one of Members, and checked there.
@@ -104,7 +107,7 @@ internal sealed record JoinPolicy(
     }
 
     private static string NameFault(JoiningNode asker, string name, string address) =>
-        $"mesh.node.name is {asker.Name}; it must be another than that of {name} at {address}, which is well.";
+        $"mesh.node.name is {asker.Name}; it must be unique, but the healthy node {name} at {address} has the same name.";
 
     private static string List(IEnumerable<HostPort> seeds) => $"[{string.Join(", ", seeds)}]";
 }

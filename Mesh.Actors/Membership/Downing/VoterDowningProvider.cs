@@ -8,7 +8,7 @@ namespace Mesh.Membership;
 /// Akka's split brain resolver, started again when the voters change for the first time. Created by Akka:
 /// <c>akka.cluster.downing-provider-class</c>.
 /// </summary>
-/// <remarks>See <c>docs/decisions/0027-voters-that-change.md</c>.</remarks>
+/// <remarks>See <c>docs/internals/decisions/0027-voters-that-change.md</c>.</remarks>
 internal sealed class VoterDowningProvider(ActorSystem system, Cluster cluster) : IDowningProvider
 {
     private readonly SplitBrainResolverProvider _resolver = new(system, cluster);

@@ -6,7 +6,7 @@ namespace Mesh.Membership;
 /// <summary>
 /// Decides when this node may serve the keys of one strict service. Immutable: methods return the next state. Peers must receive
 /// <see cref="ToPublish"/>. For the proof that no two nodes ever serve one key, see
-/// <c>docs/decisions/0008-release-before-gain.md</c>.
+/// <c>docs/internals/decisions/0008-release-before-gain.md</c>.
 /// </summary>
 internal sealed partial record Handover
 {

@@ -5,7 +5,7 @@ namespace Mesh.Membership;
 
 /// <content>
 /// Keys whose state is in a store. Only the node that has claimed a key in the store can write it, no matter which node serves it. So only
-/// reads from memory need a rule: see <c>docs/decisions/0024-takeover.md</c>.
+/// reads from memory need a rule: see <c>docs/internals/decisions/0024-takeover.md</c>.
 /// </content>
 internal sealed partial class KeyOwnershipGuard
 {

@@ -2,7 +2,7 @@ namespace Mesh.Membership;
 
 /// <content>
 /// Uses the voters' replies to detect an expiry that this node's own clock misses: the monotonic clock stops while a virtual machine is
-/// paused. See <c>docs/decisions/0024-takeover.md</c>.
+/// paused. See <c>docs/internals/decisions/0024-takeover.md</c>.
 /// </content>
 internal sealed partial class Lease
 {

@@ -89,7 +89,8 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
     {
         if (_view.Members.Any(member => member.Address == quarantined.RemoteAddress))
         {
-            _end(ExitCode.Removed, $"{quarantined.RemoteAddress} has quarantined this incarnation; it has to start anew.");
+            _end(ExitCode.Removed, $"{quarantined.RemoteAddress} has quarantined this node, and refuses all messages from this process. "
+                + "The node must be restarted to join the cluster again.");
         }
     }
 
@@ -108,8 +109,9 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
         {
             _end(
                 ExitCode.Removed,
-                $"no lease for {lost.TotalSeconds:0.0} s, and mesh.lease.exit-after is {exitAfter.TotalSeconds:0.0} s. "
-                + $"Silent voters: {silentVoters}.");
+                $"this node has had no lease for {lost.TotalSeconds:0.0} s, because it cannot reach a quorum (a majority of the voters). "
+                + $"The limit is {exitAfter.TotalSeconds:0.0} s (mesh.lease.exit-after). Voters that do not respond: {silentVoters}. "
+                + "Check those voters and the network, and restart this node.");
         }
     }
 

@@ -3,38 +3,49 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Membership;
 
-/// <summary>Log events about a node's lease: 1300 to 1399 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log events about a node's lease: 1300 to 1399 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class LeaseLog
 {
-    [LoggerMessage(1300, LogLevel.Information, "This node has a lease: {Answering} of {Voters} voters answer")]
+    [LoggerMessage(
+        1300,
+        LogLevel.Information,
+        "Quorum reached: {Answering} of {Voters} voters respond. This node has a lease, and can run requests to stateful services. "
+        + "No action is needed.")]
     public static partial void LeaseHeld(this ILogger log, int answering, int voters);
 
     [LoggerMessage(
         1301,
         LogLevel.Warning,
-        "This node has lost its lease: {Answering} of {Voters} voters answer; silent: {Silent}. It starts no strict work, "
-        + "and ends if it gets none within {ExitAfter}")]
+        "Quorum lost: {Answering} of {Voters} voters respond, so this node has lost its lease. Not responding: {Silent}. "
+        + "Requests to stateful services are suspended. Start those voters, or repair the network. "
+        + "The node exits with code 70 unless the quorum returns within {ExitAfter}.")]
     public static partial void LeaseLost(this ILogger log, int answering, int voters, string silent, TimeSpan exitAfter);
 
     [LoggerMessage(
         1302,
         LogLevel.Warning,
-        "Voter {Voter} has been missing {Since}; {Answering} of {Voters} voters answer, and {Majority} are needed. {Advice}")]
+        "Voter {Voter} has been missing {Since}. {Answering} of {Voters} voters respond, and a quorum needs {Majority}. {Advice}")]
     public static partial void VoterMissing(
         this ILogger log, HostPort voter, string since, int answering, int voters, int majority, string advice);
 
-    [LoggerMessage(1303, LogLevel.Information, "Voter {Voter} answers again")]
+    [LoggerMessage(1303, LogLevel.Information, "Voter {Voter} is responding again. No action is needed.")]
     public static partial void VoterBack(this ILogger log, HostPort voter);
 
-    [LoggerMessage(1304, LogLevel.Information, "The voters are {Voters} (list {Number}); they were {Former}")]
+    [LoggerMessage(
+        1304,
+        LogLevel.Information,
+        "The voters have changed to {Voters} (voter list {Number}). The previous voters were {Former}. No action is needed.")]
     public static partial void VotersChanged(this ILogger log, string voters, long number, string former);
 
-    [LoggerMessage(1305, LogLevel.Warning, "The voters have changed, and this node can't store that: {Fault}")]
+    [LoggerMessage(
+        1305,
+        LogLevel.Warning,
+        "Failed to save the new list of voters, so this node may not know the voters after a restart: {Fault}")]
     public static partial void VotersUnstored(this ILogger log, string fault);
 
     [LoggerMessage(
         1306,
         LogLevel.Information,
-        "The voters are {Voters} (list {Number}), as this node has stored; mesh.node.seeds only says whom to ask for a cluster")]
+        "Using the saved voters {Voters} (voter list {Number}). mesh.node.seeds is used only to find the cluster. No action is needed.")]
     public static partial void VotersKnown(this ILogger log, string voters, long number);
 }

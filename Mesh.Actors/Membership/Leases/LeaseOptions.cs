@@ -1,8 +1,10 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.lease</c> section.</summary>
-/// <param name="Duration">How long a voter's grant lasts, from when its ping was sent.</param>
-/// <param name="ExitAfter">How long a node that lost its lease waits for another before its process ends.</param>
+/// <summary>
+/// The lease settings (<c>mesh.lease</c>). A lease is the permission of a quorum (a majority of the voters) to run stateful requests.
+/// </summary>
+/// <param name="Duration">How long a voter's grant lasts, measured from the time that the node sent its ping.</param>
+/// <param name="ExitAfter">How long a node that has lost its lease waits for a new lease before its process exits.</param>
 public sealed record LeaseOptions(TimeSpan Duration, TimeSpan ExitAfter)
 {
     /// <summary>The duration of the read lease, from when the ping was sent that a majority of voters answered.</summary>

@@ -84,7 +84,7 @@ internal sealed class NodeLeases
 
     /// <summary>
     /// Whether a voter's fences count for this node. Not if its next list may be two ahead: see
-    /// <c>docs/decisions/0027-voters-that-change.md</c>.
+    /// <c>docs/internals/decisions/0027-voters-that-change.md</c>.
     /// </summary>
     public bool CountsFencesOf(NodeState voter) => !(voter.Voters?.Accepted > Voters.List.Number + 1);
 }

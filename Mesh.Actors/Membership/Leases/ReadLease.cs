@@ -3,7 +3,7 @@ namespace Mesh.Membership;
 /// <summary>
 /// A node's right to answer for its durable keys from memory: a shorter form of the <see cref="Lease"/>. While it lasts, no other node can
 /// have taken over a key that this one validated against the store in the same epoch. Immutable. See
-/// <c>docs/decisions/0024-takeover.md</c>.
+/// <c>docs/internals/decisions/0024-takeover.md</c>.
 /// </summary>
 /// <param name="End">When it ends, on the monotonic clock, unless it is renewed.</param>
 /// <param name="Epoch">

@@ -14,12 +14,12 @@ internal static class VoterText
 
     /// <summary>Since when a voter is silent.</summary>
     public static string Since(in SilentVoter voter, DateTimeOffset now) =>
-        voter.For is { } time ? $"since {UtcText.DateAndMinute(now - time)}" : "since this node has started";
+        voter.For is { } time ? $"since {UtcText.DateAndMinute(now - time)}" : "since this node started";
 
     /// <summary>What to do about a missing voter.</summary>
     public static string Advice(MissingVoter voter) => voter.MovedTo is { } address
-        ? $"{voter.Name}, which was there, is at {address} now, and has no vote. Start it at its former address, "
-            + $"or give it its vote back: pbm mesh voters replace {voter.Silent.Address} {voter.Name}"
-        : "Start it at that address, or repair the network to it. If it is lost for good, let another node vote in its place: "
-            + $"pbm mesh voters replace {voter.Silent.Address} NODE";
+        ? $"The voter's node, {voter.Name}, now runs at {address}, where it is not a voter. "
+          + $"Start the node at its previous address, or make it a voter again: pbm mesh voters replace {voter.Silent.Address} {voter.Name}"
+        : $"Start the voter at that address, or repair the network. If the voter is permanently lost, replace it with another node: "
+          + $"pbm mesh voters replace {voter.Silent.Address} NODE";
 }

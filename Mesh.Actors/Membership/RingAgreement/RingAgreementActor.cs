@@ -68,8 +68,9 @@ internal sealed class RingAgreementActor : ReceiveActor, IWithTimers
         new RingDisagreement(disagreement.Service, disagreement.Odd, hasEnded));
 
     private static string TextOf(Disagreement disagreement) =>
-        $"{string.Join(", ", disagreement.Odd)} {(disagreement.Odd.Length == 1 ? "goes" : "go")} by another ring of "
-        + $"{disagreement.Service} than others, for more than {RingAgreement.StableAfter.TotalSeconds:0} s.";
+        $"Nodes disagree about key ownership: {string.Join(", ", disagreement.Odd)} {(disagreement.Odd.Length == 1 ? "has" : "have")} used "
+        + $"a different hash ring for {disagreement.Service} than other nodes for more than {RingAgreement.StableAfter.TotalSeconds:0} s. "
+        + "Check the network between the nodes. If the disagreement continues, restart the named nodes.";
 
     private sealed class Compare : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {

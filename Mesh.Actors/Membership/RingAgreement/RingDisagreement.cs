@@ -3,9 +3,14 @@ using System.Collections.Immutable;
 namespace Mesh.Membership;
 
 /// <summary>
-/// Published on the event stream when nodes use different rings of a service for more than 3 s, and again when that ends.
+/// The event that a node publishes on the Akka.NET event stream when nodes have used different hash rings for a service for more than 3
+/// seconds. The node publishes the event again when the disagreement ends.
 /// </summary>
-/// <param name="Service">The service.</param>
-/// <param name="Nodes">The names of the nodes that differ from most, or of all if no ring is the most frequent; sorted.</param>
-/// <param name="HasEnded">Whether the nodes agree again, or differ in another way, which is reported separately.</param>
+/// <param name="Service">The service's name.</param>
+/// <param name="Nodes">
+/// The sorted names of the nodes whose ring differs from the most common ring. If no ring is the most common, the list has all nodes.
+/// </param>
+/// <param name="HasEnded">
+/// Whether this disagreement has ended. If the nodes still disagree in another way, a separate event reports that.
+/// </param>
 public sealed record RingDisagreement(string Service, ImmutableArray<string> Nodes, bool HasEnded);

@@ -22,7 +22,7 @@ internal static class RingChange
     {
         if (before is null || before.Members.IsEmpty)
         {
-            return "the first here";
+            return "this is the first ring on this node";
         }
 
         var (old, now) = (Shares(before), Shares(after));
@@ -34,7 +34,7 @@ internal static class RingChange
             .ToArray();
         var moved = gains.Where(one => one.Gain > 0).Sum(one => one.Gain);
         return moved == 0
-            ? "no key moves"
+            ? "no keys move"
             : $"{Percent(moved)} of the keys move, from {Format(gains.Where(one => one.Gain < 0))} to "
                 + $"{Format(gains.Where(one => one.Gain > 0))}";
     }

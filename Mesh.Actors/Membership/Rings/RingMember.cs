@@ -1,11 +1,11 @@
 namespace Mesh.Membership;
 
-/// <summary>A node on a ring.</summary>
-/// <param name="Name">The node's stable name, compared by ordinal; not empty.</param>
-/// <param name="Weight">Its share relative to the others; 1 to 100.</param>
+/// <summary>A node on a hash ring.</summary>
+/// <param name="Name">The node's name, which must not be empty. Names are compared ordinally.</param>
+/// <param name="Weight">The node's share of the ring relative to other nodes, from 1 to 100.</param>
 public readonly record struct RingMember(string Name, int Weight)
 {
-    /// <summary>The largest weight; the smallest is 1.</summary>
+    /// <summary>The maximum weight. The minimum weight is 1.</summary>
     public const int MaxWeight = 100;
 
     /// <summary>Returns the members sorted by ordinal name, the order on every ring.</summary>
@@ -24,7 +24,7 @@ public readonly record struct RingMember(string Name, int Weight)
             if (string.Equals(sorted[i].Name, sorted[i - 1].Name, StringComparison.Ordinal))
             {
                 throw new ArgumentException(
-                    $"The name '{sorted[i].Name}' is on the ring twice; each name must be there once.",
+                    $"The name '{sorted[i].Name}' is on the ring twice; each name must be unique.",
                     nameof(members));
             }
         }

@@ -13,7 +13,7 @@ internal static class RingMoves
     {
         if (before.PointCount == 0 || after.PointCount == 0)
         {
-            throw new ArgumentException("A ring is empty: moves need an owner before and after.");
+            throw new ArgumentException("Cannot compute key moves, because one of the two rings is empty.");
         }
 
         var moved = new Dictionary<(int From, int To), UInt128>();

@@ -1,5 +1,5 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.ring</c> section.</summary>
-/// <param name="PointsPerWeight">Virtual nodes for weight 1; 1 to 4,096.</param>
+/// <summary>The hash ring settings (<c>mesh.ring</c>).</summary>
+/// <param name="PointsPerWeight">The number of points (virtual nodes) for each unit of weight, from 1 to 4,096.</param>
 public sealed record RingOptions(int PointsPerWeight);

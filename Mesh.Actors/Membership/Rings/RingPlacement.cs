@@ -14,8 +14,8 @@ internal static class RingPlacement
         if (count > MaxPoints)
         {
             throw new ArgumentException(
-                $"The ring would have {count} points ({members.Length} members, {pointsPerWeight} points per weight);"
-                + $" it may have {MaxPoints}.",
+                $"The ring would have {count} points ({members.Length} members, {pointsPerWeight} points per weight); the maximum is "
+                + $"{MaxPoints}.",
                 nameof(members));
         }
 

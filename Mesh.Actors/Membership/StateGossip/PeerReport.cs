@@ -54,7 +54,7 @@ internal sealed class PeerReport
         var before = RingOf(update.State.Service);
         if (before is null && _rings.Count >= MaxRings)
         {
-            throw new WireProtocolException($"a node told of more than {MaxRings} services");
+            throw new WireProtocolException($"a node reported more than {MaxRings} services");
         }
 
         if (Accepts(update.Number, before?.Number, isDirect, now))

@@ -7,7 +7,7 @@ namespace Mesh.Membership;
 
 /// <summary>
 /// Relays the states of other nodes in clusters where not all nodes have links to each other: see
-/// <c>docs/decisions/0012-sparse-links.md</c>.
+/// <c>docs/internals/decisions/0012-sparse-links.md</c>.
 /// </summary>
 internal sealed partial class StateGossip
 {

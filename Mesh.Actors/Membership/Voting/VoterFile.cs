@@ -14,7 +14,7 @@ internal sealed class VoterFile(string? directory) : IVoterStore
 
     /// <inheritdoc/>
     public string? Fault => directory is null
-        ? "it has no directory that outlives it: set mesh.node.directory."
+        ? "the node has no persistent directory. Set mesh.node.directory."
         : null;
 
     private string Location => Path.Combine(directory!, Name);
@@ -40,7 +40,8 @@ internal sealed class VoterFile(string? directory) : IVoterStore
         catch (JsonException fault)
         {
             throw new InvalidDataException(
-                $"{Location} is damaged. If the other nodes run, delete it: this node learns the voters from them.", fault);
+                $"{Location} is damaged. If the other nodes are running, delete the file. "
+                + "This node then gets the list of voters from those nodes.", fault);
         }
     }
 
@@ -67,7 +68,7 @@ internal sealed class VoterFile(string? directory) : IVoterStore
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            return $"{Location} can't be written: {fault.Message}";
+            return $"Cannot write {Location}: {fault.Message}";
         }
     }
 }

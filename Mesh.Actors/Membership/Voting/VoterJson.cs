@@ -27,7 +27,7 @@ internal sealed class HostPortConverter : JsonConverter<HostPort>
         && port is >= 1 and <= ushort.MaxValue
         && !text.Any(char.IsControl)
             ? new HostPort(text[..colon], port)
-            : throw new JsonException("host:port is wanted");
+            : throw new JsonException("The address must have the form host:port.");
 
     public override void Write(Utf8JsonWriter writer, HostPort value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.ToString());

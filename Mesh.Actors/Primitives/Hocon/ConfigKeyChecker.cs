@@ -124,8 +124,8 @@ internal static class ConfigKeyChecker
     {
         var depth = path.Count(letter => letter == '.') + 1;
         var nearest = EditDistance.Nearest(path, known.Select(key => string.Join('.', key.Split('.').Take(depth))).Distinct());
-        var hint = nearest is null ? string.Empty : $", perhaps {nearest}";
-        return $"{path} is unknown; it must be a key of reference.conf{hint}.";
+        var hint = nearest is null ? string.Empty : $". Perhaps you meant {nearest}";
+        return $"{path} is unknown; it must be a setting from reference.conf{hint}.";
     }
 
     private static bool IsSection(string path, ImmutableSortedSet<string> known) => known.Any(key => IsBelow(key, path));

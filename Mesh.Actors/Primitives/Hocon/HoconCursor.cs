@@ -148,7 +148,8 @@ internal sealed partial class HoconCursor(string text)
             char? meant = letter != '\\' ? letter : IsDrive(content) ? null : Escaped();
             if (meant is null)
             {
-                return (null, line, "has a '\\' in quotes that begins no escape; it must be '\\\\' there, or '/' in a path");
+                return (
+                    null, line, "has an invalid escape sequence in a quoted string; write '\\\\' for a backslash, or use '/' in a path");
             }
 
             content.Append(meant.Value);

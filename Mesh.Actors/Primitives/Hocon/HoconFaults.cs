@@ -34,7 +34,8 @@ internal sealed class HoconFaults(string source, HoconCursor cursor)
         _all.Add($"{source}, line {line}, {Setting.Printable(what)}.");
         if (_all.Count == Max)
         {
-            _all.Add($"{source}, line {line}, is where reading stopped: correct the faults before it first.");
+            _all.Add($"{source}, line {line}, is where parsing stopped, because there are too many errors. "
+                + "Correct the errors above first.");
             Stop();
         }
     }

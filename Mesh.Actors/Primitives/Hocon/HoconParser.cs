@@ -38,7 +38,7 @@ internal sealed partial class HoconParser
         var root = new HoconObject();
         if (_source.Text.Contains('\0', StringComparison.Ordinal))
         {
-            _faults.Add(1, "has characters of another encoding; it must be saved as UTF-8");
+            _faults.Add(1, "has NUL characters, which suggests an encoding such as UTF-16; save the file as UTF-8");
             return new(Config.Empty, [], _faults.All);
         }
 
@@ -51,7 +51,7 @@ internal sealed partial class HoconParser
             _text.SkipLines();
             if (!_text.IsOver)
             {
-                _faults.Add(_text.Line, "has more behind the '}' that ends it");
+                _faults.Add(_text.Line, "has text after the '}' that closes the root object");
             }
         }
         else
@@ -88,7 +88,7 @@ internal sealed partial class HoconParser
             }
             else
             {
-                _faults.Add(_text.Line, $"has a '{bracket}' that closes nothing");
+                _faults.Add(_text.Line, $"has a '{bracket}' without a matching opening bracket");
             }
         }
     }
@@ -112,11 +112,11 @@ internal sealed partial class HoconParser
                 _text.Next();
                 break;
             case '+' when _text.IsAt("+="):
-                _faults.Add(_text.Line, "has a '+='; it must be '=' with the whole list");
+                _faults.Add(_text.Line, "has a '+=', which is not supported; use '=' with the complete list");
                 SkipEntry();
                 return;
             case '[':
-                _faults.Add(_text.Line, "has a '[' behind a key; a '=' must come first");
+                _faults.Add(_text.Line, "has a '[' directly after a key; put '=' between the key and the list");
                 SkipEntry();
                 return;
             default:
@@ -131,8 +131,8 @@ internal sealed partial class HoconParser
     }
 
     private static string WithoutSign(string key, string? comma) => comma is not null && char.IsAsciiDigit(key[0])
-        ? $"has {comma},{key}; a number must have a decimal point: {comma}.{key}"
-        : $"has {SettingsTree.Quote(key)} without a value; it must be followed by '=', or begin with '#' if it is a comment";
+        ? $"has the number {comma},{key} with a decimal comma; use a decimal point: {comma}.{key}"
+        : $"has the key {SettingsTree.Quote(key)} without a value; add '=' and a value, or start the line with '#' if it is a comment";
 
     /// <summary>Reads a value; null if it has a fault, or is a variable's.</summary>
     /// <param name="path">The path of its key; null within a list.</param>
@@ -214,7 +214,7 @@ internal sealed partial class HoconParser
 
             if (_text.Take('}'))
             {
-                _faults.Add(_text.Line, "has a '}' that closes nothing");
+                _faults.Add(_text.Line, "has a '}' without a matching opening bracket");
             }
             else if (ReadValue(path: null, inList: true) is { } entry)
             {
@@ -229,7 +229,7 @@ internal sealed partial class HoconParser
         _text.SkipBlanks();
         if (WholeVariable().Match(found) is not { Success: true } match)
         {
-            _faults.Add(line, $"has {found}; it must be ${{?NAME}} with the name of an environment variable");
+            _faults.Add(line, $"has the unsupported substitution {found}; use ${{?NAME}} with the name of an environment variable");
         }
         else if (path is { } key && (_text.IsAtLineEnd || _text.Current is ',' or '}'))
         {
@@ -238,7 +238,7 @@ internal sealed partial class HoconParser
         }
         else
         {
-            _faults.Add(line, $"has {found} as a part of a value; it must be the whole value of its key");
+            _faults.Add(line, $"has {found} as part of a value; a substitution must be the whole value of its key");
         }
 
         SkipEntry();
@@ -253,7 +253,7 @@ internal sealed partial class HoconParser
             return true;
         }
 
-        _faults.Add(_text.Line, $"has more than {MaxDepth} brackets in each other");
+        _faults.Add(_text.Line, $"has more than {MaxDepth} levels of nested brackets");
         _faults.Stop();
         return false;
     }

@@ -7,7 +7,7 @@ namespace Mesh.Primitives;
 internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
 {
     internal const string KeyWithoutValue = "has a key without a value";
-    private const string NoUtf8 = "has a character that is no UTF-8; the file must be saved as UTF-8";
+    private const string NoUtf8 = "has a character that is not valid UTF-8; save the file as UTF-8";
     private const string Reserved = "$^?!@*&\\`"; // HOCON reserves them, except in quotes
     private static readonly ImmutableArray<string> Roots = ["mesh.", "akka.", "petabridge."];
 
@@ -16,7 +16,9 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
     {
         if (cursor.IsAtInclude)
         {
-            faults.Add(cursor.Line, "has an include; give the other file with a --config of its own instead");
+            faults.Add(
+                cursor.Line,
+                "has an include, which is not supported; pass the other file with a separate --config option or AddHoconFile call");
             return null;
         }
 
@@ -60,7 +62,7 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
             }
             else if (cursor.IsAtTriple)
             {
-                faults.Add(cursor.Line, "has a key in triple quotes; it must be in single ones");
+                faults.Add(cursor.Line, "has a key in triple quotes; use ordinary double quotes");
                 return null;
             }
             else if (Quoted() is { } quoted)
@@ -146,13 +148,15 @@ internal sealed class HoconWords(HoconCursor cursor, HoconFaults faults)
         var fault = letter switch
         {
             '$' when cursor.IsAt("${") =>
-                $"has {cursor.Reference()} as a part of a {(where == "key" ? where : "value")}; it must be the whole value of its key",
-            '{' or '[' => $"has a '{letter}' behind a {where}; a comma or a new line must come first",
-            '=' or ':' => $"has a '{letter}' in a {where}; it must be in quotes there",
+                $"has {cursor.Reference()} as part of a {(where == "key" ? where : "value")}; a substitution must be the whole value of "
+                + "its key",
+            '{' or '[' => $"has a '{letter}' after a {where}; put a comma or a line break before the bracket",
+            '=' or ':' => $"has a '{letter}' in an unquoted {where}; put the {where} in double quotes",
             '\u201C' or '\u201D' or '\u201E' or '\u2018' or '\u2019' or '\u00AB' or '\u00BB' =>
-                $"has {letter} for a quote; it must be '\"'",
+                $"has the typographic quote {letter}; use '\"' instead",
             '\uFFFD' => NoUtf8,
-            _ when Reserved.Contains(letter, StringComparison.Ordinal) => $"has a '{letter}' in a {where}; it must be in quotes there",
+            _ when Reserved.Contains(letter, StringComparison.Ordinal) =>
+                $"has a '{letter}' in an unquoted {where}; put the {where} in double quotes",
             _ => null,
         };
         faults.AddIf(fault is not null, cursor.Line, fault!);

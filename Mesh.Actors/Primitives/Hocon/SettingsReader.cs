@@ -103,7 +103,7 @@ internal sealed class SettingsReader(Config config, Config reference)
     /// <summary>Reads a duration within an inclusive range.</summary>
     internal TimeSpan Duration(string path, TimeSpan least, TimeSpan most, string? orElse = null) => Within(
         path,
-        $"a duration with its unit from {Quantity.Show(least)} to {Quantity.Show(most)}",
+        $"a duration from {Quantity.Show(least)} to {Quantity.Show(most)}, including the unit",
         Quantity.Duration,
         least,
         most,
@@ -114,7 +114,7 @@ internal sealed class SettingsReader(Config config, Config reference)
     {
         var duration = Parse<TimeSpan?>(
             path,
-            $"{word}, or a duration with its unit from {Quantity.Show(least)} to {Quantity.Show(most)}",
+            $"{word}, or a duration from {Quantity.Show(least)} to {Quantity.Show(most)}, including the unit",
             text => text == word ? TimeSpan.MinValue : Quantity.Duration(text) is { } value && value >= least && value <= most ? value : null,
             orElse);
         return duration == TimeSpan.MinValue ? null : duration;
@@ -129,7 +129,7 @@ internal sealed class SettingsReader(Config config, Config reference)
         most,
         orElse,
         text => text.EndsWith("KB", StringComparison.Ordinal)
-            ? ", in kB for 1,000 bytes or KiB for 1,024: KB can mean both"
+            ? ". KB is ambiguous: write kB for 1,000 bytes, or KiB for 1,024 bytes"
             : string.Empty) ?? least);
 
     /// <summary>Reads <c>on</c> or <c>off</c>.</summary>
@@ -158,7 +158,7 @@ internal sealed class SettingsReader(Config config, Config reference)
             return text.Length == 0 ? [] : [.. text.Split(',').Select(entry => entry.Trim())];
         }
 
-        Fault(path, setting, "a list, or one text with commas");
+        Fault(path, setting, "a list, or one comma-separated string");
         return [];
     }
 
@@ -174,7 +174,7 @@ internal sealed class SettingsReader(Config config, Config reference)
             .ToArray();
         foreach (var name in names.Where(name => !isName(name)))
         {
-            Fault($"{section}.{Setting.Show(name)} is no {what}; it must be {wanted}.");
+            Fault($"{section}.{Setting.Show(name)} is not a valid {what}; it must be {wanted}.");
         }
 
         return names.Where(isName);

@@ -117,7 +117,7 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
         { IsSection: true } => "a section",
         { List: { } list } => $"[{string.Join(", ", list)}]",
         { Text: { } text } => Show(text),
-        _ => "without a value",
+        _ => "missing a value",
     };
 
     /// <summary>Appends to a sentence where this setting comes from, if that is known.</summary>

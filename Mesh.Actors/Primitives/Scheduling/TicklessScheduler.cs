@@ -72,7 +72,9 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
 
         if (_thread is { } thread && thread != Thread.CurrentThread && !thread.Join(_shutdownTimeout))
         {
-            Log.Warning("The scheduler still runs something after {0}; what else is scheduled is dropped", _shutdownTimeout);
+            Log.Warning(
+                "The scheduler is still running a task {0} after shutdown began. The remaining scheduled tasks are dropped.",
+                _shutdownTimeout);
             return;
         }
 
@@ -110,7 +112,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         {
             if (_isStopped)
             {
-                throw new SchedulerException("Nothing can be scheduled after the scheduler has stopped.");
+                throw new SchedulerException("Cannot schedule a task, because the scheduler has stopped.");
             }
 
             if (_thread is null)
@@ -170,7 +172,7 @@ internal sealed class TicklessScheduler : SchedulerBase, IDateTimeOffsetNowTimeP
         }
         catch (Exception fault)
         {
-            Log.Error(fault, "Scheduled work has failed, and is not repeated");
+            Log.Error(fault, "A scheduled task threw an exception, and will not run again");
         }
     }
 }

@@ -34,7 +34,7 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
         }
         catch (DecoderFallbackException)
         {
-            throw new WireProtocolException($"{bytes} bytes of text are not UTF-8");
+            throw new WireProtocolException($"a string of {bytes} bytes is not valid UTF-8");
         }
     }
 
@@ -56,7 +56,7 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
         var microseconds = ReadUInt64();
         return microseconds <= MaxMicroseconds
             ? TimeSpan.FromMicroseconds((long)microseconds)
-            : throw new WireProtocolException($"{microseconds} microseconds are no moment");
+            : throw new WireProtocolException($"the timestamp of {microseconds} microseconds is out of range");
     }
 
     /// <summary>Reads a text that follows its length in two bytes.</summary>
@@ -72,14 +72,14 @@ internal ref struct EntryReader(ReadOnlySpan<byte> rest)
         return bytes <= maxBytes && !HasControl(text)
             ? text
             : throw new WireProtocolException(
-                $"a text of {bytes} bytes has control characters, or more than {maxBytes} bytes");
+                $"a string of {bytes} bytes has control characters, or more than {maxBytes} bytes");
     }
 
     public ReadOnlySpan<byte> Take(int bytes)
     {
         if ((uint)bytes > (uint)_rest.Length)
         {
-            throw new WireProtocolException($"an entry ends {(uint)bytes - _rest.Length} bytes too early");
+            throw new WireProtocolException($"a protocol entry is {(uint)bytes - _rest.Length} bytes too short");
         }
 
         var taken = _rest[..bytes];

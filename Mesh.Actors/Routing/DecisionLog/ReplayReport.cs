@@ -35,7 +35,8 @@ internal sealed record ReplayReport(
             if (replay.LacksLoadsFor(decision))
             {
                 throw new NotSupportedException(
-                    $"The other policy for {epoch.Service} goes by load, and the file has no loads: the policy that decided did not count them.");
+                    $"Cannot replay the decisions for {epoch.Service} with a load-based policy. "
+                    + "The file has no load data, because the original policy did not measure load.");
             }
 
             if (replay.CanReplay(decision))

@@ -1,12 +1,17 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.ejection</c> section; applies only to services that keep no state.</summary>
-/// <param name="Enabled">Whether nodes are ejected.</param>
-/// <param name="FailuresInARow">Consecutive failures that eject a node; at least 1.</param>
-/// <param name="LeastRequests">Requests within ten seconds from which on the share of good answers counts; at least 1.</param>
-/// <param name="LeastGood">The share of good answers below which a node is ejected; 0 to 1.</param>
-/// <param name="First">How long the first ejection lasts; each further one lasts twice as long.</param>
-/// <param name="Longest">The longest ejection, before jitter.</param>
+/// <summary>
+/// The outlier ejection settings (<c>mesh.ejection</c>). Routing temporarily avoids a node that keeps failing requests. Ejection applies
+/// only to stateless services.
+/// </summary>
+/// <param name="Enabled">Whether failing nodes are ejected.</param>
+/// <param name="FailuresInARow">The number of consecutive failures that ejects a node. The minimum is 1.</param>
+/// <param name="LeastRequests">
+/// The number of requests that a node must receive within ten seconds before its success rate is checked. The minimum is 1.
+/// </param>
+/// <param name="LeastGood">The success rate below which a node is ejected, from 0 to 1.</param>
+/// <param name="First">The duration of the first ejection. Each further ejection lasts twice as long as the previous ejection.</param>
+/// <param name="Longest">The maximum duration of an ejection, before jitter is added.</param>
 public sealed record EjectionOptions(
     bool Enabled,
     int FailuresInARow,

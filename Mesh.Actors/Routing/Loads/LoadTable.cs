@@ -39,7 +39,7 @@ internal sealed class LoadTable(EjectionOptions ejection, ulong seed)
     }
 }
 
-/// <summary>A node that routes avoid for one service, because it keeps failing there.</summary>
-/// <param name="Service">The service.</param>
+/// <summary>A node that routing avoids for one service, because the node keeps failing that service's requests.</summary>
+/// <param name="Service">The service's name.</param>
 /// <param name="Node">The node's name.</param>
 public sealed record EjectedNode(string Service, string Node);

@@ -74,37 +74,38 @@ internal static class RouteExplainer
         RouteRule.Owner when routes.Peers[owner].IsSuspect || IsEjected(routes, owner) =>
             $"{Fault(routes, owner)}, {WhyAllTheSame(routes, owner)}",
         RouteRule.Owner when IsUnlinked(routes, owner) =>
-            "the owner is not linked to this node: the first request has a link made, and waits for it",
+            "this node has no connection to the owner yet, so the first request opens a connection and waits for it",
         RouteRule.Owner => "the owner is healthy",
-        RouteRule.HealthySuccessor when routes.Peers[owner].IsDraining => "the owner is draining: the first healthy successor",
-        RouteRule.HealthySuccessor => $"{Fault(routes, owner)}: the first healthy successor",
-        RouteRule.AllSuspect => "every node is suspect, draining or ejected: the first of the preference list all the same",
+        RouteRule.HealthySuccessor when routes.Peers[owner].IsDraining => "the owner is draining, so the first healthy successor is used",
+        RouteRule.HealthySuccessor => $"{Fault(routes, owner)}, so the first healthy successor is used",
+        RouteRule.AllSuspect => "every node is suspect, draining or ejected, so the first node of the preference list is used anyway",
         RouteRule.AwaitsOwner =>
-            $"strict affinity: requests wait here for the owner, which is suspect ({routes.Peers[owner].Suspicion.Cause})",
+            $"the service has strict affinity, so requests wait for the owner, which is suspect ({routes.Peers[owner].Suspicion.Cause})",
         RouteRule.StandIn =>
-            $"the owner is silent ({routes.Peers[owner].Suspicion.Cause}): the next node stands in for it, "
-            + "since the key's state is in a store",
-        RouteRule.Pinned => "the node that has the stream",
-        RouteRule.Turn => "no key: the next healthy node in turn",
-        RouteRule.LessLoaded => "no key: the less loaded of two healthy nodes drawn at random",
-        RouteRule.Drawn => "no key: a healthy node drawn at random",
+            $"the owner is not responding ({routes.Peers[owner].Suspicion.Cause}) and the key's state is in a store, so the next node "
+            + "stands in for the owner",
+        RouteRule.Pinned => "the stream is open on that node",
+        RouteRule.Turn => "the request has no key, so the next healthy node in round-robin order is used",
+        RouteRule.LessLoaded => "the request has no key, so the less loaded of two random healthy nodes is used",
+        RouteRule.Drawn => "the request has no key, so a random healthy node is used",
         RouteRule.SlowStart => FormattableString.Invariant(
-            $"the owner is new and has {routes.Conditions.Shares[owner]:P0} of its keys yet, not this one: the next node"),
-        RouteRule.Spilled => "the owner has more than its share in flight: the first of the preference list that has room",
-        _ => "each node was tried",
+            $"the owner is in slow start with {routes.Conditions.Shares[owner]:P0} of its keys, so the next node serves this key"),
+        RouteRule.Spilled => "the owner has more than its share of the requests in flight, so the first node of the preference list with "
+            + "spare capacity is used",
+        _ => "every node has already been tried",
     };
 
     private static string Fault(ServiceRoutes routes, int owner) =>
         routes.Peers[owner].IsSuspect ? $"the owner is suspect ({routes.Peers[owner].Suspicion.Cause})"
-        : IsEjected(routes, owner) ? "the owner is ejected, because it keeps failing"
-        : "the owner was tried";
+        : IsEjected(routes, owner) ? "the owner is ejected after repeated failures"
+        : "the owner has already been tried";
 
     private static string WhyAllTheSame(ServiceRoutes routes, int owner)
     {
         var query = routes.Query(0, []);
         return query.WithFailOpen().FailsOpen && query.Avoids(owner)
-            ? "but so are most nodes: the doubt is more likely this node's own"
-            : "not silent, and keeps the key's actor";
+            ? "but so are most nodes, so the problem is probably on this node and the owner is still used"
+            : "but the owner still responds and has the key's actor, so the owner is still used";
     }
 
     private static bool IsUnlinked(ServiceRoutes routes, int owner) =>

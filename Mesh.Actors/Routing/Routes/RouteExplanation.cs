@@ -4,20 +4,23 @@ using Mesh.FailureDetection;
 namespace Mesh.Routing;
 
 /// <summary>
-/// What the route function saw for one service and key, and why it chose a node. The same snapshot gives the same choice.
+/// Explains which node a request for a service and key would be sent to, and why. The same cluster state always gives the same choice.
 /// </summary>
 /// <param name="Service">The requested service.</param>
-/// <param name="Key">The requested key; null for a request without a key.</param>
+/// <param name="Key">The requested key, or null for a request without a key.</param>
 /// <param name="Position">The key's position on the ring.</param>
-/// <param name="RingDigest">The ring's identity.</param>
-/// <param name="RingVersion">This node's own version number of the service's ring.</param>
-/// <param name="Policy">The policy that chose.</param>
-/// <param name="Affinity">Whether a route may leave a suspect owner at once: <c>preferred</c> or <c>strict</c>.</param>
+/// <param name="RingDigest">The hash that identifies the ring.</param>
+/// <param name="RingVersion">The sequence number of the service's ring on this node.</param>
+/// <param name="Policy">The routing policy that chose the node.</param>
+/// <param name="Affinity">
+/// The service's affinity. With <c>preferred</c>, another node serves the key while the owner is suspect. With <c>strict</c>, requests wait
+/// for the owner.
+/// </param>
 /// <param name="Owner">The node that owns the key.</param>
 /// <param name="Chosen">The node that the request would be sent to now.</param>
-/// <param name="Rule">The rule that chose it.</param>
-/// <param name="Next">Where the request would go if that node failed; null when there is none.</param>
-/// <param name="PreferenceList">The owner and its successors in order, with this node's opinion of each.</param>
+/// <param name="Rule">The reason for the choice, as text.</param>
+/// <param name="Next">The node that would receive the request if the chosen node failed, or null if there is no such node.</param>
+/// <param name="PreferenceList">The owner and its successors in order, with this node's assessment of each node.</param>
 public sealed record RouteExplanation(
     string Service,
     string? Key,
@@ -32,19 +35,19 @@ public sealed record RouteExplanation(
     string? Next,
     ImmutableArray<RouteCandidate> PreferenceList)
 {
-    /// <summary>
-    /// Where the request would go after <see cref="Next"/>, if that failed too, and so on; the first few nodes.
-    /// </summary>
+    /// <summary>The first few nodes that would receive the request, in order, if <see cref="Next"/> also failed.</summary>
     public ImmutableArray<string> Then { get; init; } = [];
 }
 
-/// <summary>One node of a preference list.</summary>
-/// <param name="Node">Its name.</param>
-/// <param name="Weight">Its weight on the ring.</param>
-/// <param name="Share">The fraction of the ring that it owns, 0 to 1.</param>
-/// <param name="Suspicion">This node's opinion of it.</param>
-/// <param name="InFlight">Requests that this node has sent to it and that are unanswered.</param>
-/// <param name="RoundTrip">The smoothed round-trip time to it; null for this node itself, and before the first pong.</param>
+/// <summary>One node on a preference list.</summary>
+/// <param name="Node">The node's name.</param>
+/// <param name="Weight">The node's weight on the ring.</param>
+/// <param name="Share">The fraction of the ring that the node owns, from 0 to 1.</param>
+/// <param name="Suspicion">The local node's assessment of the node's health.</param>
+/// <param name="InFlight">The number of requests from the local node that are waiting for the node's reply.</param>
+/// <param name="RoundTrip">
+/// The smoothed round-trip time to the node. The value is null for the local node, and before the first ping response.
+/// </param>
 public sealed record RouteCandidate(
     string Node,
     int Weight,
@@ -53,12 +56,12 @@ public sealed record RouteCandidate(
     int InFlight,
     TimeSpan? RoundTrip)
 {
-    /// <summary>Whether routes avoid it because it keeps failing.</summary>
+    /// <summary>Whether routing avoids the node because the node keeps failing requests.</summary>
     public bool Ejected { get; init; }
 
-    /// <summary>Whether it takes no new work, because it is leaving.</summary>
+    /// <summary>Whether the node is leaving the cluster and accepts no new work.</summary>
     public bool Draining { get; init; }
 
-    /// <summary>The share of its keys that it gets; below 1 while it is new.</summary>
+    /// <summary>The fraction of its keys that the node receives. The value is below 1 during slow start.</summary>
     public double KeyShare { get; init; } = 1;
 }

@@ -24,9 +24,9 @@ internal static class DrainPlan
     public static string InWords(CoordinatedShutdown.Reason? reason) =>
         reason switch
         {
-            CoordinatedShutdown.ClusterLeavingReason => "asked to leave the cluster",
+            CoordinatedShutdown.ClusterLeavingReason => "the node was asked to leave the cluster",
             MeshEnd end => end.Why.TrimEnd('.'),
-            _ => "asked to stop",
+            _ => "the node was asked to stop",
         };
 
     /// <summary>

@@ -68,8 +68,8 @@ internal sealed class Feed<T>(int capacity)
         [Output.LineOf(new OutputSpan(TextOf(count), Tone.Doubtful))]);
 
     private static string TextOf(long count) => count == 1
-        ? "... 1 line is missing here: they came faster than this client took them"
+        ? "... 1 line was dropped here, because this client did not read the output fast enough"
         : string.Create(
             CultureInfo.InvariantCulture,
-            $"... {count:N0} lines are missing here: they came faster than this client took them");
+            $"... {count:N0} lines were dropped here, because this client did not read the output fast enough");
 }

@@ -36,5 +36,5 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
 
     private static string Cut(string text, int chars) => text.Length <= chars
         ? text
-        : string.Create(CultureInfo.InvariantCulture, $"{text.AsSpan(0, chars)}... ({text.Length - chars:N0} characters cut)");
+        : string.Create(CultureInfo.InvariantCulture, $"{text.AsSpan(0, chars)}... ({text.Length - chars:N0} characters truncated)");
 }

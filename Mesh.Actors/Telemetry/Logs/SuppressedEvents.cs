@@ -24,7 +24,7 @@ internal sealed class SuppressedEvents(string text, IEnumerable<KeyValuePair<str
 
     /// <summary>Appends the number to a text, unless it is 0.</summary>
     public static string Text(string text, int omitted) =>
-        omitted == 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text} ({omitted:N0} more like it were left out)");
+        omitted == 0 ? text : string.Create(CultureInfo.InvariantCulture, $"{text} ({omitted:N0} similar messages were suppressed)");
 
     /// <inheritdoc/>
     public IEnumerator<KeyValuePair<string, object?>> GetEnumerator() => _values.AsEnumerable().GetEnumerator();

@@ -7,12 +7,10 @@ using Akka.Configuration;
 namespace Mesh.Serialization;
 
 /// <summary>
-/// Akka's serializer of cluster messages, with compression for those that are too large for a frame. Gossip has all members in one message:
-/// from about 1,000 members on Akka would discard it, and the cluster would stop converging.
+/// Wraps the Akka.NET serializer for cluster messages, and compresses messages that are too large for a frame. A gossip message lists all
+/// members. Without compression, Akka.NET would discard the gossip of about 1,000 or more members, and the cluster would stop converging.
 /// </summary>
-/// <remarks>
-/// Smaller messages stay as they are, so that nodes of version 0.1.0 can read them; the others would not reach those nodes either way.
-/// </remarks>
+/// <remarks>Messages that fit into a frame are not compressed, so that nodes of version 0.1.0 can read them.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterSerializer : GuardedSerializer
 {
@@ -24,8 +22,8 @@ public sealed class ClusterSerializer : GuardedSerializer
 
     private readonly long _maxPlainBytes;
 
-    /// <summary>Called by Akka.</summary>
-    /// <param name="system">The actor system that it belongs to.</param>
+    /// <summary>Creates the serializer. Called by Akka.NET.</summary>
+    /// <param name="system">The actor system that owns the serializer.</param>
     /// <param name="settings">See <see cref="GuardedSerializer"/>.</param>
     public ClusterSerializer(ExtendedActorSystem system, Config settings)
         : base(system, settings)
@@ -71,13 +69,13 @@ public sealed class ClusterSerializer : GuardedSerializer
                 plain.Write(part, 0, read);
                 if (plain.Length > MaxBytes)
                 {
-                    throw new SerializationException($"it has more than {MaxBytes} bytes.");
+                    throw new SerializationException($"The decompressed cluster message has more than {MaxBytes} bytes.");
                 }
             }
         }
         catch (InvalidDataException fault)
         {
-            throw new SerializationException($"it is compressed, and can't be read: {fault.Message}", fault);
+            throw new SerializationException($"Cannot decompress the cluster message: {fault.Message}", fault);
         }
 
         return plain.ToArray();

@@ -40,7 +40,7 @@ internal static class FailureFormat
         }
         catch (InvalidProtocolBufferException fault)
         {
-            throw new SerializationException($"a failure can't be read: {fault.Message}", fault);
+            throw new SerializationException($"Cannot deserialize a Status.Failure message: {fault.Message}", fault);
         }
     }
 
@@ -55,7 +55,7 @@ internal static class FailureFormat
 
         if (left == 0)
         {
-            throw new SerializationException($"more than {MaxCauses} exceptions caused each other.");
+            throw new SerializationException($"The Status.Failure message has more than {MaxCauses} nested exceptions.");
         }
 
         var inner = fields.TryGetValue(5, out var caused) ? Cause(caused, left - 1) : null;

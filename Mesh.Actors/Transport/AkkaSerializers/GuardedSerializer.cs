@@ -8,15 +8,15 @@ using Akka.Util;
 
 namespace Mesh.Serialization;
 
-/// <summary>Wraps one of Akka's serializers: accepts only some of its messages, and limits how deeply they are nested.</summary>
+/// <summary>Wraps an Akka.NET serializer, restricts the message types that it accepts, and limits the nesting depth of messages.</summary>
 /// <remarks>
-/// Messages that contain a message of any serializer can be nested as deeply as a frame has room, some 10,000 times. Each level
-/// takes stack, and copies all levels within it: without a limit, one frame from an unknown peer keeps a thread busy for seconds.
+/// One frame can hold about 10,000 levels of nested messages. Each level uses stack space, and copies all inner levels. Without a depth
+/// limit, one frame from an unknown peer could keep a thread busy for seconds.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class GuardedSerializer : SerializerWithStringManifest
 {
-    /// <summary>Maximum number of nested messages; those that Akka and Mesh send have five at most.</summary>
+    /// <summary>The maximum nesting depth of messages. The messages of Akka.NET and Mesh have at most five levels.</summary>
     public const int MaxDepth = 16;
 
     [ThreadStatic]
@@ -25,11 +25,11 @@ public class GuardedSerializer : SerializerWithStringManifest
     private readonly Serializer _inner;
     private readonly FrozenDictionary<string, Type?>? _known;
 
-    /// <summary>Called by Akka.</summary>
-    /// <param name="system">The actor system that it belongs to.</param>
+    /// <summary>Creates the serializer. Called by Akka.NET.</summary>
+    /// <param name="system">The actor system that owns the serializer.</param>
     /// <param name="settings">
-    /// <c>guards</c>: the type of Akka's serializer; <c>identifier</c>: its identifier; <c>manifests</c>: those that are
-    /// accepted, or all if there are none.
+    /// The serializer's settings. <c>guards</c> is the type of the wrapped serializer, and <c>identifier</c> is its identifier.
+    /// <c>manifests</c> lists the accepted manifests. If the list is empty, all manifests are accepted.
     /// </param>
     public GuardedSerializer(ExtendedActorSystem system, Config settings)
         : base(system)
@@ -73,12 +73,12 @@ public class GuardedSerializer : SerializerWithStringManifest
         Type? type = null;
         if (_known?.TryGetValue(manifest, out type) == false)
         {
-            throw new SerializationException($"{_inner.GetType().Name} would read it; Mesh lets no such message in.");
+            throw new SerializationException($"Mesh does not accept this type of {_inner.GetType().Name} message from the network.");
         }
 
         if (_depth == MaxDepth)
         {
-            throw new SerializationException($"more than {MaxDepth} messages are within each other.");
+            throw new SerializationException($"The message has more than {MaxDepth} levels of nested messages.");
         }
 
         _depth++;

@@ -6,16 +6,16 @@ using Mesh.Transport;
 namespace Mesh.Serialization;
 
 /// <summary>
-/// Akka's serializer of miscellaneous messages, except for how it reads a <see cref="Status.Failure"/>: Akka would construct the
-/// exception that the message names, with the data that the message has for it.
+/// Wraps the Akka.NET serializer for miscellaneous messages, and reads a <see cref="Status.Failure"/> safely. The original serializer would
+/// create any exception type that a message names.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MiscSerializer : GuardedSerializer
 {
     private const string FailureManifest = "STF";
 
-    /// <summary>Called by Akka.</summary>
-    /// <param name="system">The actor system that it belongs to.</param>
+    /// <summary>Creates the serializer. Called by Akka.NET.</summary>
+    /// <param name="system">The actor system that owns the serializer.</param>
     /// <param name="settings">See <see cref="GuardedSerializer"/>.</param>
     public MiscSerializer(ExtendedActorSystem system, Config settings)
         : base(system, settings)

@@ -7,21 +7,25 @@ using Akka.Serialization;
 namespace Mesh.Serialization;
 
 /// <summary>
-/// Replaces a serializer that lets the sender of a message choose which type is constructed; refuses both to read and to write.
+/// Replaces an unsafe serializer, which would let the sender of a message choose the type to instantiate. This serializer rejects all reads
+/// and writes.
 /// </summary>
 /// <remarks>
-/// Akka selects the serializer of an incoming message only by its identifier, so strict serialization doesn't cover incoming
-/// messages. This one takes its manifest as text: for other serializers, Akka itself looks up the type that the manifest names
-/// before it calls them.
+/// Akka.NET selects the serializer of an incoming message only by its identifier, so strict serialization does not protect against incoming
+/// messages. This serializer uses string manifests. For other serializers, Akka.NET would look up the type that the manifest names before
+/// it calls the serializer.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RefusingSerializer : SerializerWithStringManifest
 {
     private readonly string _refused;
 
-    /// <summary>Called by Akka.</summary>
-    /// <param name="system">The actor system that it belongs to.</param>
-    /// <param name="settings"><c>refused</c>: what it replaces, in words; <c>identifier</c>: the identifier of that.</param>
+    /// <summary>Creates the serializer. Called by Akka.NET.</summary>
+    /// <param name="system">The actor system that owns the serializer.</param>
+    /// <param name="settings">
+    /// The serializer's settings. <c>refused</c> describes the replaced serializer in error messages, and <c>identifier</c> is the replaced
+    /// serializer's identifier.
+    /// </param>
     public RefusingSerializer(ExtendedActorSystem system, Config settings)
         : base(system)
     {
@@ -37,13 +41,15 @@ public sealed class RefusingSerializer : SerializerWithStringManifest
     /// <inheritdoc/>
     public override string Manifest(object o) => string.Empty;
 
-    /// <summary>Refuses to write.</summary>
+    /// <summary>Always throws, because this serializer writes no messages.</summary>
     /// <exception cref="SerializationException">Always.</exception>
     public override byte[] ToBinary(object obj) => throw new SerializationException(
-        $"{obj?.GetType()} has no serializer of its own, and Mesh sends no {_refused} between nodes: bind one to the type.");
+        $"Cannot send {obj?.GetType()} to another node: the type has no serializer of its own, and Mesh does not allow {_refused} between "
+        + "nodes. Bind a serializer to the type, and list the serializer in mesh.remoting.serializers.");
 
-    /// <summary>Refuses to read.</summary>
+    /// <summary>Always throws, because this serializer reads no messages.</summary>
     /// <exception cref="SerializationException">Always.</exception>
     public override object FromBinary(byte[] bytes, string manifest) => throw new SerializationException(
-        $"A message came as {_refused}, which Mesh refuses between nodes. Its sender is no node of Mesh, or lacks a serializer.");
+        $"Rejected a message that uses {_refused}, which Mesh does not allow between nodes. "
+        + "Either the sender is not a Mesh node, or the sender has no serializer for the message type.");
 }

@@ -17,7 +17,7 @@ internal sealed class CertificateInventory
                 (expiry.Until - clock.GetUtcNow()).TotalSeconds, new("mesh.certificate.use", expiry.Use),
                 new("mesh.certificate.name", expiry.Name))),
             "s",
-            "Time until a certificate that this node goes by ends; below zero when it has.");
+            "Time until a certificate that this node uses expires. Negative if the certificate has expired.");
     }
 
     /// <summary>The certificates in use.</summary>

@@ -125,9 +125,10 @@ internal sealed class CertificateWatch : IHostedService, IDisposable
 
     private string AdviceFor(CertificateExpiry expiry) => expiry.Use switch
     {
-        CertificateUse.Authority => "pbm certs rotate makes another, and says how it takes over",
-        CertificateUse.Gateway => "put another into the files of mesh.gateway.tls; this node reads it by itself",
-        _ => $"pbm certs node {_node.Name} makes another; this node reads it by itself",
+        CertificateUse.Authority =>
+            "Run `pbm certs rotate`, which creates a new certificate authority and prints the steps to switch to it.",
+        CertificateUse.Gateway => "Replace the certificate in the files of mesh.gateway.tls. This node reloads the files automatically.",
+        _ => $"Create a new certificate with `pbm certs node {_node.Name}`. This node reloads the files automatically.",
     };
 
     private static bool Differs(TlsMaterial one, TlsMaterial other) =>

@@ -38,18 +38,21 @@ internal static class NodeCertificates
         {
             // Peers trust no intermediate authority for being sent: a root may have others, which are not meant to admit nodes.
             var between = material.Context.IntermediateCertificates.FirstOrDefault(one => !material.Authorities.Contains(one));
-            yield return $"{fault}; peers would refuse it."
-                + (between is null ? string.Empty : $" Add its issuer, {between.Subject}, to the authorities of all nodes.");
+            yield return $"{fault}. Other nodes would reject the certificate."
+                + (between is null
+                    ? string.Empty
+                    : $" Add its issuer, {between.Subject}, to the trusted certificate authorities of all nodes.");
         }
 
         if (!material.Subject.Allows(node.Name))
         {
-            yield return $"it is for {material.Subject}; it must be for mesh.node.name, {node.Name}.";
+            yield return $"the certificate is for {material.Subject}; it must be for {node.Name} (mesh.node.name).";
         }
 
         foreach (var role in node.Roles.Where(role => !material.Subject.HasAny(role)))
         {
-            yield return $"it has not the role {role}; mesh.node.roles needs it.";
+            yield return $"the certificate does not have the role {role}, which mesh.node.roles lists. "
+                + "Create a certificate with that role, or remove the role.";
         }
     }
 }

@@ -2,8 +2,8 @@ using Mesh.Identity;
 
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.tls</c> section.</summary>
-/// <param name="Files">The files that certificates are read from; null for no TLS.</param>
-/// <param name="Reload">How often the files are checked.</param>
-/// <param name="WarnBefore">How long before a certificate expires the warnings start.</param>
+/// <summary>The settings for TLS between nodes and for <c>pbm</c> (<c>mesh.tls</c>).</summary>
+/// <param name="Files">The certificate files, or null if TLS is disabled.</param>
+/// <param name="Reload">How often the node checks the files for changes.</param>
+/// <param name="WarnBefore">How long before a certificate expires the node starts to log warnings.</param>
 public sealed record TlsOptions(TlsFiles? Files, TimeSpan Reload, TimeSpan WarnBefore);

@@ -55,7 +55,8 @@ internal sealed class ConnectionLimiter(int limit, int unidentifiedLimit)
             pass = new Pass(this, _unidentified.AddLast(connection));
         }
 
-        displaced?.Abort(new ConnectionAbortedException("others wait to say who they are"));
+        displaced?.Abort(new ConnectionAbortedException(
+            "too many connections are waiting for their handshake, and this connection was the oldest"));
         return pass;
     }
 

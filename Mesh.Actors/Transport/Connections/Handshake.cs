@@ -23,7 +23,7 @@ internal sealed class Handshake(
         }
         catch (Exception fault) when (fault is not OutOfMemoryException)
         {
-            return (null, timeout.IsCancellationRequested ? $"no handshake within {timeLimit}" : fault.Message);
+            return (null, timeout.IsCancellationRequested ? $"the TLS handshake did not complete within {timeLimit}" : fault.Message);
         }
     }
 }

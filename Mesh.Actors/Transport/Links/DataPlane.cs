@@ -107,5 +107,5 @@ internal sealed class DataPlane : IRefusingPort
 
     /// <summary>Creates a hello from this node to a peer.</summary>
     public Hello HelloTo(NodeIdentity peer) =>
-        (Self ?? throw new InvalidOperationException("this node has no incarnation yet")) with { To = peer };
+        (Self ?? throw new InvalidOperationException("this node's actor system has not started yet")) with { To = peer };
 }

@@ -24,7 +24,7 @@ internal sealed class Dialler(
         try
         {
             var answer = await GreetAsync(connection, link, either.Token).ConfigureAwait(false);
-            return answer.Refusal is { } refusal ? throw new IOException($"it refused the hello: {refusal}") : connection;
+            return answer.Refusal is { } refusal ? throw new IOException($"the peer refused the handshake: {refusal}") : connection;
         }
         catch
         {
@@ -72,7 +72,7 @@ internal sealed class Dialler(
     /// </remarks>
     private async Task<HelloAnswer> GreetAsync(OutboundLink connection, Link link, CancellationToken cancellation)
     {
-        var cause = "it closed the connection without an answer to the hello";
+        var cause = "the peer closed the connection without answering the handshake";
         try
         {
             if (await connection.GreetAsync(plane.HelloTo(link.Identity), cancellation).ConfigureAwait(false) is { } answer)
@@ -89,7 +89,7 @@ internal sealed class Dialler(
         if (plane.Identity is not null)
         {
             plane.Disputes.RefusedBy(link.Member.Address);
-            cause = $"it closed the connection when it saw this node's certificate ({cause})";
+            cause = $"the peer closed the connection after it received this node's certificate ({cause})";
         }
 
         throw new IOException(cause);

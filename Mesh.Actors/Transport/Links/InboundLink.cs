@@ -37,7 +37,7 @@ internal sealed class InboundLink : IEntrySink
         _requests = new InboundRequests(plane, _outbox);
     }
 
-    private string Remote => _peer?.Name ?? _connection.RemoteEndPoint?.ToString() ?? "a stranger";
+    private string Remote => _peer?.Name ?? _connection.RemoteEndPoint?.ToString() ?? "an unknown peer";
 
     private bool IsGreeted => _answer is { Refusal: null };
 
@@ -116,7 +116,7 @@ internal sealed class InboundLink : IEntrySink
                 OnDigest(entry.ReadUInt64());
                 break;
             default:
-                throw new WireProtocolException($"an entry of kind {(byte)kind} came where none is due");
+                throw new WireProtocolException($"received an unexpected protocol entry of kind {(byte)kind}");
         }
     }
 
@@ -139,7 +139,8 @@ internal sealed class InboundLink : IEntrySink
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested && _answer is null)
         {
-            _plane.RefusalLog.Record(_connection, $"no hello within {_plane.Options.Links.HelloTimeout}");
+            _plane.RefusalLog.Record(
+                _connection, $"the client sent no handshake within {_plane.Options.Links.HelloTimeout} (mesh.links.hello-timeout)");
             return false;
         }
         catch (Exception fault) when (
@@ -218,7 +219,7 @@ internal sealed class InboundLink : IEntrySink
     {
         null => Starting(hello),
         _ when (_connection as SecureConnection)?.Peer is { } peer && !peer.Allows(hello.From.Name) =>
-            new HelloAnswer(0, $"its certificate is for {peer}, and it says that it is {hello.From.Name}"),
+            new HelloAnswer(0, $"the connecting node claims to be {hello.From.Name}, but its certificate is for {peer}"),
         var self when _plane.Leases.Removed.Contains(hello.From) => HelloAnswer.Removed(hello.From, self.From),
         var self => HelloAnswer.To(hello, self),
     };
@@ -230,7 +231,7 @@ internal sealed class InboundLink : IEntrySink
             _plane.RecordDialled();
         }
 
-        return new(0, "this node is starting and is in no cluster yet");
+        return new(0, "the target node is starting, and has not joined a cluster yet");
     }
 
     /// <summary>Answers a digest that differs from this node's own, so that the peer sends the states that differ.</summary>

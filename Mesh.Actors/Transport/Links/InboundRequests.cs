@@ -37,7 +37,8 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
         if (payload.Bytes > limit)
         {
             request.Answer(AttemptReply.Rejected(
-                Reason.TooLarge, $"the payload has {payload.Bytes} bytes; the limit here is {limit} (mesh.requests.max-payload)."));
+                Reason.TooLarge,
+                $"the payload has {payload.Bytes} bytes; the limit of the receiving node is {limit} (mesh.requests.max-payload)."));
         }
 
         if (payload.InParts)
@@ -92,7 +93,9 @@ internal sealed class InboundRequests(DataPlane plane, Outbox outbox) : IReplySi
         var limit = plane.Options.Requests.MaxInFlight;
         if (Volatile.Read(ref _unanswered) > limit)
         {
-            request.Answer(AttemptReply.Overloaded($"{limit} requests of this connection wait here already.", RetryAfter));
+            request.Answer(AttemptReply.Overloaded(
+                $"the receiving node already has {limit} unanswered requests from this connection (mesh.requests.max-in-flight). "
+                + "Retry later.", RetryAfter));
             return;
         }
 

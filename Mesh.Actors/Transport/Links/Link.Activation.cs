@@ -140,7 +140,7 @@ internal sealed partial class Link
             Apply(Judge(plane.Clock.Monotonic()));
         }
 
-        connection?.Close("it was not used for a while");
+        connection?.Close("the connection was idle (mesh.links.idle-after)");
         return true;
     }
 

@@ -16,7 +16,7 @@ namespace Mesh.Transport;
 internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestSender sender)
     : IPeer, IMonitoredPeer, ILinkEvents, IDisposable
 {
-    private const string NoMember = "the peer is no member any more";
+    private const string NoMember = "the peer is no longer a cluster member";
 
     private readonly Lock _gate = new();
     private readonly HostPort _address = Voters.AddressOf(member.Address);
@@ -157,7 +157,7 @@ internal sealed partial class Link(MeshMember member, DataPlane plane, IRequestS
     {
         if (!TrySetConnection(connection))
         {
-            connection.Close("the link was stopped");
+            connection.Close("this node stopped using the connection");
             return false;
         }
 

@@ -145,7 +145,7 @@ internal sealed class LinkActor : ReceiveActor, IWithTimers
 
     private static string CauseOf(Exception fault) => fault.GetBaseException() switch
     {
-        OperationCanceledException => "no answer in time",
+        OperationCanceledException => "the connection attempt timed out",
         var cause => cause.Message,
     };
 

@@ -1,11 +1,11 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.links</c> section.</summary>
-/// <param name="MaxOutboxBytes">Maximum number of bytes that may wait for one connection.</param>
-/// <param name="HelloTimeout">How long either side waits for the other's hello.</param>
-/// <param name="ReconnectMin">The first pause before dialling again.</param>
-/// <param name="ReconnectMax">The longest pause before dialling again.</param>
-/// <param name="MaxConnections">Maximum number of data plane connections that this node accepts.</param>
+/// <summary>The settings of the connections that carry requests between nodes (<c>mesh.links</c>).</summary>
+/// <param name="MaxOutboxBytes">The maximum number of bytes in the send buffer of one connection.</param>
+/// <param name="HelloTimeout">How long each side of a new connection waits for the other side's handshake.</param>
+/// <param name="ReconnectMin">The initial delay before a reconnect.</param>
+/// <param name="ReconnectMax">The maximum delay before a reconnect.</param>
+/// <param name="MaxConnections">The maximum number of data plane connections that this node accepts.</param>
 public sealed record LinkOptions(
     int MaxOutboxBytes,
     TimeSpan HelloTimeout,
@@ -13,12 +13,14 @@ public sealed record LinkOptions(
     TimeSpan ReconnectMax,
     int MaxConnections)
 {
-    /// <summary>Up to this many members, every two nodes have a link.</summary>
+    /// <summary>The maximum cluster size at which every node keeps a connection to every other node.</summary>
     public required int FullMesh { get; init; }
 
-    /// <summary>Beyond that: how long a link that only requests needed stays active when idle.</summary>
+    /// <summary>In a cluster larger than <see cref="FullMesh"/>, how long an on-demand connection stays open while it is idle.</summary>
     public required TimeSpan IdleAfter { get; init; }
 
-    /// <summary>Whether threads poll busy connections before they block; null lets the node decide by its processors.</summary>
+    /// <summary>
+    /// Whether threads poll busy connections before they block. With null, the node decides based on the available processors.
+    /// </summary>
     public bool? BusyPoll { get; init; }
 }

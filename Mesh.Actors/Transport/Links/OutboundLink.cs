@@ -56,14 +56,14 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     /// <summary>Reads replies until the connection is lost, reports that once, and frees the connection.</summary>
     public async Task RunAsync()
     {
-        var cause = "this node failed";
+        var cause = "an internal error occurred on this node";
         try
         {
             while (await _frames.ReadWhileRunning(TakeEnded()))
             {
             }
 
-            cause = "the peer closed it";
+            cause = "the peer closed the connection";
         }
         catch (WireProtocolException fault)
         {
@@ -86,7 +86,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     /// <summary>Closes the connection and frees it. Only for the code that reads it, after the last read.</summary>
     public async ValueTask DisposeAsync()
     {
-        Close("it is not needed any more");
+        Close("the connection is no longer needed");
         await _outbox.WrittenAsync().ConfigureAwait(false);
         await _connection.DisposeAsync().ConfigureAwait(false);
     }
@@ -209,7 +209,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
                 OnPart(entry.ReadUInt64(), entry.Take(entry.Remaining));
                 break;
             default:
-                throw new WireProtocolException($"an entry of kind {(byte)kind} came where none is due");
+                throw new WireProtocolException($"received an unexpected protocol entry of kind {(byte)kind}");
         }
     }
 
@@ -239,7 +239,7 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         var (sentAt, granted) = PingEntry.ReadPong(ref entry);
         if (sentAt > now)
         {
-            throw new WireProtocolException("a pong came for a ping that was not sent");
+            throw new WireProtocolException("received a pong for a ping that was not sent");
         }
 
         Pings.OnAnswer(sentAt);

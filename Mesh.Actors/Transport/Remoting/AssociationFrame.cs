@@ -29,7 +29,7 @@ internal static class AssociationFrame
         var length = BinaryPrimitives.ReadInt32LittleEndian(header);
         if (length < 1 || length > maxPayload)
         {
-            throw new InvalidDataException($"a frame says that it has {(uint)length} bytes; 1 to {maxPayload} are wanted");
+            throw new InvalidDataException($"the frame length is {(uint)length} bytes; it must be 1 to {maxPayload}");
         }
 
         if (bytes.Length < HeaderBytes + length)

@@ -23,7 +23,8 @@ internal sealed class ClosedTransport : Akka.Remote.Transport.Transport
     public override bool IsResponsibleFor(Address remote) => true;
 
     public override Task<AssociationHandle> Associate(Address remoteAddress) =>
-        Task.FromException<AssociationHandle>(new InvalidAssociationException("this actor system is not on a network."));
+        Task.FromException<AssociationHandle>(new InvalidAssociationException(
+            "This actor system only checks the configuration, and cannot connect to other nodes."));
 
     public override Task<bool> Shutdown() => Task.FromResult(true);
 }

@@ -172,7 +172,7 @@ internal sealed class MeshAssociation : AssociationHandle
         {
             if (Greeted is { } greeted && !await greeted().ConfigureAwait(false))
             {
-                throw new InvalidDataException("too many greet at once");
+                throw new InvalidDataException("too many handshakes are in progress");
             }
 
             Greeted = null;

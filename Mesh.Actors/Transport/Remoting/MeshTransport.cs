@@ -15,14 +15,14 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Mesh.Remoting;
 
 /// <summary>
-/// Akka.Remote transport over Kestrel and <see cref="System.Net.Security.SslStream"/>. It replaces DotNetty and keeps its wire
-/// format, but supports TLS 1.3, reloads certificates, and limits connections; a peer with a bad certificate loses its own
-/// connection and affects nothing else.
+/// An Akka.Remote transport that uses Kestrel and <see cref="System.Net.Security.SslStream"/>. The transport replaces DotNetty and has the
+/// same wire format. It supports TLS 1.3, reloads certificates and limits connections. An invalid peer certificate closes only that peer's
+/// connection.
 /// </summary>
 /// <remarks>
-/// Akka's own transport ends the actor system that dials a peer whose certificate it rejects
-/// (<c>TcpHandlers.UserEventTriggered</c> runs the coordinated shutdown), and no setting prevents that. The settings are those of
-/// <c>akka.remote.dot-netty.tcp</c>.
+/// The default Akka.NET transport shuts down the actor system when it rejects the certificate of a peer that it connects to
+/// (<c>TcpHandlers.UserEventTriggered</c> runs the coordinated shutdown), and no setting prevents that. This transport reads its settings
+/// from <c>akka.remote.dot-netty.tcp</c>.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDisposable
@@ -43,7 +43,7 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
     private RemotingListener? _server;
     private Address? _local;
 
-    /// <summary>Called by Akka.</summary>
+    /// <summary>Creates the transport. Called by Akka.NET.</summary>
     public MeshTransport(ActorSystem system, Config config)
     {
         ArgumentNullException.ThrowIfNull(system);
@@ -98,8 +98,10 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
         }
         catch (Exception fault)
         {
-            var why = fault is OperationCanceledException ? $"no answer within {_timeout.TotalSeconds} s" : fault.Message;
-            throw new InvalidAssociationException($"No connection to {remoteAddress}: {why}", fault);
+            var why = fault is OperationCanceledException
+                ? $"the connection attempt timed out after {_timeout.TotalSeconds} s"
+                : fault.Message;
+            throw new InvalidAssociationException($"Cannot connect to {remoteAddress}: {why}", fault);
         }
     }
 
@@ -190,7 +192,7 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
     }
 
     private string WhyOf(Exception fault) =>
-        fault is OperationCanceledException ? $"it did not greet within {_timeout.TotalSeconds} s" : fault.Message;
+        fault is OperationCanceledException ? $"the client did not complete the handshake within {_timeout.TotalSeconds} s" : fault.Message;
 
     private MeshAssociation Track(ConnectionContext connection, Address remote)
     {
@@ -202,5 +204,5 @@ public sealed class MeshTransport : Akka.Remote.Transport.Transport, IAsyncDispo
     private Address RemoteOf(ConnectionContext connection) =>
         connection.RemoteEndPoint is IPEndPoint { Address: var address, Port: var port }
         ? new Address(SchemeIdentifier, System.Name, $"{address}", port)
-        : throw new InvalidOperationException($"{connection.RemoteEndPoint} is no address");
+        : throw new InvalidOperationException($"{connection.RemoteEndPoint} is not an IP endpoint");
 }

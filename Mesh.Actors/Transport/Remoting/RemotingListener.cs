@@ -54,7 +54,7 @@ internal sealed class RemotingListener(
             using var pass = _limiter.Enter(connection);
             if (pass is null)
             {
-                refusals.Record(connection, $"{limit} are open");
+                refusals.Record(connection, $"the limit of {limit} open connections is reached (mesh.links.max-connections)");
                 return;
             }
 

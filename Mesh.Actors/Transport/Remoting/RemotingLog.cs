@@ -2,9 +2,13 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Transport;
 
-/// <summary>Log messages about the control plane: events 1900 to 1999 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log messages about the control plane: events 1900 to 1999 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class RemotingLog
 {
-    [LoggerMessage(1900, LogLevel.Warning, "Dropped a message of another system at {At}: {What}")]
+    [LoggerMessage(
+        1900,
+        LogLevel.Warning,
+        "Dropped a message from another actor system at {At}: {What}. The message has an unaccepted type or the wrong recipient. "
+        + "Check what connects to mesh.node.port, and list your own serializers in mesh.remoting.serializers.")]
     public static partial void MessageDropped(this ILogger log, string at, string what);
 }

@@ -7,21 +7,19 @@ using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh.Remoting;
 
-/// <summary>
-/// Settings that a node, or an external actor system that talks to nodes, passes to the transport that Akka creates.
-/// </summary>
-/// <param name="identity">The identity of this process; null without TLS.</param>
-/// <param name="limit">Maximum number of connections that it accepts at once.</param>
-/// <param name="log">For failures, including refused connections.</param>
+/// <summary>The settings of Mesh's Akka.Remote transport, for a node or for an external actor system that connects to nodes.</summary>
+/// <param name="identity">The TLS identity of this process, or null if TLS is disabled.</param>
+/// <param name="limit">The maximum number of concurrent incoming connections.</param>
+/// <param name="log">The logger for failures, including refused connections.</param>
 public sealed class RemotingSetup(TlsIdentity? identity, int limit, ILogger log) : Setup, IRefusingPort
 {
-    /// <summary>The identity of this process; null without TLS.</summary>
+    /// <summary>The TLS identity of this process, or null if TLS is disabled.</summary>
     public TlsIdentity? Identity => identity;
 
-    /// <summary>Maximum number of connections that it accepts at once.</summary>
+    /// <summary>The maximum number of concurrent incoming connections.</summary>
     public int Limit => limit;
 
-    /// <summary>For failures, including refused connections.</summary>
+    /// <summary>The logger for failures, including refused connections.</summary>
     public ILogger Log => log;
 
     /// <summary>Logs and counts refused connections.</summary>

@@ -30,7 +30,7 @@ internal static class CallChainField
         var length = entry.ReadByte();
         if (length > CallChain.MaxLength)
         {
-            throw new WireProtocolException($"{length} calls wait for a request; {CallChain.MaxLength} at most are told of");
+            throw new WireProtocolException($"the call chain of a request has {length} calls; the maximum is {CallChain.MaxLength}");
         }
 
         var calls = new (ulong Id, string Service, string Key)[length];

@@ -115,7 +115,7 @@ internal sealed class FrameReader(PipeReader input, IEntrySink sink, WireTraffic
         return length > Wire.EntryHeader && length <= _frameLeft
             ? length
             : throw new WireProtocolException(
-                $"an entry of {length} bytes stands where {_frameLeft} bytes of its frame are left");
+                $"a protocol entry has {length} bytes, but {_frameLeft} bytes remain in its frame");
     }
 
     private void Take(ReadOnlySpan<byte> bytes)
@@ -133,14 +133,14 @@ internal sealed class FrameReader(PipeReader input, IEntrySink sink, WireTraffic
         var body = BinaryPrimitives.ReadUInt32LittleEndian(bytes);
         if (body is 0 or > Wire.MaxFrameBody)
         {
-            throw new WireProtocolException($"a frame says {body} bytes; 1 to {Wire.MaxFrameBody} are allowed");
+            throw new WireProtocolException($"the frame length is {body} bytes; it must be 1 to {Wire.MaxFrameBody}");
         }
 
         var sentAt = BinaryPrimitives.ReadInt64LittleEndian(bytes[sizeof(uint)..]);
         if (sentAt is < 0 or > EntryReader.MaxMicroseconds)
         {
             throw new WireProtocolException(
-                $"a frame says it is of microsecond {sentAt}; 0 to {EntryReader.MaxMicroseconds} are allowed");
+                $"the frame timestamp is {sentAt} microseconds; it must be 0 to {EntryReader.MaxMicroseconds}");
         }
 
         _frameLeft = (int)body;

@@ -40,7 +40,7 @@ internal sealed record Hello(
         if (entry.Remaining > MaxBytes || entry.ReadUInt32() != Magic)
         {
             throw new WireProtocolException(
-                $"a hello begins with MESH and has at most {MaxBytes} bytes; this one is another");
+                $"the first message is not a Mesh handshake, which begins with MESH and has at most {MaxBytes} bytes");
         }
 
         return new Hello(

@@ -20,24 +20,24 @@ internal readonly record struct HelloAnswer(ushort Version, string? Refusal, boo
         var version = Math.Min(hello.MaxVersion, self.MaxVersion);
         if (version < Math.Max(hello.MinVersion, self.MinVersion))
         {
-            faults.Add($"protocol versions {hello.MinVersion} to {hello.MaxVersion} were offered; "
-                + $"{self.MinVersion} to {self.MaxVersion} are spoken here");
+            faults.Add($"protocol versions {hello.MinVersion} to {hello.MaxVersion} were offered, but {self.MinVersion} to "
+                + $"{self.MaxVersion} are supported");
         }
 
         if (hello.Cluster != self.Cluster)
         {
-            faults.Add($"cluster '{hello.Cluster}' was meant; this is '{self.Cluster}'");
+            faults.Add($"expected cluster '{hello.Cluster}', but reached '{self.Cluster}'");
         }
 
         if (hello.To != self.From)
         {
-            faults.Add($"node {hello.To} was meant; this is {self.From}");
+            faults.Add($"expected node {hello.To}, but reached {self.From}");
         }
 
         if (hello.SharedSettings != self.SharedSettings)
         {
-            faults.Add($"shared settings {hello.SharedSettings:x16} were said; here they are {self.SharedSettings:x16} "
-                + "(mesh.ring and mesh.links.full-mesh must be the same on all nodes)");
+            faults.Add($"shared settings differ: {hello.SharedSettings:x16} and {self.SharedSettings:x16} (mesh.ring and "
+                + "mesh.links.full-mesh must be the same on all nodes)");
         }
 
         return faults.Count == 0
@@ -47,7 +47,7 @@ internal readonly record struct HelloAnswer(ushort Version, string? Refusal, boo
 
     /// <summary>The answer to an incarnation that the cluster has removed.</summary>
     public static HelloAnswer Removed(NodeIdentity dialler, NodeIdentity self) =>
-        new(0, $"{self.Name} saw the cluster remove {dialler}", IsRemoved: true);
+        new(0, $"{self.Name} reports that the cluster has removed {dialler}", IsRemoved: true);
 
     public static int Write(HelloAnswer answer, Span<byte> space)
     {
@@ -76,13 +76,13 @@ internal readonly record struct HelloAnswer(ushort Version, string? Refusal, boo
             var removed = entry.ReadByte();
             return removed <= 1
                 ? new HelloAnswer(0, entry.ReadPlainText(MaxBytes), removed == 1)
-                : throw new WireProtocolException($"a refusal says {removed}; 0 or 1 is wanted");
+                : throw new WireProtocolException($"the flag of a handshake refusal is {removed}; it must be 0 or 1");
         }
 
         var version = entry.ReadUInt16();
         return version is >= Wire.MinVersion and <= Wire.MaxVersion
             ? new HelloAnswer(version, null)
             : throw new WireProtocolException(
-                $"version {version} was accepted; {Wire.MinVersion} to {Wire.MaxVersion} were offered");
+                $"the peer chose protocol version {version}, but versions {Wire.MinVersion} to {Wire.MaxVersion} were offered");
     }
 }

@@ -44,8 +44,8 @@ internal static class NodeStateEntry
         if (draining > 1 || doubt is 0 or > MaxDoubt || fences > NodeState.MaxFences)
         {
             throw new WireProtocolException(
-                $"a node says {draining}, doubt {doubt} and {fences} fences; "
-                + $"0 or 1, 1 to {MaxDoubt} and at most {NodeState.MaxFences} are allowed");
+                $"a node state has the draining flag {draining}, doubt {doubt} and {fences} fences; the allowed values are 0 or 1, 1 to "
+                + $"{MaxDoubt}, and at most {NodeState.MaxFences}");
         }
 
         var read = ImmutableArray.CreateBuilder<Fence>(fences);
@@ -100,7 +100,8 @@ internal static class NodeStateEntry
         var (number, accepted, count) = (entry.ReadUInt64(), entry.ReadUInt64(), entry.ReadByte());
         if (number > long.MaxValue || accepted > long.MaxValue || count is 0 or > VoterList.Most)
         {
-            throw new WireProtocolException($"a node says list {number} of {count} voters; 1 to {VoterList.Most} are allowed");
+            throw new WireProtocolException(
+                $"a node reported the invalid voter list {number} with {count} voters; a list must have 1 to {VoterList.Most} voters");
         }
 
         var voters = ImmutableArray.CreateBuilder<HostPort>(count);
@@ -141,6 +142,6 @@ internal static class NodeStateEntry
         var lapsesIn = entry.ReadUInt32();
         return lapsesIn <= MaxLapseMilliseconds
             ? new Fence(node, TimeSpan.FromMilliseconds(lapsesIn))
-            : throw new WireProtocolException($"a fence of {node} says {lapsesIn} ms; at most {MaxLapseMilliseconds} are allowed");
+            : throw new WireProtocolException($"the fence of {node} lasts {lapsesIn} ms; the maximum is {MaxLapseMilliseconds}");
     }
 }

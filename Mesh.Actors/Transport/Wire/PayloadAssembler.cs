@@ -26,7 +26,7 @@ internal sealed class PayloadAssembler<T>
             || _announced.Count == MaxAnnounced
             || !_announced.TryAdd(id, new Announced(head, payloadBytes, keep)))
         {
-            throw new WireProtocolException($"a payload of {payloadBytes} bytes was announced for id {id:x}");
+            throw new WireProtocolException($"received an invalid announcement of a payload of {payloadBytes} bytes for ID {id:x}");
         }
     }
 
@@ -36,7 +36,7 @@ internal sealed class PayloadAssembler<T>
     {
         if (!_announced.TryGetValue(id, out var announced) || (_missing > 0 && id != _current))
         {
-            throw new WireProtocolException($"a part for id {id:x} came, which is not due");
+            throw new WireProtocolException($"received an unexpected payload part for ID {id:x}");
         }
 
         if (_missing == 0)
@@ -47,7 +47,7 @@ internal sealed class PayloadAssembler<T>
 
         if (part.Length == 0 || part.Length > _missing)
         {
-            throw new WireProtocolException($"a part of {part.Length} bytes came; {_missing} were missing");
+            throw new WireProtocolException($"received a payload part of {part.Length} bytes, but {_missing} bytes were outstanding");
         }
 
         if (_payload is not null)

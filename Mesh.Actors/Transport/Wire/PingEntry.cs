@@ -154,7 +154,7 @@ internal static class PingEntry
         var count = entry.ReadByte();
         if (count > LeaseGrantor.MaxSilent)
         {
-            throw new WireProtocolException($"a pong names {count} silent nodes; {LeaseGrantor.MaxSilent} are the most");
+            throw new WireProtocolException($"a pong lists {count} unresponsive nodes; the maximum is {LeaseGrantor.MaxSilent}");
         }
 
         var silent = ImmutableArray.CreateBuilder<Silence>(count);
@@ -167,7 +167,7 @@ internal static class PingEntry
     }
 
     private static bool ReadFlag(byte granted) =>
-        granted <= 1 ? granted == 1 : throw new WireProtocolException($"a pong says {granted}; 0 or 1 is wanted");
+        granted <= 1 ? granted == 1 : throw new WireProtocolException($"the lease flag of a pong is {granted}; it must be 0 or 1");
 
     private static uint MillisecondsOf(TimeSpan time) => (uint)Math.Clamp(time.TotalMilliseconds, 0, uint.MaxValue); // rounded down
 }

@@ -38,7 +38,7 @@ internal static class ReplyEntry
         var outcome = (Outcome)entry.ReadByte();
         if (outcome is < Outcome.Replied or > Outcome.Unknown)
         {
-            throw new WireProtocolException($"outcome {(byte)outcome} is none");
+            throw new WireProtocolException($"outcome {(byte)outcome} is not defined");
         }
 
         var reason = (Reason)entry.ReadByte();

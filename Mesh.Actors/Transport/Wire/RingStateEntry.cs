@@ -43,7 +43,7 @@ internal static class RingStateEntry
                 new RingState(service, digest, (long)term, released == 1) { Busy = entry.Remaining > 0 ? ReadBusy(ref entry) : null },
                 number)
             : throw new WireProtocolException(
-                $"'{service}', term {term} and {released} are no service's name, no term, or neither released nor not");
+                $"a ring state has an invalid service name ('{service}'), term ({term}) or released flag ({released})");
     }
 
     /// <exception cref="WireProtocolException">It has values that no ring's state can have, or must not be relayed.</exception>
@@ -52,7 +52,8 @@ internal static class RingStateEntry
         var relayed = new RelayedState<RingState>(StateOrigin.Read(ref entry), Read(ref entry));
         return relayed.Report.State.IsRelayed
             ? relayed
-            : throw new WireProtocolException($"what {relayed.Origin} says of '{relayed.Report.State.Service}' must not be relayed");
+            : throw new WireProtocolException(
+                $"received a relayed ring state of {relayed.Origin} for '{relayed.Report.State.Service}' that must not be relayed");
     }
 
     private static void Write(ref EntryWriter writer, in Versioned<RingState> update)
@@ -82,6 +83,6 @@ internal static class RingStateEntry
 
         return BusyKeys.Of(positions)
             ?? throw new WireProtocolException(
-                $"a node is at work for {positions.Length} keys of others; it names {BusyKeys.Most} at most");
+                $"a node reported an invalid list of {positions.Length} busy keys; the maximum is {BusyKeys.Most}");
     }
 }

@@ -28,6 +28,6 @@ internal static class StateOrigin
         var number = entry.ReadUInt64();
         return number is > 0 and <= long.MaxValue
             ? number
-            : throw new WireProtocolException($"what is told has number {number}; 1 to {long.MaxValue} are allowed");
+            : throw new WireProtocolException($"the state version is {number}; it must be 1 to {long.MaxValue}");
     }
 }

@@ -13,9 +13,10 @@ internal sealed partial record DnsName(string Scheme, string Host, int? Port)
     public const int MaxPerUpstream = 8;
 
     public const string Wanted =
-        "http:// or https://, a DNS name that is no IP address, and a port if it is not the scheme's; no path, query or user";
+        "an http:// or https:// URL with a DNS name (not an IP address) and an optional port, and without a path, query or user name";
     public const string WantedOfService =
-        "http:// and the name alone where it begins with an underscore: SRV records say the ports, and https has no name to check there";
+        "an http:// URL without a port, because a name that begins with an underscore is an SRV name: the SRV records supply the ports, "
+        + "and there is no host name for an https certificate to match";
 
     private const int MaxHostChars = 253;
 

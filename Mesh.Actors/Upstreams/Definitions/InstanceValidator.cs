@@ -12,9 +12,11 @@ internal static partial class InstanceValidator
     /// <summary>The most bytes of UTF-8 that an instance's metadata may have, names and values together.</summary>
     public const int MaxMetadataBytes = 1024;
 
-    public const string WantedName = "a DNS label in lower case: 1 to 63 letters, digits and hyphens, a letter first and no hyphen last";
+    public const string WantedName =
+        "a lowercase DNS label: 1 to 63 letters, digits and hyphens, starting with a letter and not ending with a hyphen";
     public const string WantedId = "1 to 63 letters, digits, '-', '_' and '.'";
-    public const string WantedAddress = "http:// or https://, a host, and a port if it is not the scheme's; no path, query or user";
+    public const string WantedAddress =
+        "an http:// or https:// URL with a host and an optional port, and without a path, query or user name";
     public const string WantedZone = "1 to 63 letters, digits, '-', '_' and '.', or empty";
 
     private const int MaxAddressChars = 280;

@@ -56,7 +56,7 @@ internal sealed class BucketFiles(string directory)
             || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(sizeof(ulong))) != bytes.Length - HeaderBytes
             || BinaryPrimitives.ReadUInt64LittleEndian(bytes) != XxHash3.HashToUInt64(bytes.AsSpan(sizeof(ulong))))
         {
-            throw new InvalidDataException($"{PathOf(key)} is damaged: its checksum is another.");
+            throw new InvalidDataException($"{PathOf(key)} is damaged: its checksum does not match.");
         }
 
         var manifest = BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(HeaderBytes + sizeof(int)));

@@ -11,8 +11,8 @@ using AkkaSerialization = Akka.Serialization.Serialization;
 namespace Mesh.Upstreams;
 
 /// <summary>
-/// Keeps durable buckets of the distributed data in <see cref="BucketFiles"/>, in the directory <c>mesh.http.store</c>. The
-/// replicator uses it by the protocol of <c>Akka.DistributedData.Durable</c>.
+/// Saves the replicated upstream registrations as files in the directory <c>mesh.http.store</c>. The Akka.NET replicator uses this actor
+/// through the protocol of <c>Akka.DistributedData.Durable</c>.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class BucketStore : ReceiveActor
@@ -22,7 +22,7 @@ public sealed class BucketStore : ReceiveActor
     private readonly ThrottledLog _log = new(RemotingSetup.LogOf(Context.System), TimeProvider.System);
 
     /// <summary>Creates the store. Called by Akka.NET.</summary>
-    /// <param name="config"><c>akka.cluster.distributed-data.durable</c>.</param>
+    /// <param name="config">The section <c>akka.cluster.distributed-data.durable</c>.</param>
     public BucketStore(Config config)
     {
         ArgumentNullException.ThrowIfNull(config);

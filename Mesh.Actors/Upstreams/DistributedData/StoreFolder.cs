@@ -13,7 +13,7 @@ internal static class StoreFolder
     /// <param name="directory">The directory; empty for none.</param>
     public static string? FaultOf(string directory) =>
         directory.Length > 0 && WritableFolder.FaultOf(directory, () => ReadAll(directory)) is { } fault
-            ? $"mesh.http.store is {directory}; it must be a directory that this user can read and write, or make ({fault})."
+            ? $"mesh.http.store is {directory}; it must be a directory that this user can create, read and write ({fault})."
             : null;
 
     private static void ReadAll(string directory)

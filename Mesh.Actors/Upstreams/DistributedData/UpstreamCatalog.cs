@@ -94,9 +94,9 @@ internal sealed class UpstreamCatalog(Func<string, ImmutableSortedDictionary<str
             .ToArray();
         if (versions.Length > 1)
         {
-            conflicts.Add($"{UpstreamReader.Upstreams}.{what} is configured differently: "
-                + $"what {Names(versions[0])} {(versions[0].Length == 1 ? "says" : "say")} holds, not what "
-                + $"{string.Join(" and ", versions.Skip(1).Select(Names))} says.");
+            conflicts.Add($"Conflicting upstream configuration: {UpstreamReader.Upstreams}.{what} is configured differently on different "
+                + $"nodes. The configuration of {Names(versions[0])} is used, and the configuration of "
+                + $"{string.Join(" and ", versions.Skip(1).Select(Names))} is ignored. Use the same configuration on all nodes.");
         }
 
         return versions[0][0];

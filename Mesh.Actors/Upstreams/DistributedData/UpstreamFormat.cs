@@ -69,7 +69,7 @@ internal static class UpstreamFormat
         4 => new GatewayEntry(ReadTexts(reader), ReadPorts(reader)),
         5 => new ResolvedEntry(reader.ReadString(), reader.ReadString(), reader.ReadString(), ReadByPriority(reader)),
         6 => new UnresolvedEntry(reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadString()),
-        0 => throw new FormatException("the kind of entry is 0; 1 upward is wanted"),
+        0 => throw new FormatException("the entry kind is 0; it must be 1 or more"),
         var newer => new UnknownEntry(newer, [.. reader.ReadBytes((int)(reader.BaseStream.Length - reader.BaseStream.Position))]),
     };
 
@@ -90,11 +90,15 @@ internal static class UpstreamFormat
         var (weight, zone, timeToLive) = (reader.ReadInt32(), reader.ReadString(), reader.ReadInt64());
         if (!InstanceValidator.IsName(service) || !InstanceValidator.IsId(id) || weight is < 1 or > 100 || !InstanceValidator.IsZone(zone))
         {
-            throw new FormatException($"instance '{id}' of '{service}' has weight {weight} and zone '{zone}'");
+            throw new FormatException($"instance '{id}' of '{service}' has an invalid name, weight ({weight}) or zone ('{zone}')");
         }
 
         return new(
-            service, id, InstanceValidator.Address(address) ?? throw new FormatException($"the address is '{address}'"), weight, zone)
+            service,
+            id,
+            InstanceValidator.Address(address) ?? throw new FormatException($"the instance address '{address}' is invalid"),
+            weight,
+            zone)
         {
             TimeToLive = timeToLive > 0 ? TimeSpan.FromTicks(timeToLive) : null,
             Metadata = ReadPairs(reader),
@@ -122,7 +126,7 @@ internal static class UpstreamFormat
             var priority = reader.ReadByte();
             servers = priority > best
                 ? servers.AddRange(ReadServers(reader).Select(server => server with { Priority = priority }))
-                : throw new FormatException($"servers of priority {priority} follow those of {best}");
+                : throw new FormatException($"the servers are out of order: priority {priority} follows priority {best}");
             best = priority;
         }
 
@@ -149,7 +153,8 @@ internal static class UpstreamFormat
             var (address, port, weight, host) = (reader.ReadString(), reader.ReadUInt16(), reader.ReadByte(), reader.ReadString());
             servers.Add(IPAddress.TryParse(address, out var parsed) && port > 0 && weight is >= 1 and <= 100 && DnsName.IsHost(host)
                 ? new(parsed, port, weight, host)
-                : throw new FormatException($"a server is '{address}', port {port}, weight {weight}, of '{host}'"));
+                : throw new FormatException(
+                    $"a resolved server is invalid: address '{address}', port {port}, weight {weight}, host '{host}'"));
         }
 
         return servers.ToImmutable();
@@ -218,5 +223,5 @@ internal static class UpstreamFormat
 
     private static int Count(BinaryReader reader) => reader.ReadInt32() is >= 0 and <= MaxItems and var count
         ? count
-        : throw new FormatException($"a count is out of range; 0 to {MaxItems} are wanted");
+        : throw new FormatException($"an item count is out of range; it must be 0 to {MaxItems}");
 }

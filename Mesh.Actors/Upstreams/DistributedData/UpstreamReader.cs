@@ -20,7 +20,7 @@ internal static class UpstreamReader
     internal static ImmutableArray<UpstreamSection> Read(SettingsReader settings)
     {
         ReadDefinition(settings, name: string.Empty, Defaults); // for its faults, whether an upstream uses them or not
-        var sections = settings.SectionsBelow(Upstreams, InstanceValidator.IsName, "upstream", InstanceValidator.WantedName)
+        var sections = settings.SectionsBelow(Upstreams, InstanceValidator.IsName, "upstream name", InstanceValidator.WantedName)
             .Select(name =>
                 new UpstreamSection(ReadDefinition(settings, name), ReadSettings(settings, name), ReadInstances(settings, name)))
             .ToImmutableArray();
@@ -28,7 +28,8 @@ internal static class UpstreamReader
             .SelectMany(section => section.Definition.AllHosts, (section, host) => (section.Definition.Name, host))
             .GroupBy(pair => pair.host, HostName.Comparer).Where(group => group.Count() > 1))
         {
-            settings.Fault($"The host {hosts.Key} is {string.Join(" and ", hosts.Select(pair => pair.Name))}; it must be one upstream's.");
+            settings.Fault($"The host {hosts.Key} is used by the upstreams {string.Join(" and ", hosts.Select(pair => pair.Name))}; each "
+                + "host name must belong to only one upstream.");
         }
 
         return sections;
@@ -93,14 +94,14 @@ internal static class UpstreamReader
     internal static ImmutableArray<UpstreamInstance> ReadInstances(SettingsReader settings, string name)
     {
         var instances = settings.SectionsBelow(
-            $"{Upstreams}.{name}.instances", InstanceValidator.IsId, "instance's id", InstanceValidator.WantedId)
+            $"{Upstreams}.{name}.instances", InstanceValidator.IsId, "instance ID", InstanceValidator.WantedId)
             .Select(id => ReadInstance(settings, name, id))
             .OfType<UpstreamInstance>()
             .ToImmutableArray();
         foreach (var same in instances.GroupBy(instance => instance.Address).Where(group => group.Count() > 1))
         {
-            settings.Fault($"{Upstreams}.{name}.instances has {same.Key} as {string.Join(" and ", same.Select(one => one.Id))}; "
-                + "each server must be there once.");
+            settings.Fault($"{Upstreams}.{name}.instances has the address {same.Key} for "
+                + $"{string.Join(" and ", same.Select(one => one.Id))}; each address must be listed only once.");
         }
 
         return instances;
@@ -147,7 +148,7 @@ internal static class UpstreamReader
                 StringComparer.Ordinal);
         if (InstanceValidator.BytesOf(metadata) is > InstanceValidator.MaxMetadataBytes and var bytes)
         {
-            settings.Fault($"{section} has {bytes} bytes; it must have {InstanceValidator.MaxMetadataBytes} at most.");
+            settings.Fault($"{section} has {bytes} bytes; the maximum is {InstanceValidator.MaxMetadataBytes}.");
         }
 
         return metadata;
@@ -159,7 +160,7 @@ internal static class UpstreamReader
         if (!path.StartsWith('/') || path.Any(letter => letter is <= ' ' or > '~'))
         {
             settings.Fault(
-                settings.EffectivePath(at("path"), orElse("path")), Setting.Show(path), "a path that begins with a slash, percent-encoded");
+                settings.EffectivePath(at("path"), orElse("path")), Setting.Show(path), "a percent-encoded path that begins with a slash");
         }
 
         var range = StatusRange.Parse(status);
@@ -196,7 +197,7 @@ internal static class UpstreamReader
         ImmutableArray<string> hosts = [.. settings.List(path).Select(host => HostName.WithoutDot(host).ToString())];
         foreach (var host in hosts.Where(host => !InstanceValidator.IsHost(host)))
         {
-            settings.Fault(path, Setting.Show(host), "host names in lower case");
+            settings.Fault(path, Setting.Show(host), "a list of lowercase host names");
         }
 
         return hosts;
@@ -218,7 +219,7 @@ internal static class UpstreamReader
             }
             else if (names.Contains(name))
             {
-                settings.Fault($"{path} has {name} twice; each name must be there once.");
+                settings.Fault($"{path} has {name} twice; each name must be listed only once.");
             }
             else
             {
@@ -228,7 +229,7 @@ internal static class UpstreamReader
 
         if (names.Count > DnsName.MaxPerUpstream)
         {
-            settings.Fault(path, $"a list of {names.Count} names", $"one of {DnsName.MaxPerUpstream} at most");
+            settings.Fault(path, $"a list of {names.Count} names", $"a list of at most {DnsName.MaxPerUpstream}");
         }
 
         return names.ToImmutable();

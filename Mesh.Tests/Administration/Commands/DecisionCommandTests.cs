@@ -120,7 +120,7 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     [InlineData("mesh.ring.points-per-weight = 0", "mesh.ring.points-per-weight")]
     [InlineData("mesh.rings.points = 8", "mesh.rings")]
     [InlineData("mesh {", "--with")]
-    [InlineData("mesh.services.s.policy = bounded-load", "has no loads")]
+    [InlineData("mesh.services.s.policy = bounded-load", "has no load data")]
     public async Task SettingsThatMeanNothingAreSaid(string with, string named)
     {
         await SaveAsync();

@@ -66,7 +66,7 @@ public sealed class HoconParserTests
         var faults = HoconParser.Parse(new HoconSource("x.conf", new string(letter, 100_000))).Faults;
 
         Assert.InRange(faults.Length, 1, HoconFaults.Max + 1);
-        Assert.Equal(faults.Length > HoconFaults.Max, faults[^1].Contains("reading stopped: correct the faults before it first", StringComparison.Ordinal));
+        Assert.Equal(faults.Length > HoconFaults.Max, faults[^1].Contains("parsing stopped, because there are too many errors", StringComparison.Ordinal));
     }
 
     [Theory]
@@ -215,7 +215,7 @@ public sealed class HoconParserTests
         string Nested(int depth) => "a:" + string.Concat(Enumerable.Repeat(opening, depth)) + "1" + string.Concat(Enumerable.Repeat(closing, depth));
 
         Assert.Empty(HoconParser.Parse(new HoconSource("x", Nested(64))).Faults);
-        Mentions.All(HoconParser.Parse(new HoconSource("x", Nested(65))).Faults[0], "x, line 1", "more than 64 brackets");
+        Mentions.All(HoconParser.Parse(new HoconSource("x", Nested(65))).Faults[0], "x, line 1", "more than 64 levels of nested brackets");
     }
 
     [Fact]

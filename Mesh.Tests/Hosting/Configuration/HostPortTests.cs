@@ -37,7 +37,7 @@ public sealed class HostPortTests
 
     [Fact]
     public void ASeedIsGivenOnceHoweverItIsWritten() => Assert.Contains(
-        "mesh.node.seeds[1] is NODE1:4053; it must be another node than mesh.node.seeds[0].",
+        "mesh.node.seeds[1] is NODE1:4053; it must be different from mesh.node.seeds[0].",
         TestDeployment.Faults("mesh.node.seeds = [\"node1:4053\", \"NODE1:4053\"]"));
 
     [Fact]

@@ -206,7 +206,7 @@ public sealed class ReferenceTests
 
     [Fact]
     public void ASeedIsNamedOnce() => Assert.Equal(
-        ["mesh.node.seeds[1] is N1.:4053; it must be another node than mesh.node.seeds[0]."],
+        ["mesh.node.seeds[1] is N1.:4053; it must be different from mesh.node.seeds[0]."],
         TestDeployment.Faults("""mesh.node.seeds = ["n1:4053", "N1.:4053"]"""));
 
     [Theory]

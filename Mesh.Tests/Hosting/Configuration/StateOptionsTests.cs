@@ -35,8 +35,8 @@ public sealed class StateOptionsTests
     }
 
     [Theory]
-    [InlineData("hostname = 10.0.0.1", "nodes on several machines need a database")]
-    [InlineData("hostname = box.example", "nodes on several machines need a database")]
+    [InlineData("hostname = 10.0.0.1", "nodes on several machines need a shared PostgreSQL database")]
+    [InlineData("hostname = box.example", "nodes on several machines need a shared PostgreSQL database")]
     [InlineData("hostname = localhost", null)]
     public void AloneOnAMachineAClusterHasAFileByDefault(string hocon, string? whyNot)
     {
@@ -70,7 +70,7 @@ public sealed class StateOptionsTests
     [Fact]
     public void AContainerHasNoneNorATest()
     {
-        Assert.Equal("the files of a container end with it", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyInMemory);
+        Assert.Equal("files in a container are lost when the container is removed", StateOf("", Machine, ("DOTNET_RUNNING_IN_CONTAINER", "true")).WhyInMemory);
 
         var test = StateOf("", Machine with { Program = Machine.Program with { IsTest = true } });
         Assert.Equal((null, null), (test.Provider, test.WhyInMemory));
@@ -79,7 +79,7 @@ public sealed class StateOptionsTests
 
     [Fact]
     public void WithoutAHomeStateIsInMemory() =>
-        Assert.StartsWith("there is no directory for it", StateOf("", Machine, ("HOME", null)).WhyInMemory, StringComparison.Ordinal);
+        Assert.StartsWith("there is no default directory for the state file", StateOf("", Machine, ("HOME", null)).WhyInMemory, StringComparison.Ordinal);
 
     [Theory]
     [InlineData("port = 4063, seeds = [\"127.0.0.1:4053\", \"127.0.0.1:4063\", \"127.0.0.1:4073\"]", "127.0.0.1-4053")]
@@ -123,10 +123,10 @@ public sealed class StateOptionsTests
 
     [Theory]
     [InlineData("mesh.state.store = sqlite", "mesh.state.directory is \"\"", "XDG_STATE_HOME", "HOME")]
-    [InlineData("mesh.state.store = postgres", "mesh.state.postgres is empty", "one like")]
-    [InlineData("mesh.state.postgres = \"Password=hush\"", "mesh.state.postgres is no connection string", "one like")]
-    [InlineData("mesh.state.postgres = \"Host=db;Passwort=hush\"", "mesh.state.postgres is no connection string", "one like")]
-    [InlineData($"mesh.state {{ directory = /data, postgres = \"{Database}\" }}", "mesh.state.directory and mesh.state.postgres both have a value;")]
+    [InlineData("mesh.state.store = postgres", "mesh.state.postgres is empty", "a connection string such as")]
+    [InlineData("mesh.state.postgres = \"Password=hush\"", "mesh.state.postgres is not a valid Npgsql connection string", "a connection string such as")]
+    [InlineData("mesh.state.postgres = \"Host=db;Passwort=hush\"", "mesh.state.postgres is not a valid Npgsql connection string", "a connection string such as")]
+    [InlineData($"mesh.state {{ directory = /data, postgres = \"{Database}\" }}", "mesh.state.directory and mesh.state.postgres are both set.")]
     public void WhatIsWrongIsSaidWithoutAPassword(string hocon, params string[] fault)
     {
         var found = Assert.Single(TestDeployment.Faults(hocon));

@@ -36,10 +36,10 @@ public sealed class JoinPolicyTests
         Assert.True(refused.ByMember);
         Mentions.Each(
             refused.Reasons,
-            ["versions 2 to 3", "data plane", "1 to 1", "a at a:1"],
+            ["data plane", "versions 2 to 3", "a at a:1", "1 to 1"],
             ["points-per-weight=128", "points-per-weight=256", "a at a:1"],
             ["mesh.node.seeds", "[a:1, b:1]", "[a:1, b:1, c:1]", "a at a:1"],
-            ["mesh.node.name is b", "another", "b at b:1"]);
+            ["mesh.node.name is b", "unique", "b at b:1"]);
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class JoinPolicyTests
         var refused = Assert.IsType<Refused>(Outside().Answer(Newcomer with { Name = "a" }).Answer);
 
         Assert.False(refused.ByMember);
-        Mentions.Each(refused.Reasons, ["mesh.node.name is a", "another", "a at a:1"]);
+        Mentions.Each(refused.Reasons, ["mesh.node.name is a", "unique", "a at a:1"]);
     }
 
     [Fact]
@@ -73,7 +73,7 @@ public sealed class JoinPolicyTests
 
         var refused = Assert.IsType<Refused>(policy.Answer(Newcomer with { Database = own with { Id = Guid.NewGuid() } }).Answer);
 
-        Mentions.All(Assert.Single(refused.Reasons), "shop at localhost:5432", "not the one", "a at a:1", "empty");
+        Mentions.All(Assert.Single(refused.Reasons), "shop at localhost:5432", "not the same database", "a at a:1", "empty");
     }
 
     [Theory]

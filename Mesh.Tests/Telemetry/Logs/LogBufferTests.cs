@@ -27,7 +27,7 @@ public sealed class LogBufferTests
         memory.CreateLogger("Mesh").LogError(new InvalidOperationException(new string('b', 9_000)), "{Text}", new string('a', 9_000));
 
         var line = Assert.Single(memory.Last(1, LogFilter.None));
-        Assert.Equal(new string('a', LogBuffer.MaxChars) + "... (5,000 characters cut)", line.Message);
+        Assert.Equal(new string('a', LogBuffer.MaxChars) + "... (5,000 characters truncated)", line.Message);
         Assert.InRange(line.Exception!.Length, LogBuffer.MaxChars, LogBuffer.MaxChars + 40);
     }
 
@@ -44,7 +44,7 @@ public sealed class LogBufferTests
         Assert.Equal("0", await NextAsync());
         memory.CreateLogger("Mesh").LogInformation("fits again");
         Assert.Equal("1", await NextAsync());
-        Mentions.All(await NextAsync(), "3 lines", "missing");
+        Mentions.All(await NextAsync(), "3 lines", "dropped");
         Assert.Equal("fits again", await NextAsync());
 
         async Task<string> NextAsync()

@@ -28,8 +28,8 @@ public sealed class ThrottledLogTests
             _clock.Advance(TimeSpan.FromSeconds(1));
         }
 
-        const string Threw = "The handler of 's' threw";
-        Mentions.Each(_log.Lines.Select(line => line.Text), [Threw], [Threw, "9 more"], [Threw, "9 more"]);
+        const string Threw = "Unhandled exception in service 's'";
+        Mentions.Each(_log.Lines.Select(line => line.Text), [Threw], [Threw, "9 similar messages"], [Threw, "9 similar messages"]);
         Assert.Equal(Threw, _log.Lines.First().Text);
     }
 
@@ -39,7 +39,7 @@ public sealed class ThrottledLogTests
         var omission = new SuppressedEvents("text", [new("Service", "s")], 3);
 
         Assert.Equal([new("Service", "s"), new("Omitted", 3)], omission.AsEnumerable());
-        Assert.Equal("text (3 more like it were left out)", omission.ToString());
+        Assert.Equal("text (3 similar messages were suppressed)", omission.ToString());
     }
 
     [Fact]
@@ -51,7 +51,7 @@ public sealed class ThrottledLogTests
         lines.Report("b", Lost);
         lines.Report("b", Well);
 
-        Assert.Equal(["b is Suspect to this node (phi 0.0, ConnectionLost)", "b is Healthy to this node (phi 0.5)"], Opinions());
+        Assert.Equal(["Peer b is Suspect (phi 0.0, ConnectionLost)", "Peer b is Healthy (phi 0.5)"], Opinions());
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class ThrottledLogTests
 
         var told = Opinions();
         Assert.InRange(told.Length, 4, 8);
-        Assert.StartsWith("b is Suspect", told[^1], StringComparison.Ordinal);
+        Assert.StartsWith("Peer b is Suspect", told[^1], StringComparison.Ordinal);
     }
 
     private string[] Opinions() => [.. _log.All.Select(line => line.Split(':')[0])];

@@ -36,7 +36,7 @@ public sealed class InboundAdmissionTests
         _rig.Clock.Advance(_rig.Options.Links.HelloTimeout);
         await _rig.Ended;
 
-        Assert.Contains("no hello", Assert.Single(_rig.Log.Lines).Text, StringComparison.Ordinal);
+        Assert.Contains("no handshake", Assert.Single(_rig.Log.Lines).Text, StringComparison.Ordinal);
     }
 
     [Fact]

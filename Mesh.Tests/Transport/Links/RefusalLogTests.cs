@@ -26,7 +26,7 @@ public sealed class RefusalLogTests
         Mentions.Each(
             _log.Lines.Select(line => line.Text),
             ["Refused", "127.0.0.1:1"],
-            ["Refused", "127.0.0.1:11", "a frame is too short", "9 more"]);
+            ["Refused", "127.0.0.1:11", "a frame is too short", "9 similar messages"]);
     }
 
     [Fact]

@@ -54,7 +54,7 @@ public sealed class MeshAssociationTests
         await _association.Ended.WaitAsync(Patience);
 
         Assert.IsType<Disassociated>(Assert.Single(_events.Heard));
-        Assert.Contains($"1 to {MaxPayload} are wanted", Assert.Single(_log.Lines).Text, StringComparison.Ordinal);
+        Assert.Contains($"it must be 1 to {MaxPayload}", Assert.Single(_log.Lines).Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -34,10 +34,10 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
 
         foreach (var identifier in (int[])[1, 2, 16, 22])
         {
-            Assert.Contains(faults, fault => fault.Contains($"(identifier {identifier}) built", StringComparison.Ordinal));
+            Assert.Contains(faults, fault => fault.Contains($"(identifier {identifier}) is unsafe", StringComparison.Ordinal));
         }
 
-        Assert.Contains(faults, fault => fault.Contains("akka.actor.serializers.json lets it", StringComparison.Ordinal));
+        Assert.Contains(faults, fault => fault.Contains("registered by akka.actor.serializers.json", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
         var faults = SerializationSelfTest.Run(
             StartNode("akka.actor.serializers.mine = \"Akka.Serialization.NewtonSoftJsonSerializer, Akka\""), []);
 
-        Assert.Contains(faults, fault => fault.Contains("(identifier 1) built", StringComparison.Ordinal)
+        Assert.Contains(faults, fault => fault.Contains("(identifier 1) is unsafe", StringComparison.Ordinal)
             && fault.Contains("akka.actor.serializers.mine", StringComparison.Ordinal));
         Assert.Contains(faults, fault => fault.Contains("NewtonSoftJsonSerializer, Akka has the identifier 1", StringComparison.Ordinal));
     }
@@ -57,7 +57,7 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
         var faults = SerializationSelfTest.Run(StartNode(string.Empty, SerializationSetup.Create(system =>
             [SerializerDetails.Create("json", new NewtonSoftJsonSerializer(system), [typeof(object)])])), []);
 
-        Assert.Contains(faults, fault => fault.Contains("(identifier 1) built", StringComparison.Ordinal));
+        Assert.Contains(faults, fault => fault.Contains("(identifier 1) is unsafe", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -72,12 +72,12 @@ public sealed class UnsafeSerializerTests(ITestOutputHelper output) : Serializer
             """);
 
         Assert.Contains(
-            $"{Name} (identifier 77) reads what comes from other nodes; mesh.remoting.serializers",
+            $"{Name} (identifier 77) is not allowed to read messages from other nodes. Add the serializer to mesh.remoting.serializers",
             Assert.Single(SerializationSelfTest.Run(system, [])),
             StringComparison.Ordinal);
         Assert.Empty(SerializationSelfTest.Run(system, [Name]));
         Assert.Contains(
-            "names Mine, Mine; no serializer",
+            "lists Mine, Mine, but akka.actor.serializers has no serializer",
             Assert.Single(SerializationSelfTest.Run(system, [Name, "Mine, Mine"])),
             StringComparison.Ordinal);
     }

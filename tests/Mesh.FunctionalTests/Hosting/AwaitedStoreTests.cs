@@ -11,7 +11,7 @@ namespace Mesh.FunctionalTests.Hosting;
 /// <summary>A program of one's own whose database is away when it starts.</summary>
 public sealed class AwaitedStoreTests
 {
-    private static readonly string[] Awaited = ["waits for the store", "PostgreSQL is unreachable"];
+    private static readonly string[] Awaited = ["waiting for the state store", "PostgreSQL is unreachable"];
 
     [Fact]
     public async Task ItStartsAndItsHealthChecksSayWhatItWaitsFor()
@@ -44,7 +44,7 @@ public sealed class AwaitedStoreTests
         using var http = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
         using var refusal = await http.PostAsync("/mesh/v1/services/tally/anna/add", null);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refusal.StatusCode);
-        Mentions.All(await refusal.Content.ReadAsStringAsync(), "in no cluster yet"); // at once
+        Mentions.All(await refusal.Content.ReadAsStringAsync(), "not a member of a cluster"); // at once
         await Task.Run(() => app.StopAsync()).WaitAsync(Patience);
     }
 

@@ -56,7 +56,7 @@ public sealed class HostedServiceTests
         using var host = Build<Worker>(isFirst: true, port);
 
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => host.StartAsync());
-        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "something listens", "127.0.0.1");
+        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "already in use", "127.0.0.1");
     }
 
     private static IHost Build<TService>(bool isFirst, int? port = null)

@@ -115,7 +115,7 @@ public sealed class OwnProgramTests : IAsyncLifetime, IDisposable
         await using var second = Build(port);
 
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => second.StartAsync());
-        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "something listens", "127.0.0.1");
+        Mentions.All(Assert.Single(fault.Faults), $"mesh.node.port is {port}", "already in use", "127.0.0.1");
     }
 
     private static WebApplication Build(string? port = null)

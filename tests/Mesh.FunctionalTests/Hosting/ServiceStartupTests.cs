@@ -45,10 +45,10 @@ public sealed class ServiceStartupTests
         var fault = await Assert.ThrowsAsync<MeshConfigurationException>(() => Task.Run(() => host.StartAsync()).WaitAsync(Patience));
         Mentions.Each(
             fault.Faults,
-            ["Service a", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
-            ["Service b", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
-            ["Service c", $"{typeof(Throwing)}", "TimeoutException: the store does not answer"],
-            ["Service d", $"{typeof(ThrowingActor)}", "TimeoutException: the store does not answer"]);
+            ["Cannot create service a", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
+            ["Cannot create service b", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
+            ["Cannot create service c", $"{typeof(Throwing)}", "TimeoutException: the store does not answer"],
+            ["Cannot create service d", $"{typeof(ThrowingActor)}", "TimeoutException: the store does not answer"]);
     }
 
     [Theory]

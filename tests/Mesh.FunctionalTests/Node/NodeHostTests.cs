@@ -138,7 +138,7 @@ public sealed class NodeHostTests
 
         using var answer = await call.WaitAsync(Patience);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, answer.StatusCode);
-        Mentions.All(await answer.Content.ReadAsStringAsync(), "no cluster any more", "\"outcome\":\"unreachable\"");
+        Mentions.All(await answer.Content.ReadAsStringAsync(), "removed from the cluster", "\"outcome\":\"unreachable\"");
         await host.Ended.WaitAsync(Patience);
 
         bool? IsOwnerSuspect() => host.Runtime.Router.Routes.Services.GetValueOrDefault("counter")?.Peers.FirstOrDefault()?.IsSuspect;

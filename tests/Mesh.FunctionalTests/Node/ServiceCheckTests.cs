@@ -38,8 +38,8 @@ public sealed class ServiceCheckTests : IDisposable
 
         Mentions.Each(
             _error.ToString().TrimEnd().Split('\n'),
-            ["Service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
-            ["Service s1", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
+            ["Cannot create service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
+            ["Cannot create service s1", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
             ["2 faults"]);
         Assert.Empty(_out.ToString());
     }
@@ -51,7 +51,7 @@ public sealed class ServiceCheckTests : IDisposable
 
         Mentions.Each(
             _error.ToString().TrimEnd().Split('\n'),
-            ["lone could not start", "Service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"]);
+            ["lone could not start", "Cannot create service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"]);
     }
 
     private async Task<int> RunAsync(Type[] services, params string[] arguments)

@@ -24,7 +24,7 @@ public sealed class LeaseClusterTests
         Assert.False(changes[^1]);
         var end = Assert.IsType<MeshEnd>(Akka.Actor.CoordinatedShutdown.Get(worker.System).ShutdownReason);
         Assert.Equal(ExitCode.Removed, ExitCode.Of(end));
-        Assert.StartsWith("no lease for ", end.Why, StringComparison.Ordinal);
+        Assert.StartsWith("this node has had no lease for ", end.Why, StringComparison.Ordinal);
     }
 
     [Fact]

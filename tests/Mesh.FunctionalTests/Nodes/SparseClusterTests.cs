@@ -25,7 +25,7 @@ public sealed class SparseClusterTests : IAsyncLifetime
             .First(candidate => node.State.Explain("echo", candidate)!.Owner == peer.Name);
         var explained = node.State.Explain("echo", key)!;
         Assert.Equal((peer.Name, SuspicionState.Unlinked), (explained.Chosen, explained.PreferenceList[0].Suspicion.State));
-        Assert.Contains("not linked", explained.Rule, StringComparison.Ordinal);
+        Assert.Contains("no connection to the owner", explained.Rule, StringComparison.Ordinal);
 
         var results = await Task.WhenAll(Enumerable.Range(0, 50).Select(
             i => node.Client.SendAsync("echo", key, Encoding.UTF8.GetBytes($"{i}")).AsTask()));

@@ -97,7 +97,7 @@ public sealed class AccessReloadTests
         var second = SelfSigned.Write(certificate.Path, key.Path);
 
         await Eventually.Async(async () => (await ShownAsync(ports.Gateway)).Thumbprint == second, () => node.Output, Patience);
-        await node.SaysAsync("(gateway) was read anew, until ");
+        await node.SaysAsync("(gateway), valid until ");
     }
 
 #pragma warning disable SYSLIB0039, CA5397 // the test checks that nodes refuse it

@@ -32,7 +32,7 @@ public sealed class FormingTests
         var (cluster, ring) = ((await first.MembersAsync(http)).Cluster, await first.RingAsync(http, "echo"));
 
         await Task.WhenAll(
-            RefusedAsync("node1", NodePorts.Free(), ["mesh.node.name is node1", "another", $"node1 at 127.0.0.1:{ports.Control}"]),
+            RefusedAsync("node1", NodePorts.Free(), ["mesh.node.name is node1", "unique", $"node1 at 127.0.0.1:{ports.Control}"]),
             RefusedAsync("node2", ports, [$"mesh.node.port is {ports.Control}", "free port"]),
             RefusedAsync(
                 "node3",

@@ -14,7 +14,7 @@ public sealed class KnownSerializersTests
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", hocon.Path);
 
         Assert.Equal(ExitCode.BadConfiguration, await node.EndedAsync(TimeSpan.FromSeconds(60)));
-        Assert.Contains("NewtonSoftJsonSerializer, Akka (identifier 1) built a type that a message named", node.Output, StringComparison.Ordinal);
-        Assert.Contains("akka.actor.serializers.mine lets it", node.Output, StringComparison.Ordinal);
+        Assert.Contains("NewtonSoftJsonSerializer, Akka (identifier 1) is unsafe: in a startup test, it created an object", node.Output, StringComparison.Ordinal);
+        Assert.Contains("registered by akka.actor.serializers.mine", node.Output, StringComparison.Ordinal);
     }
 }

@@ -17,7 +17,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         Assert.Equal(ExitCode.Stopped, await nodes[2].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1", "node2");
         await Eventually.Async(() => nodes[0].Output[before..].Contains("was removed", StringComparison.Ordinal), () => nodes[0].Output, Patience);
-        Assert.DoesNotMatch("link to node3#[0-9a-f]+ is lost|No link to node3|node3 is Suspect.*ConnectionLost", nodes[0].Output[before..]);
+        Assert.DoesNotMatch("Lost the connection to peer node3|Cannot connect to peer node3|node3 is Suspect.*ConnectionLost", nodes[0].Output[before..]);
 
         var drained = await ClientRun.Of($"{nodes[1].Pbm} mesh drain");
         Assert.Equal((0, ""), (drained.ExitCode, drained.Error));

@@ -95,7 +95,7 @@ public sealed class PbmStrangersTests : IDisposable
     {
         await File.WriteAllTextAsync(file.Path, Settings(""));
         node.Hangup();
-        await node.SaysAsync("nobody has a token");
+        await node.SaysAsync("no access token for pbm is configured");
         Assert.Equal(0, (await ClientRun.Of($"{viewer} {node.Pbm} cluster leader")).ExitCode);
 
         await File.WriteAllTextAsync(file.Path, $"mesh.formation.alone = on\n{Audit}");

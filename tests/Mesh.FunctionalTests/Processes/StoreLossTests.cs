@@ -65,7 +65,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         await using var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path);
         await Eventually.Async(() => AnswersAsync(http, node, "/health/live"), () => node.Output, Patience);
 
-        await StatusAsync(node, 1, "in no cluster", "waits for the store", $"database \"{name}\" does not exist");
+        await StatusAsync(node, 1, "in no cluster", "waiting for the state store", $"database \"{name}\" does not exist");
         Assert.False(await node.IsReadyAsync(http));
         await QueryAsync($"create database {name}");
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);

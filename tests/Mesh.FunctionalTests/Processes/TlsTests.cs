@@ -101,7 +101,7 @@ public sealed class TlsTests
         certificates.Issue("node2", Roles.Viewer);
         await using var viewer = NodeProcess.Start("node2", ports, [ports], certificates.Directory, []);
         Assert.Equal(78, await viewer.EndedAsync(Patience));
-        Mentions.All(viewer.Output, "node2 (viewer)", "not the role node;", "peers would refuse");
+        Mentions.All(viewer.Output, "node2 (viewer)", "not the role node.", "Other nodes would reject");
     }
 
     private static async Task RereadAsync(NodeProcesses nodes, int times)
@@ -111,7 +111,7 @@ public sealed class TlsTests
             var node = nodes[index];
             node.Hangup();
             await Eventually.Async(
-                () => Task.FromResult(node.Output.Split("The certificates were read anew: ").Length > times), () => node.Output, Patience);
+                () => Task.FromResult(node.Output.Split("Reloaded the TLS certificates: ").Length > times), () => node.Output, Patience);
         }
     }
 

@@ -84,7 +84,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
         await RunsAsync(0);
         await RunsAsync(3);
         await Eventually.Async(
-            async () => (await ClientRun.Of($"{_nodes[0]!.Pbm} cluster status")).Error.Contains("1 of 3 voters are there", StringComparison.Ordinal),
+            async () => (await ClientRun.Of($"{_nodes[0]!.Pbm} cluster status")).Error.Contains("1 of 3 voters are available", StringComparison.Ordinal),
             () => _nodes[0]!.Output,
             Patience);
 

@@ -30,7 +30,7 @@ public sealed class TraceTests(TracedCluster traced) : IClassFixture<TracedClust
         Assert.Equal(
             [
                 ("attempt flaky", ActivityKind.Client, "node1", "node2", 1, "owner", "the owner is healthy", "handler-failed", "handler-threw", ActivityStatusCode.Error),
-                ("attempt flaky", ActivityKind.Client, "node1", "node3", 2, "healthy-successor", "the owner was tried: the first healthy successor", "replied", null, ActivityStatusCode.Unset),
+                ("attempt flaky", ActivityKind.Client, "node1", "node3", 2, "healthy-successor", "the owner has already been tried, so the first healthy successor is used", "replied", null, ActivityStatusCode.Unset),
             ],
             attempts.Select(one => (
                 one.DisplayName, one.Kind, Tag(one, "mesh.node"), Tag(one, "mesh.peer"), (int)one.GetTagItem("mesh.attempt")!, Tag(one, "mesh.route.rule"),

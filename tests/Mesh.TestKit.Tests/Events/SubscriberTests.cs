@@ -208,7 +208,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         var refusal = await Assert.ThrowsAsync<MeshConfigurationException>(
             () => StartAsync(isStored: true, nodes: 1, hocon: "mesh.services.archive.state = memory"));
 
-        Assert.Contains("mesh.services.archive.state is memory, and auto is wanted", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("mesh.services.archive.state is memory; it must be auto", refusal.Message, StringComparison.Ordinal);
     }
 
     [Fact]

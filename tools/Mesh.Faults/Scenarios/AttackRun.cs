@@ -89,8 +89,8 @@ internal sealed class AttackRun(ScenarioContext context, Cluster cluster, Cluste
         context.ReportFigure("slowest answer", history.Slowest(_spans[0].Span.From));
         var alarms = cluster.Watch.FalseAlarms(_spans[0].Span.From, [.. Members]);
         context.Promise("no node unreachable", alarms == 0, $"{alarms} seen");
-        var lost = LogLines().Count(line => line.Contains("is lost", StringComparison.Ordinal)
-            && Members.Any(member => line.Contains($"The link to {member.Name}#", StringComparison.Ordinal)));
+        var lost = LogLines().Count(line =>
+            Members.Any(member => line.Contains($"Lost the connection to peer {member.Name}#", StringComparison.Ordinal)));
         context.Promise("no link of the members is lost", lost == 0, $"{lost} lost");
         JudgeReplay(ValidHandshakes.OfData);
         JudgeReplay(ValidHandshakes.OfGateway);

@@ -6,50 +6,57 @@ using Mesh.Routing;
 namespace Mesh;
 
 /// <summary>
-/// State of this node and its cluster, as immutable snapshots for the gateway, pbm and dashboards. Thread-safe; no member blocks.
+/// Provides the state of this node and its cluster as immutable snapshots. All members are thread-safe, and none of them blocks.
 /// </summary>
 public interface IMeshState
 {
-    /// <summary>This node's stable name.</summary>
+    /// <summary>Gets this node's name, which stays the same across restarts.</summary>
     string NodeName { get; }
 
-    /// <summary>The cluster that this node is in, or is joining; null while it has found none.</summary>
+    /// <summary>Gets the id of the cluster that this node belongs to or is joining, or null if the node has not found a cluster.</summary>
     ClusterId? ClusterId { get; }
 
-    /// <summary>The cluster as this node currently sees it.</summary>
+    /// <summary>Gets this node's current view of the cluster.</summary>
     MeshView View { get; }
 
-    /// <summary>This node's opinion of each other member; members without a link are included as having none.</summary>
+    /// <summary>Gets the health of each other member, as this node sees it. Members that this node has no link to are included.</summary>
     ImmutableArray<PeerState> Peers { get; }
 
-    /// <summary>The nodes that this node's routes exclude for a service, because they keep failing there.</summary>
+    /// <summary>Gets the nodes that this node excludes from routing for a service, because their requests keep failing.</summary>
     ImmutableArray<EjectedNode> Ejected { get; }
 
-    /// <summary>Factor by which this node has raised its own detection thresholds because it is starved; 1 when healthy.</summary>
+    /// <summary>
+    /// Gets the factor by which this node has raised its failure detection thresholds because it is starved of CPU. The value is 1 for a
+    /// healthy node.
+    /// </summary>
     int Doubt { get; }
 
-    /// <summary>Whether this node takes no new work because it is leaving.</summary>
+    /// <summary>Gets a value that indicates whether this node is leaving the cluster and accepts no new work.</summary>
     bool IsDraining { get; }
 
-    /// <summary>Whether this node accepts requests, and if not, why. It must be a member, hold a lease and not be leaving.</summary>
+    /// <summary>
+    /// Gets whether this node accepts requests, and the reasons if it does not. A ready node is a member, holds a lease, and is not
+    /// leaving.
+    /// </summary>
     Readiness Readiness { get; }
 
-    /// <summary>Current problems; usually empty.</summary>
+    /// <summary>Gets the active alarms. The array is empty when there are no problems.</summary>
     ImmutableArray<Alarm> Alarms { get; }
 
     /// <summary>
-    /// Digest of the ring that each member reports for a service, this node first. Members without a report to this node in the
-    /// last 2.5 s are missing; above <c>mesh.links.full-mesh</c> members, only neighbours report to it.
+    /// Returns the ring digest that each member reports for a service, starting with this node. The result omits members that have not
+    /// reported to this node in the last 2.5 seconds. In a cluster with more than <c>mesh.links.full-mesh</c> members, only neighbors
+    /// report to this node.
     /// </summary>
-    /// <param name="service">The service's name.</param>
+    /// <param name="service">The name of the service.</param>
     ImmutableArray<RingDigest> DigestsOf(string service);
 
-    /// <summary>The settings by which this node routes to a service, such as its policies.</summary>
-    /// <param name="service">The service's name; one without settings on this node has the defaults.</param>
+    /// <summary>Returns the settings that this node uses to route requests to a service, such as the routing policies.</summary>
+    /// <param name="service">The name of the service. A service without settings on this node has the default settings.</param>
     ServiceDefinition DefinitionOf(string service);
 
-    /// <summary>Explains where a request would go now; null when no member offers the service.</summary>
-    /// <param name="service">The service's name.</param>
-    /// <param name="key">A valid key, or null for a request without one.</param>
+    /// <summary>Explains which node would receive a request now, and why. Returns null if no member offers the service.</summary>
+    /// <param name="service">The name of the service.</param>
+    /// <param name="key">A valid key, or null for a request without a key.</param>
     RouteExplanation? Explain(string service, string? key);
 }

@@ -2,18 +2,21 @@ using Mesh.Administration;
 
 namespace Mesh;
 
-/// <summary>Waits for a node to be ready.</summary>
+/// <summary>Provides an extension method that waits until a node is ready.</summary>
 public static class MeshReadiness
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
-    /// Completes when the node accepts requests: see <see cref="IMeshState.Readiness"/>. A request before that may end as
+    /// Waits until the node accepts requests (see <see cref="IMeshState.Readiness"/>). A request that you send earlier may end with
     /// <see cref="Outcome.Unreachable"/>.
     /// </summary>
     /// <param name="state">The state of the node.</param>
-    /// <param name="cancellation">Ends the wait. A node that finds no cluster does not become ready.</param>
-    /// <exception cref="OperationCanceledException">The wait was cancelled, or the node is leaving or has exited. A program that ends by it has the node's exit code.</exception>
+    /// <param name="cancellation">A token that cancels the wait. A node that finds no cluster never becomes ready.</param>
+    /// <exception cref="OperationCanceledException">
+    /// The wait was canceled, or the node is leaving or has exited. If this exception terminates your application, the process exits with
+    /// the node's exit code.
+    /// </exception>
     public static Task WaitUntilReadyAsync(this IMeshState state, CancellationToken cancellation = default) =>
         state.WaitUntilReadyAsync(TimeProvider.System, cancellation);
 
@@ -34,7 +37,7 @@ public static class MeshReadiness
 
             if (state.IsDraining)
             {
-                throw new OperationCanceledException("The node is leaving, and does not become ready any more.");
+                throw new OperationCanceledException("The node cannot become ready, because it is leaving the cluster.");
             }
 
             await Task.Delay(Interval, clock, cancellation).ConfigureAwait(false);

@@ -28,12 +28,14 @@ internal static class ReadinessPolicy
         string silentVoters = "",
         bool hasBeenReady = false) => new(
     [
-        new("drain", isDraining ? "this node is draining: it takes no new work." : null),
+        new("drain", isDraining ? "this node is draining and accepts no new work." : null),
         new("member", view.Self is { Status: MemberStatus.Up }
             ? hasRoutes ? null : "this node is Up, but its routes are not built yet."
-            : $"this node is {view.Self?.Status.ToString() ?? "in no cluster"}; Up is wanted."),
-        new("lease", lease.Holds ? null : $"no lease: {lease.Answering} of {lease.Voters} voters answer; a majority is wanted."
-            + (silentVoters.Length == 0 ? string.Empty : $" Start these at their addresses, or repair the network to them: {silentVoters}.")),
+            : $"this node is {view.Self?.Status.ToString() ?? "not in a cluster"}; its status must be Up."),
+        new("lease", lease.Holds ? null : $"no lease: only {lease.Answering} of {lease.Voters} voters answer, "
+            + "and a quorum (a majority) is required."
+            + (silentVoters.Length == 0 ? string.Empty : " Start these voters at their addresses, or repair the network to them: "
+                + $"{silentVoters}.")),
         CheckLinks(view, peers, hasBeenReady),
     ]);
 
@@ -49,7 +51,7 @@ internal static class ReadinessPolicy
             return new(LinksCheck, null);
         }
 
-        var text = $"there is no link to {string.Join(", ", missing)} yet.";
+        var text = $"this node is not connected to {string.Join(", ", missing)} yet.";
         return hasBeenReady ? new(LinksCheck, null) { Warning = text } : new(LinksCheck, text);
     }
 

@@ -10,8 +10,8 @@ namespace Mesh.Gateway.Access;
 internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResultHandler
 {
     private const string Wanted =
-        "wanted a header Authorization of the scheme \"Bearer\" with a token of mesh.access.tokens, "
-        + "or a JWT where mesh.gateway.jwt is set.";
+        "Send an Authorization header with the scheme \"Bearer\" and a token from mesh.access.tokens, "
+        + "or a JWT if mesh.gateway.jwt is configured.";
 
     public Task HandleAsync(
         RequestDelegate next, HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult authorizeResult) =>
@@ -25,7 +25,7 @@ internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResul
 
     private static Task RefuseChangeAsync(HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult result)
     {
-        GatewayAudit.Refused(context, result.Forbidden ? "it has no scope mesh.admin" : "nobody knows who it is");
+        GatewayAudit.Refused(context, result.Forbidden ? "the caller does not have the scope mesh.admin" : "the caller is not authenticated");
         return result.Forbidden ? ForbidAsync(context, policy) : ChallengeAsync(context);
     }
 
@@ -35,14 +35,14 @@ internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResul
         if (failure is KeysUnavailableException)
         {
             await ProblemResponse.WriteAsync(context, new GatewayFault(StatusCodes.Status503ServiceUnavailable, "keys-unavailable",
-                "The identity provider does not say its keys, so that the JWT can't be judged; the same request may succeed later."));
+                "The JWT cannot be validated, because the identity provider's signing keys are unavailable. Retry the request later."));
             return;
         }
 
         context.Response.Headers.WWWAuthenticate =
             failure is null ? "Bearer realm=\"mesh\"" : "Bearer realm=\"mesh\", error=\"invalid_token\"";
         await ProblemResponse.WriteAsync(context, new GatewayFault(
-            StatusCodes.Status401Unauthorized, "unauthenticated", $"{failure?.Message ?? "The request has no token"}; {Wanted}"));
+            StatusCodes.Status401Unauthorized, "unauthenticated", $"{failure?.Message ?? "The request has no token"}. {Wanted}"));
     }
 
     private static Task ForbidAsync(HttpContext context, AuthorizationPolicy policy)
@@ -53,6 +53,7 @@ internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResul
             ? $"Bearer realm=\"mesh\", error=\"insufficient_scope\", scope=\"{scope}\""
             : "Bearer realm=\"mesh\", error=\"insufficient_scope\"";
         return ProblemResponse.WriteAsync(context, new GatewayFault(
-            StatusCodes.Status403Forbidden, "forbidden", $"The caller {name} has no scope {scope}, which this request needs."));
+            StatusCodes.Status403Forbidden, "forbidden",
+                $"The caller {name} does not have the scope {scope}, which this request requires."));
     }
 }

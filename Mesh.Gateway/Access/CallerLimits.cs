@@ -53,8 +53,8 @@ internal static class CallerLimits
             ? $"The caller {identity.Caller.Name}"
             : $"The address {context.Connection.RemoteIpAddress}";
         return ProblemResponse.WriteAsync(context, new GatewayFault(StatusCodes.Status429TooManyRequests, "rate-limited", isRate
-            ? $"{who} sends more requests a second than one may (mesh.gateway.limits.rate)."
-            : $"{who} has as many requests under way as one may (mesh.gateway.limits.concurrency)."));
+            ? $"{who} exceeded the limit on requests per second (mesh.gateway.limits.rate). Retry later."
+            : $"{who} reached the limit on concurrent requests (mesh.gateway.limits.concurrency). Retry later."));
     }
 
     /// <summary>What a limit applies to: an authenticated caller, by scheme and name; otherwise an address.</summary>

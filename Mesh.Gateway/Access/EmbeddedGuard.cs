@@ -8,9 +8,8 @@ namespace Mesh.Gateway.Access;
 internal static class EmbeddedGuard
 {
     private const string Wanted =
-        "and nobody is asked who they are; wanted callers with tokens (mesh.access.tokens, mesh.gateway.jwt), "
-        + "or mesh.gateway.anonymous = on, "
-        + "which lets everybody do everything.";
+        "and no authentication is configured. Configure tokens (mesh.access.tokens, mesh.gateway.jwt), "
+        + "or set mesh.gateway.anonymous = on to give every caller full access.";
 
     /// <summary>The headers that the usual proxies add, and those that ASP.NET Core's middleware renames them to.</summary>
     private static readonly string[] Marks =
@@ -36,9 +35,10 @@ internal static class EmbeddedGuard
         return origin.Count == 0 || (Uri.TryCreate(origin.ToString(), UriKind.Absolute, out var page) && IsAt(page, request.Host))
             ? null
             : new(StatusCodes.Status403Forbidden, "foreign-host",
-                $"The Origin {HostGuard.Shown(origin.ToString())} is not that of the Host "
-                + $"{HostGuard.Shown(request.Host.Value ?? string.Empty)}; wanted a "
-                + "page of this application (a proxy in front must pass its Host on), or callers with tokens.");
+                $"The Origin {HostGuard.Shown(origin.ToString())} does not match the Host "
+                + $"{HostGuard.Shown(request.Host.Value ?? string.Empty)}. "
+                + "Send the request from a page of this application, or configure tokens. "
+                + "A reverse proxy must forward the original Host header.");
     }
 
     private static bool IsAt(Uri page, HostString host) =>

@@ -12,7 +12,7 @@ namespace Mesh.Gateway.Access;
 internal static class HostGuard
 {
     private const string Wanted =
-        "localhost, a loopback address, NAME.mesh or a host of an upstream; mesh.gateway.anonymous = on takes any";
+        "localhost, a loopback address, NAME.mesh or the host name of an upstream. To accept any host, set mesh.gateway.anonymous = on";
 
     /// <summary>Why a request is rejected; null for one that may continue.</summary>
     internal static GatewayFault? FaultOf(HttpContext context, UpstreamTable table)
@@ -20,13 +20,13 @@ internal static class HostGuard
         var host = context.Request.Host;
         if (host.HasValue && !IsOurs(host.Host, table)) // browsers always send one
         {
-            return Foreign($"The Host {Shown(host.Host)} is not this gateway's; wanted {Wanted}.");
+            return Foreign($"The Host {Shown(host.Host)} is not allowed; it must be {Wanted}.");
         }
 
         var origin = context.Request.Headers.Origin;
         return origin.Count == 0 || (Uri.TryCreate(origin.ToString(), UriKind.Absolute, out var page) && IsOurs(page.Host, table))
             ? null
-            : Foreign($"The Origin {Shown(origin.ToString())} is a page of somebody else; wanted one of {Wanted}.");
+            : Foreign($"The Origin {Shown(origin.ToString())} is not allowed; its host must be {Wanted}.");
     }
 
     /// <summary>A text of a caller, as faults quote it.</summary>

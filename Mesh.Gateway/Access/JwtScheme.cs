@@ -111,10 +111,10 @@ internal static class JwtScheme
     {
         SecurityTokenExpiredException => "The JWT has expired",
         SecurityTokenNotYetValidException => "The JWT is not valid yet",
-        SecurityTokenInvalidIssuerException => "The JWT was issued by somebody else",
-        SecurityTokenInvalidAudienceException => "The JWT was issued for somebody else",
-        SecurityTokenMalformedException or ArgumentException => "The JWT can't be read",
-        _ => "The JWT is not signed by its issuer, or can't be read",
+        SecurityTokenInvalidIssuerException => "The JWT has the wrong issuer",
+        SecurityTokenInvalidAudienceException => "The JWT has the wrong audience",
+        SecurityTokenMalformedException or ArgumentException => "The JWT is malformed",
+        _ => "The JWT has an invalid signature or is malformed",
     };
 }
 

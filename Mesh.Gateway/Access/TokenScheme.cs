@@ -24,7 +24,7 @@ internal sealed class TokenScheme(
 
         if (tokens.Find(token) is not { } caller)
         {
-            return AuthenticateResult.Fail("The token is nobody's here");
+            return AuthenticateResult.Fail("The token is unknown or was revoked");
         }
 
         BearerToken.Remove(Request);

@@ -10,10 +10,10 @@ internal static class GatewayOptionsValidator
     private const string Http2Port = "mesh.gateway.http2-port";
 
     private const string Remedies =
-        "mesh.access.tokens.NAME { hashes = [\"SHA-256 of a token, in hex\"], "
-        + "scopes = [\"mesh.invoke:*\", \"mesh.forward:*\", \"mesh.read\"] } "
-        + "for callers with tokens; mesh.gateway.jwt { authority = \"https://...\", audience = \"...\" } for callers with JWTs; "
-        + "or mesh.gateway.anonymous = on (MESH_GATEWAY_ANONYMOUS=on), where the port is closed to all who may not do everything";
+        "mesh.access.tokens.NAME { hashes = [\"SHA-256 of a token, in hex\"], scopes = [\"mesh.invoke:*\", \"mesh.forward:*\", "
+        + "\"mesh.read\"] } for callers with tokens; mesh.gateway.jwt { authority = \"https://...\", "
+        + "audience = \"...\" } for callers with JWTs; or mesh.gateway.anonymous = on (MESH_GATEWAY_ANONYMOUS=on), "
+        + "if everyone who can reach the port may have full access";
 
     internal static void Check(SettingsReader settings, GatewayOptions gateway)
     {
@@ -21,14 +21,16 @@ internal static class GatewayOptionsValidator
         if (settings.AreValid(Host, Anonymous) && !anyTokens && gateway.Jwt is null && !gateway.IsOpen(anyTokens))
         {
             settings.Fault(gateway.Anonymous == Gateway.Configuration.Anonymous.Off
-                ? $"{Anonymous} is off, and nobody has a token; there must be one of these lines: {Remedies}."
-                : $"{Host} is {gateway.Host}, where others reach the gateway, and nobody is asked who they are; "
-                    + $"it must be 127.0.0.1, or there must be one of these lines: {Remedies}.");
+                ? $"{Anonymous} is off, but no tokens are configured, so no caller could use the gateway. "
+                    + $"Add one of these settings: {Remedies}."
+                : $"{Host} is {gateway.Host}, so other machines can reach the gateway, but no authentication is configured. "
+                    + $"Use 127.0.0.1, or add one of these settings: {Remedies}.");
         }
 
         if (gateway is { Tls: not null, Http2Port: > 0 })
         {
-            settings.Fault(Http2Port, gateway.Http2Port, "0 where there is mesh.gateway.tls: mesh.gateway.port speaks HTTP/2, too");
+            settings.Fault(Http2Port, gateway.Http2Port,
+                "0 when mesh.gateway.tls is set, because mesh.gateway.port then also serves HTTP/2");
         }
     }
 }

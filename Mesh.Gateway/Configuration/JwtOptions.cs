@@ -42,16 +42,16 @@ internal sealed record JwtOptions(
 
         if (given != 1)
         {
-            settings.Fault($"{Section} has {given} of authority, metadata-address and keys; it must have one of them.");
+            settings.Fault($"{Section} sets {given} of authority, metadata-address and keys; it must set exactly one of them.");
         }
 
-        Require(settings, "audience", options.Audience, "what tokens for this gateway name as their audience");
-        Require(settings, "scope-claim", options.ScopeClaim, "the claim that has the scopes");
+        Require(settings, "audience", options.Audience, "the audience that JWTs for this gateway contain");
+        Require(settings, "scope-claim", options.ScopeClaim, "the name of the claim that contains the scopes");
         RequireSecure(settings, "authority", options.Authority);
         RequireSecure(settings, "metadata-address", options.MetadataAddress);
         if (options.KeysFile.Length > 0)
         {
-            Require(settings, "issuer", options.Issuer, "who issues the tokens, where keys come from a file");
+            Require(settings, "issuer", options.Issuer, "the issuer of the JWTs when the keys come from a file");
         }
 
         return options with { Keys = options.KeysFile.Length == 0 ? [] : ReadKeys(settings, options.KeysFile) };
@@ -90,12 +90,12 @@ internal sealed record JwtOptions(
                 return keys;
             }
 
-            settings.Fault($"{Section}.keys", Setting.Show(file), "a JWKS file with a public key (it has none that signs)");
+            settings.Fault($"{Section}.keys", Setting.Show(file), "a JWKS file with a public signing key (this file has none)");
         }
         catch (Exception fault)
             when (fault is IOException or UnauthorizedAccessException or ArgumentException or System.Text.Json.JsonException)
         {
-            settings.Fault($"{Section}.keys", Setting.Show(file), $"a JWKS file that can be read ({fault.Message.TrimEnd('.')})");
+            settings.Fault($"{Section}.keys", Setting.Show(file), $"a readable JWKS file ({fault.Message.TrimEnd('.')})");
         }
 
         return [];

@@ -28,7 +28,7 @@ internal sealed record TlsFiles(string Certificate, string Key)
             case { Certificate: "", Key: "" }:
                 return null;
             case { Certificate: "" }:
-                settings.Fault($"{Section}.certificate", "empty", "a PEM file where there is a key");
+                settings.Fault($"{Section}.certificate", "empty", "the path of a PEM file when a key is set");
                 break;
             default:
                 files = files.Key.Length > 0 ? files : files with { Key = files.Certificate };
@@ -49,7 +49,7 @@ internal sealed record TlsFiles(string Certificate, string Key)
         {
             settings.Fault(
                 $"{Section} is {Setting.Show(Certificate)} and {Setting.Show(Key)}; "
-                + $"they must be a certificate and its key in PEM ({fault.Message}).");
+                + $"they must be a certificate and its key in PEM format ({fault.Message}).");
         }
     }
 }

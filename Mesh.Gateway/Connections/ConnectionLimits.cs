@@ -87,12 +87,12 @@ internal sealed class ConnectionLimits : IRefusingPort
             var ofAddress = _byAddress.GetValueOrDefault(address);
             if (mostOfAddress > 0 && ofAddress >= mostOfAddress)
             {
-                return $"mesh.gateway.limits.connections-per-address comes to {mostOfAddress}";
+                return $"the address has reached its limit of {mostOfAddress} connections (mesh.gateway.limits.connections-per-address)";
             }
 
             if (most > 0 && _open.Count >= most && (displaced = Displace()) is null)
             {
-                return $"mesh.gateway.limits.max-connections is {most}, and requests are under way on all";
+                return $"mesh.gateway.limits.max-connections is {most}, and all connections are busy";
             }
 
             _byAddress[address] = ofAddress + 1;

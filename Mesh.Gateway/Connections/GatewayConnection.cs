@@ -36,7 +36,8 @@ internal sealed class GatewayConnection(ConnectionContext connection)
         return false;
     }
 
-    internal void Close() => connection.Abort(new ConnectionAbortedException("others want to ask, and nothing was asked here for longest"));
+    internal void Close() => connection.Abort(new ConnectionAbortedException(
+        "The connection limit was reached, and this connection was idle the longest."));
 
     private Task EndAsync()
     {

@@ -20,7 +20,8 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         {
             Title = "Mesh gateway",
             Version = "v1",
-            Description = "Requests to services and upstreams of a Mesh cluster through any node, and what the node knows.",
+            Description =
+                "Sends requests to the services and upstreams of a Mesh cluster through any node, and reports the state of that node.",
         };
         document.Paths = [];
         var services = context.ApplicationServices.GetRequiredService<TypedServiceSet>();
@@ -53,7 +54,8 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
     private static ApiRoute RouteOf(Topic topic) => ApiRoutes.Topic with
     {
         Path = $"{EventsEndpoint.Path}/{topic.Name}/{{key}}",
-        Summary = $"The events of a key of {topic.Name}, as server-sent events; the schema is that of their data.",
+        Summary =
+            $"Streams the events of one key of the topic {topic.Name} as server-sent events. The schema describes the data of each event.",
         Scope = $"{AccessScope.Listen}:{topic.Name}",
         Parameters = ApiRoutes.Topic.Parameters.RemoveAll(parameter => parameter.Name == "topic"),
     };
@@ -64,7 +66,7 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
         var operation = new OpenApiOperation
         {
             Summary = route.Summary,
-            Description = route.Scope is { } needed ? $"Needs the scope {needed}, unless callers may be strangers." : null,
+            Description = route.Scope is { } needed ? $"Requires the scope {needed}, unless anonymous access is enabled." : null,
             Parameters = [.. route.Parameters.Select(Parameter)],
             Responses = [],
         };
@@ -89,7 +91,8 @@ internal sealed class ApiDocument : IOpenApiDocumentTransformer
             };
         }
 
-        (int, string)[] ofAccess = route.Scope is null ? [] : [(401, "The caller is not known."), (403, "The caller has not the scope.")];
+        (int, string)[] ofAccess = route.Scope is null ? [] : [(401, "The caller is not authenticated."), (403,
+            "The caller does not have the required scope.")];
         foreach (var (status, meaning) in route.Problems.AddRange(ofAccess))
         {
             operation.Responses[$"{status}"] = new OpenApiResponse { Description = meaning, Content = Content(ProblemType, problem) };

@@ -12,15 +12,14 @@ internal static class ContractDocument
     private const string ProblemType = "application/problem+json";
 
     private const string PartOfStream =
-        "The first items. The same path gives those after them for $next, with what the last next says; "
-        + "after the last there is no next.";
+        "One page of items. To get the next page, call the same path with $next set to the value of next. The last page has no next.";
 
     private static readonly (string Status, string Meaning)[] Problems =
     [
-        ("400", "Arguments, the key or a header can't be understood."),
-        ("404", "Nobody offers the service, or it has no such method."),
-        ("422", "The service refused: code says why."),
-        ("default", "The request has no result: outcome says whether the method may have run."),
+        ("400", "An argument, the key or a header is invalid."),
+        ("404", "No member offers the service, or the service has no such method."),
+        ("422", "The service refused the request. The member code gives the reason."),
+        ("default", "The request failed. The member outcome says whether the method may have run."),
     ];
 
     /// <summary>Adds the methods of these contracts.</summary>
@@ -49,7 +48,7 @@ internal static class ContractDocument
         var operation = new OpenApiOperation
         {
             OperationId = $"{contract.Name}_{method.Name}",
-            Summary = $"{method.Info.Name} of {contract.Type.Name}.",
+            Summary = $"Calls the method {method.Info.Name} of {contract.Type.Name}.",
             Parameters = [new OpenApiParameter { Name = "key", In = ParameterLocation.Path, Required = true, Schema = Text() }],
             Responses = [],
         };
@@ -90,7 +89,7 @@ internal static class ContractDocument
         }
         else
         {
-            operation.Responses["204"] = new OpenApiResponse { Description = "It is done." };
+            operation.Responses["204"] = new OpenApiResponse { Description = "The method completed." };
         }
 
         foreach (var (status, meaning) in Problems)

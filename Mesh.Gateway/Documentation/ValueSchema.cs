@@ -90,7 +90,7 @@ internal static class ValueSchema
             ? new OpenApiSchema
             {
                 Type = (KindOf(Sample(json)) ?? JsonSchemaType.String) | JsonSchemaType.String, // none of them may be a number
-                Description = $"Any of these, with commas between them: {string.Join(", ", names.Select(name => name.ToString()))}",
+                Description = $"A comma-separated list of any of these values: {string.Join(", ", names.Select(name => name.ToString()))}",
             }
             : new OpenApiSchema { Type = names.Length > 0 ? KindOf(names[0]) : JsonSchemaType.String, Enum = [.. names] };
     }

@@ -66,11 +66,13 @@ internal sealed class EventFeed(EventTypes types, string? lastEventId)
         if (!TryRead(lastEventId, snapshot.Start, out _last) || _last > newest)
         {
             _last = 0;
-            events.Add(MissedItem($"It is no id of this start of {snapshot.Node}: what is remembered here is told from the beginning."));
+            events.Add(MissedItem(
+                $"The Last-Event-ID is not from the current run of {snapshot.Node}. "
+                + "The stream starts with the oldest event that the node still has."));
         }
         else if (newest - _last > snapshot.Happenings.Count(one => one.Id > _last))
         {
-            events.Add(MissedItem($"More has happened since than {snapshot.Node} remembers: some of it is missing."));
+            events.Add(MissedItem($"Some events are missing, because more events have occurred than {snapshot.Node} keeps in memory."));
         }
     }
 

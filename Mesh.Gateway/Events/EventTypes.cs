@@ -33,7 +33,7 @@ internal readonly record struct EventTypes(bool Pictures, bool Happenings)
                     types = types with { Happenings = true };
                     break;
                 default:
-                    fault = $"types has \"{type}\"; it must be {Picture}, {Happening}, or both with a comma between them.";
+                    fault = $"The parameter types contains \"{type}\"; it must be {Picture}, {Happening}, or both separated by a comma.";
                     return default;
             }
         }

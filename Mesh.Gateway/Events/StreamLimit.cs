@@ -38,6 +38,7 @@ internal sealed class StreamLimit(int max, string setting, CancellationToken end
         context.Response.Headers.RetryAfter = RetryAfterSeconds;
         return ProblemResponse.WriteAsync(context, new GatewayFault(
             StatusCodes.Status503ServiceUnavailable, "too-many-streams",
-            $"This node has {max} streams of events open (mesh.gateway.limits.{setting}), or stops."));
+            $"This node has reached its limit of {max} open event streams (mesh.gateway.limits.{setting}), or is stopping. "
+            + "Retry later, or use another gateway."));
     }
 }

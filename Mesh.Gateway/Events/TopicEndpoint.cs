@@ -46,7 +46,7 @@ internal static class TopicEndpoint
             {
                 await (end is MeshException refusal
                     ? RefuseAsync(context, refusal.Code, refusal.Message)
-                    : RefuseAsync(context, "node-stopped", "This node stops; wanted another gateway."));
+                    : RefuseAsync(context, "node-stopped", "This node is stopping. Connect to another gateway."));
             }
         }
         finally
@@ -71,7 +71,7 @@ internal static class TopicEndpoint
             await RefuseAsync(
                 context,
                 "topic-unavailable",
-                $"The key of {request.Key.Topic} has not answered within {(long)request.Deadline.TotalMilliseconds} ms"
+                $"The key of the topic {request.Key.Topic} did not answer within {(long)request.Deadline.TotalMilliseconds} ms"
                 + (listener.Trouble is { } trouble ? $": {trouble}" : "."));
             return;
         }

@@ -27,7 +27,8 @@ internal sealed record TopicRequest(TopicKey Key, long? After, TimeSpan Deadline
         if (!NameRules.IsService(topic))
         {
             fault = new(StatusCodes.Status400BadRequest, "invalid-topic",
-                $"The topic is {HostGuard.Shown(topic)}; wanted 1 to 63 lower-case letters, digits and hyphens, a letter first.");
+                $"The topic is {HostGuard.Shown(topic)}; it must be 1 to 63 lowercase letters, digits and hyphens, "
+                + "starting with a letter.");
             return false;
         }
 
@@ -40,7 +41,7 @@ internal sealed record TopicRequest(TopicKey Key, long? After, TimeSpan Deadline
         var ofQuery = ReadNumber(TopicEndpoint.After, request.Query[TopicEndpoint.After], "invalid-query", out var after);
         var ofHeader = ReadNumber(EventResponse.LastEventId, request.Headers[EventResponse.LastEventId], "invalid-header", out var last);
         var ofOptions = RequestHeaders.ReadOptions(request.Headers, maxDeadline, out var options);
-        fault = key.Fault() is { } why ? GatewayFault.Key($"The key can't be listened to: {why}") : ofQuery ?? ofHeader ?? ofOptions;
+        fault = key.Fault() is { } why ? GatewayFault.Key($"Cannot listen to the key: {why}") : ofQuery ?? ofHeader ?? ofOptions;
         if (fault is not null)
         {
             return false;
@@ -57,6 +58,7 @@ internal sealed record TopicRequest(TopicKey Key, long? After, TimeSpan Deadline
         return number is not null || values.Count == 0
             ? null
             : new(StatusCodes.Status400BadRequest, reason,
-                $"{name} is {HostGuard.Shown(values.ToString())}; wanted the number of one event, or 0 for all that are still in memory.");
+                $"{name} is {HostGuard.Shown(values.ToString())}; it must be one event number, "
+                + "or 0 for all events that are still in memory.");
     }
 }

@@ -27,7 +27,7 @@ internal sealed class ForwardFailureLog(ILoggerFactory logs, TimeProvider clock)
 
         var cause = failure is { } known ? EnumNames.Of(known.Reason) : EnumNames.Of(error);
         var why = failure?.Detail ?? context.Features.Get<IForwarderErrorFeature>()?.Exception?.GetBaseException().Message;
-        _log.Of($"{upstream} {cause}").ForwardFailed(upstream, cause, why ?? "no more is known");
+        _log.Of($"{upstream} {cause}").ForwardFailed(upstream, cause, why ?? "no details are available");
     }
 
     private static bool IsOfUpstream(ForwarderError error) => error

@@ -10,13 +10,14 @@ internal static class ForwardFailures
     {
         { Attempts: 0, IsFull: true } => Ended(request, Outcome.Rejected, Reason.Overloaded, string.Create(
             CultureInfo.InvariantCulture,
-            $"Each instance of {Name(request)} has {request.Routes.Definition.MaxInFlight} requests of this node under way, "
-            + $"as many as max-in-flight allows.")),
-        { Attempts: 0 } => Ended(request, Outcome.Unreachable, Reason.NoCandidate, $"{Name(request)} has no instance."),
+            $"Every instance of {Name(request)} has {request.Routes.Definition.MaxInFlight} requests in progress from this node, "
+            + $"which is the max-in-flight limit. Retry later.")),
+        { Attempts: 0 } => Ended(request, Outcome.Unreachable, Reason.NoCandidate, $"The upstream {Name(request)} has no instances."),
         { Losses: > 0 } => Ended(request, Outcome.Unknown, Reason.ConnectionLost,
-            $"Each instance of {Name(request)} was tried; the connection was lost after the request was sent."),
+            $"Every instance of {Name(request)} was tried. A connection was lost after the request was sent, so the request may have run."),
         _ => Ended(
-            request, Outcome.Unreachable, Reason.NoCandidate, $"Each instance of {Name(request)} was tried, and none takes connections."),
+            request, Outcome.Unreachable, Reason.NoCandidate,
+                $"Every instance of {Name(request)} was tried, and none accepts connections."),
     };
 
     internal static RequestResult Overdue(ForwardedRequest request) => request.Attempts == 0
@@ -30,14 +31,15 @@ internal static class ForwardFailures
         ? Ended(request, Outcome.Unknown, Reason.ConnectionLost,
             $"The connection to instance {attempt.Instance.Name} of {Name(request)} was lost after the request was sent: {fault.Message}")
         : Ended(request, Outcome.Unreachable, Reason.NoCandidate,
-            $"Instance {attempt.Instance.Name} of {Name(request)} takes no connection: {fault.Message}");
+            $"Cannot connect to instance {attempt.Instance.Name} of {Name(request)}: {fault.Message}");
 
     internal static RequestResult Unreadable(ForwardedRequest request, Attempt attempt, Exception fault) =>
         Ended(request, Outcome.HandlerFailed, Reason.HandlerThrew,
-            $"Instance {attempt.Instance.Name} of {Name(request)} sent a response that can't be forwarded: {fault.Message}");
+            $"Instance {attempt.Instance.Name} of {Name(request)} sent a response that cannot be forwarded: {fault.Message}");
 
     internal static RequestResult Broken(ForwardedRequest request, ForwarderError error) =>
-        Ended(request, Outcome.Unknown, Reason.ConnectionLost, $"The request to {Name(request)} broke off ({error}).");
+        Ended(request, Outcome.Unknown, Reason.ConnectionLost,
+            $"The request to {Name(request)} was interrupted ({error}), and may have run.");
 
     private static string Name(ForwardedRequest request) => request.Routes.Name;
 

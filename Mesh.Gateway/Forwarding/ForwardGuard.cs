@@ -17,7 +17,7 @@ internal static class ForwardGuard
         if (HttpMethods.IsConnect(request.Method) && context.Features.Get<IHttpExtendedConnectFeature>() is not { IsExtendedConnect: true })
         {
             return new(StatusCodes.Status405MethodNotAllowed, "method-not-allowed",
-                "CONNECT asks for a tunnel; wanted a request that can be forwarded.");
+                "The gateway does not support CONNECT tunnels. Send a plain HTTP request instead.");
         }
 
         var known = HttpMethods.GetCanonicalizedValue(request.Method);
@@ -26,13 +26,14 @@ internal static class ForwardGuard
             return new(
                 StatusCodes.Status400BadRequest,
                 "bad-request",
-                $"The method is {request.Method}; wanted {known}: methods have a letter case.");
+                $"The method is {request.Method}; it must be {known}, because HTTP methods are case-sensitive.");
         }
 
         if (cluster is not null && request.Headers.Via.Any(via => via?.Contains(cluster, StringComparison.Ordinal) == true))
         {
             return new(StatusCodes.Status508LoopDetected, "loop",
-                $"Via names {cluster}: the request has been here before. An instance of this upstream leads back to Mesh.");
+                $"Forwarding loop detected: the Via header already contains {cluster}. An instance of this upstream points back to Mesh. "
+                + "Correct its address.");
         }
 
         return null;

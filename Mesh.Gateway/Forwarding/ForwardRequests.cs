@@ -137,7 +137,7 @@ internal sealed class ForwardRequests(
         else if (error == ForwarderError.RequestBodyClient && !context.Response.HasStarted)
         {
             await ProblemResponse.WriteAsync(context, new GatewayFault(
-                StatusCodes.Status400BadRequest, "bad-request", "The request's body broke off, or can't be read."));
+                StatusCodes.Status400BadRequest, "bad-request", "The request body is incomplete or cannot be read."));
         }
         else if (!context.Response.HasStarted && !context.RequestAborted.IsCancellationRequested)
         {
@@ -170,7 +170,8 @@ internal sealed class ForwardRequests(
     {
         var known = table.ByName.Keys;
         return GatewayFault.Rejected(Reason.UnknownService, known.Length == 0
-            ? $"There is no upstream \"{service}\"; none is registered now."
-            : $"There is no upstream \"{service}\"; wanted one of: {string.Join(", ", known.Order(StringComparer.Ordinal).Take(20))}.");
+            ? $"There is no upstream \"{service}\". No upstreams are registered."
+            : $"There is no upstream \"{service}\". Available upstreams: "
+                + $"{string.Join(", ", known.Order(StringComparer.Ordinal).Take(20))}.");
     }
 }

@@ -25,14 +25,14 @@ internal sealed class InstanceProber(InstanceTransport transport, MeshOptions op
             var status = (int)response.StatusCode;
             if (!check.Status.Contains(status))
             {
-                return new(ProbeOutcome.Failed, took, $"status {status}; {check.Status} wanted");
+                return new(ProbeOutcome.Failed, took, $"status {status}, expected {check.Status}");
             }
 
             var isGood = check.Body.Length == 0
                 || (await BeginningAsync(response, timeout.Token).ConfigureAwait(false)).Contains(check.Body, StringComparison.Ordinal);
             return isGood
                 ? new(ProbeOutcome.Passed, took, $"status {status}")
-                : new(ProbeOutcome.Failed, took, $"status {status}, without \"{check.Body}\" in the body");
+                : new(ProbeOutcome.Failed, took, $"status {status}, but the body does not contain \"{check.Body}\"");
         }
         catch (OperationCanceledException)
         {

@@ -41,7 +41,7 @@ internal sealed class NameResolver(MeshOptions options) : INameResolver
             .ToArray();
         if (services.Length == 0)
         {
-            return DnsAnswer.Failed(reply.Fault ?? "no SRV record that leads to a server");
+            return DnsAnswer.Failed(reply.Fault ?? "no SRV record points to a server");
         }
 
         var targets = services.Select(TargetOf).Distinct().ToArray();

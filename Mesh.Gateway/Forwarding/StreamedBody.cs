@@ -49,7 +49,7 @@ internal sealed class StreamedBody(HttpContent body) : HttpContent
         var left = _hasStopped ? Headers.ContentLength - guarded.Written : 0;
         if (left > MostDropped)
         {
-            throw new IOException("The instance reads no more.");
+            throw new IOException("The instance stopped reading the request body.");
         }
 
         for (; left > 0; left -= Nothing.Length)
@@ -90,7 +90,7 @@ internal sealed class StreamedBody(HttpContent body) : HttpContent
         {
             if (owner._hasStopped)
             {
-                throw new IOException("The instance reads no more.");
+                throw new IOException("The instance stopped reading the request body.");
             }
 
             await target.WriteAsync(buffer, cancellationToken).ConfigureAwait(false);

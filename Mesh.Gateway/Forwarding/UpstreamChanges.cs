@@ -59,7 +59,7 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
             { Source: UpstreamSource.Api } placed => new([new UpstreamChange(EntryKey.Instance(placed.Instance), null)]),
             { Source: UpstreamSource.Dns } => new([], new GatewayFault(
                 StatusCodes.Status409Conflict, "resolved",
-                $"The instance \"{id}\" of {service} is a record of a DNS name; it must be removed there.")),
+                $"The instance \"{id}\" of {service} comes from a DNS record. Remove the record from DNS instead.")),
             _ => Configured($"mesh.upstreams.{service}.instances.{id}"),
         };
     }
@@ -76,12 +76,11 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
     internal static GatewayFault? FaultOf(ChangeResult end) => end switch
     {
         ChangeResult.Full => new(StatusCodes.Status400BadRequest, Invalid,
-            "There is no room for it: what nodes share of upstreams is as large as it may be. Fewer instances, or less metadata, "
-            + "are wanted."),
+            "Cannot store the change: the shared upstream registry is full. Register fewer instances or less metadata."),
         ChangeResult.Taken => new(StatusCodes.Status409Conflict, "taken",
-            "Another server has just taken this id; it must be another one, or the request must say ?replace=true."),
+            "Another server has just registered with this id. Use a different id, or add ?replace=true to the request."),
         ChangeResult.Failed =>
-            new(StatusCodes.Status503ServiceUnavailable, "not-stored", "The change could not be stored; the node's log has the cause."),
+            new(StatusCodes.Status503ServiceUnavailable, "not-stored", "The change could not be stored. See the node's log for the cause."),
         _ => null,
     };
 
@@ -98,12 +97,14 @@ internal sealed class UpstreamChanges(UpstreamRegistry registry, TimeProvider cl
     }
 
     private async Task<string?> LoopFaultAsync(Uri address) => await GatewayLoop.FindAsync(address, registry.Gateways) is { } gateway
-        ? $"The address {address} is the gateway of a Mesh node ({gateway}): requests would come back; it must be that of a server."
+        ? $"The address {address} is the gateway of a Mesh node ({gateway}), which would create a forwarding loop. "
+            + "Use the address of the upstream server."
         : null;
 
     private static UpstreamDecision Refused(ImmutableArray<string> faults) =>
         new([], new GatewayFault(StatusCodes.Status400BadRequest, Invalid, string.Join(' ', faults)), faults);
 
     private static UpstreamDecision Configured(string what) => new([], new GatewayFault(
-        StatusCodes.Status409Conflict, "configured", $"{what} stands in the configuration of a node; it must be removed there."));
+        StatusCodes.Status409Conflict, "configured",
+            $"{what} is defined in the configuration of a node. Remove it from that configuration instead."));
 }

@@ -73,7 +73,7 @@ internal static class UpstreamEndpoints
         }
 
         await ProblemResponse.WriteAsync(context, new GatewayFault(StatusCodes.Status400BadRequest, "invalid-upstream",
-            string.Create(CultureInfo.InvariantCulture, $"The body has more than {MaxBody} bytes; wanted no more.")));
+            string.Create(CultureInfo.InvariantCulture, $"The request body is larger than the maximum of {MaxBody} bytes.")));
         return null;
     }
 
@@ -94,7 +94,7 @@ internal static class UpstreamEndpoints
                 await ProblemResponse.WriteAsync(context, new GatewayFault(
                     StatusCodes.Status503ServiceUnavailable,
                     "not-audited",
-                    $"The change was not made, because it can't be audited: {unaudited}."));
+                    $"The change was not made, because it cannot be audited: {unaudited}."));
                 return;
             }
         }

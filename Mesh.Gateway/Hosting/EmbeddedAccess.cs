@@ -52,7 +52,7 @@ internal static class EmbeddedAccess
         }
         else if (FirstReachable(addresses.Where(IsUnencrypted)) is { } unencrypted)
         {
-            log.TokensUnencrypted(new Uri(unencrypted, prefix), "https in the application's addresses");
+            log.TokensUnencrypted(new Uri(unencrypted, prefix), "an https address for the application");
         }
     }
 

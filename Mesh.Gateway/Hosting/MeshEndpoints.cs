@@ -9,27 +9,30 @@ using Microsoft.AspNetCore.Http.Timeouts;
 
 namespace Mesh;
 
-/// <summary>Adds a node's gateway to an ASP.NET Core application.</summary>
+/// <summary>Provides an extension method that adds a node's HTTP gateway to an ASP.NET Core application.</summary>
 public static class MeshEndpoints
 {
     /// <summary>
-    /// Maps the node's HTTP API, its metrics for Prometheus and its dashboard below a path: <c>/mesh/v1/services/…</c>,
-    /// <c>/mesh/metrics</c>, <c>/mesh/</c>.
+    /// Maps the node's HTTP API, Prometheus metrics and dashboard under a path prefix. With the default prefix, the paths are
+    /// <c>/mesh/v1/services/…</c>, <c>/mesh/metrics</c> and <c>/mesh/</c>.
     /// </summary>
-    /// <param name="endpoints">The application, whose host has a node: see <see cref="MeshHostBuilderExtensions.AddMesh"/>.</param>
-    /// <param name="prefix">The path.</param>
+    /// <param name="endpoints">The application. Its host must contain a node (see <see cref="MeshHostBuilderExtensions.AddMesh"/>).</param>
+    /// <param name="prefix">The path prefix.</param>
     /// <returns>
-    /// The single endpoint under which the application sees all these routes. Policies added to it apply in addition to the gateway's own.
+    /// A builder for the single endpoint that covers all of these routes. Authorization policies that you add to the endpoint apply in
+    /// addition to the gateway's own policies.
     /// </returns>
     /// <remarks>
-    /// The settings are those of <c>mesh.gateway</c>, without host, ports and TLS, which are the application's. As long as no tokens are
-    /// configured (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), only callers on this machine are served, and only in the
-    /// environment Development while the application listens on loopback addresses alone; <c>mesh.gateway.anonymous = on</c> lets everybody
-    /// do everything.
+    /// The gateway uses the settings in <c>mesh.gateway</c>, except for the host, ports and TLS, which come from the application. If no
+    /// tokens are configured (<c>mesh.access.tokens</c>, <c>mesh.gateway.jwt</c>), the gateway serves only callers on this machine. It does
+    /// so only in the Development environment, and only while the application listens on loopback addresses alone. The setting
+    /// <c>mesh.gateway.anonymous = on</c> gives every caller full access.
     /// </remarks>
-    /// <exception cref="ArgumentException">The prefix is empty, or has parameters.</exception>
-    /// <exception cref="InvalidOperationException">The host has no node.</exception>
-    /// <exception cref="MeshConfigurationException">Settings of the gateway can't be used; lists every fault with its source.</exception>
+    /// <exception cref="ArgumentException">The prefix is empty or contains route parameters.</exception>
+    /// <exception cref="InvalidOperationException">The host contains no node, because <c>AddMesh</c> was not called.</exception>
+    /// <exception cref="MeshConfigurationException">
+    /// The gateway's settings are invalid. The exception lists every error and its source.
+    /// </exception>
     public static IEndpointConventionBuilder MapMesh(this IEndpointRouteBuilder endpoints, string prefix = "/mesh")
     {
         ArgumentNullException.ThrowIfNull(endpoints);
@@ -38,12 +41,13 @@ public static class MeshEndpoints
         if (prefix == "/" || prefix.AsSpan().ContainsAny("{}*?#"))
         {
             throw new ArgumentException(
-                $"The prefix is \"{prefix}\"; it must be a path of its own without parameters, such as /mesh.", nameof(prefix));
+                $"The prefix is \"{prefix}\"; it must be a non-empty path without route parameters, such as /mesh.", nameof(prefix));
         }
 
         var host = endpoints.ServiceProvider;
         var deployment = host.GetService<Deployment>()
-            ?? throw new InvalidOperationException("This host has no node: call AddMesh of its builder before.");
+            ?? throw new InvalidOperationException(
+                "MapMesh requires a Mesh node. Call AddMesh on the host builder before you call MapMesh.");
         var (gateway, node) = Read(deployment.Settings);
         var app = EmbeddedServices.Build(host, gateway, node);
         var embedded = new EmbeddedGateway(app);

@@ -54,10 +54,10 @@ internal sealed class ErrorResponses(RequestDelegate next, ILogger<ErrorResponse
         return context.Response.StatusCode switch
         {
             StatusCodes.Status404NotFound => new(404, "unknown-route",
-                $"There is nothing at {request}; a slash inside a key is written as %2F."),
+                $"No route matches {request}. If a key contains a slash, encode the slash as %2F."),
             StatusCodes.Status405MethodNotAllowed => new(405, "method-not-allowed",
-                $"{request} can't be done; the Allow header names the methods that can."),
-            var status => new(status, "bad-request", $"{request} was declined with status {status}."),
+                $"{request} is not allowed. The Allow header lists the supported methods."),
+            var status => new(status, "bad-request", $"{request} was rejected with status {status}."),
         };
     }
 }

@@ -2,44 +2,64 @@ using System.Net;
 
 namespace Mesh.Gateway.Http;
 
-/// <summary>Log messages of the gateway: events 3000 to 3099 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log messages of the gateway: events 3000 to 3099 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class GatewayLog
 {
     /// <summary>Logs that a gateway with a server of its own has no TLS.</summary>
     public static void TokensUnencrypted(this ILogger log, Uri gateway) => log.TokensUnencrypted(gateway, "mesh.gateway.tls");
 
-    [LoggerMessage(3000, LogLevel.Error, "Request {RequestId} failed in the gateway.")]
+    [LoggerMessage(
+        3000,
+        LogLevel.Error,
+        "Unexpected gateway error in request {RequestId}. The request may have run. Report this error with the exception.")]
     public static partial void GatewayFailed(this ILogger log, Exception fault, string requestId);
 
-    [LoggerMessage(3001, LogLevel.Warning, "Refused a connection of {Address} to the gateway: {Refusal}")]
+    [LoggerMessage(
+        3001,
+        LogLevel.Warning,
+        "Refused a gateway connection from {Address}: {Refusal}. If the traffic is legitimate, raise that limit.")]
     public static partial void GatewayRefused(this ILogger log, IPAddress address, string refusal);
 
-    [LoggerMessage(3002, LogLevel.Warning, "Whoever reaches {Gateway} may do everything: mesh.gateway.anonymous is on")]
+    [LoggerMessage(
+        3002,
+        LogLevel.Warning,
+        "Anonymous access is enabled: anyone who can reach {Gateway} has full access. "
+        + "To require tokens, configure mesh.access.tokens and remove mesh.gateway.anonymous = on.")]
     public static partial void GatewayOpen(this ILogger log, Uri gateway);
 
-    [LoggerMessage(3003, LogLevel.Warning, "Tokens come to {Gateway} unencrypted: there is no {Missing}")]
+    [LoggerMessage(
+        3003,
+        LogLevel.Warning,
+        "Tokens are sent unencrypted to {Gateway}, and can be read on the network. "
+        + "Configure {Missing}, or use a TLS proxy on this machine.")]
     public static partial void TokensUnencrypted(this ILogger log, Uri gateway, string missing);
 
     [LoggerMessage(
         3004,
         LogLevel.Warning,
-        "Closed the connection that was idle for longest, for a new one: mesh.gateway.limits.max-connections is {Most}")]
+        "Gateway connection limit reached (mesh.gateway.limits.max-connections is {Most}). "
+        + "The connection that was idle the longest was closed to accept a new one. If the traffic is legitimate, raise the limit.")]
     public static partial void GatewayDisplaced(this ILogger log, int most);
 
-    [LoggerMessage(3005, LogLevel.Warning, "A request to {Upstream} failed ({Cause}): {Why}")]
+    [LoggerMessage(
+        3005,
+        LogLevel.Warning,
+        "Failed to forward a request to the upstream {Upstream} ({Cause}). Check its instances with \"pbm mesh upstreams\". "
+        + "Details: {Why}")]
     public static partial void ForwardFailed(this ILogger log, string upstream, string cause, string why);
 
     [LoggerMessage(
         3006,
         LogLevel.Warning,
-        "Nobody may use {Gateway}: nobody has a token (mesh.access.tokens, mesh.gateway.jwt), "
-        + "and without one it is for development on this machine only; mesh.gateway.anonymous = on lets everybody do everything")]
+        "The gateway rejects all callers at {Gateway}, because no tokens are configured. "
+        + "Access without a token works only for local development. Configure mesh.access.tokens or mesh.gateway.jwt, "
+        + "or set mesh.gateway.anonymous = on to give every caller full access.")]
     public static partial void GatewayClosed(this ILogger log, Uri gateway);
 
     [LoggerMessage(
         3007,
         LogLevel.Information,
-        "Local callers have full access at {Gateway}, for development only; in other environments than Development callers need tokens "
-        + "(mesh.access.tokens, mesh.gateway.jwt), or mesh.gateway.anonymous = on")]
+        "Local callers have full access at {Gateway}, because the environment is Development. "
+        + "Other environments require tokens (mesh.access.tokens, mesh.gateway.jwt) or mesh.gateway.anonymous = on.")]
     public static partial void GatewayInDevelopment(this ILogger log, Uri gateway);
 }

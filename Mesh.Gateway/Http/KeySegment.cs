@@ -24,7 +24,7 @@ internal static class KeySegment
         fault = problem is null ? FaultOfLength(length, maxBytes) : GatewayFault.Key(problem);
         if (fault is null && !Utf8.IsValid(bytes[..length]))
         {
-            fault = GatewayFault.Key("The key's decoded bytes are not UTF-8; wanted UTF-8.");
+            fault = GatewayFault.Key("The key is not valid UTF-8 after percent-decoding.");
         }
 
         if (fault is not null)
@@ -39,8 +39,8 @@ internal static class KeySegment
     /// <summary>Why a key can't have this many bytes of UTF-8; null when it can.</summary>
     internal static GatewayFault? FaultOfLength(int bytes, int maxBytes = RequestKey.MaxBytes) => bytes switch
     {
-        0 => GatewayFault.Key($"The key is empty; wanted 1 to {maxBytes} bytes of UTF-8."),
-        _ when bytes > maxBytes => GatewayFault.Key($"The key has {bytes} bytes; wanted 1 to {maxBytes} bytes of UTF-8."),
+        0 => GatewayFault.Key($"The key is empty; it must be 1 to {maxBytes} bytes of UTF-8."),
+        _ when bytes > maxBytes => GatewayFault.Key($"The key has {bytes} bytes; it must be 1 to {maxBytes} bytes of UTF-8."),
         _ => null,
     };
 
@@ -59,8 +59,8 @@ internal static class KeySegment
             else if (value is < 0x21 or > 0x7E)
             {
                 problem = value < 0
-                    ? $"The key has a '%' at character {at + 1} that two hex digits do not follow; write '%' as %25."
-                    : $"The key has U+{value:X4} at character {at + 1} of its segment; wanted it percent-encoded.";
+                    ? $"The key has a '%' at character {at + 1} that is not followed by two hexadecimal digits. Encode '%' as %25."
+                    : $"The key has U+{value:X4} at character {at + 1} of its path segment. Percent-encode that character.";
                 return 0;
             }
 

@@ -67,8 +67,8 @@ internal static class PathKey
     {
         var shown = value.Length > 64 ? $"{value[..64]}…" : value;
         (key, fault) = (null, GatewayFault.Key(
-            $"The path was changed on its way, and its key \"{shown}\" may mean two things: {EscapedSlash} is a slash or these three "
-            + "characters. Wanted a path whose key is as the caller sent it."));
+            $"The key \"{shown}\" is ambiguous, because the path was rewritten before it reached the gateway: "
+            + $"{EscapedSlash} could be a slash or these three characters. Pass the key on exactly as the caller sent it."));
         return false;
     }
 

@@ -33,7 +33,7 @@ internal static class Payload
     internal static GatewayFault TooLarge(HttpRequest request, int maxBytes)
     {
         var found = request.ContentLength is { } length ? $"has {length} bytes" : $"has more than {maxBytes} bytes";
-        return GatewayFault.Rejected(Reason.TooLarge, $"The payload {found}; wanted {maxBytes} at most.");
+        return GatewayFault.Rejected(Reason.TooLarge, $"The payload {found}; the maximum is {maxBytes} (mesh.requests.max-payload).");
     }
 
     /// <summary>
@@ -110,7 +110,7 @@ internal static class Payload
         }
         catch (IOException broken) when (broken.InnerException is OverflowException)
         {
-            throw new BadHttpRequestException("The size of a chunk is too large.", broken);
+            throw new BadHttpRequestException("A chunk of the request body is too large.", broken);
         }
     }
 

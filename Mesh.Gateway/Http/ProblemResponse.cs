@@ -43,7 +43,8 @@ internal static class ProblemResponse
     internal static Task WriteFailureAsync(HttpContext context) => WriteAsync(
         context,
         Outcome.Unknown,
-        new(StatusCodes.Status500InternalServerError, "gateway-failed", "The gateway failed; its log has the cause."));
+        new(StatusCodes.Status500InternalServerError, "gateway-failed",
+            "The gateway failed unexpectedly, and the request may have run. See the node's log for the cause."));
 
     private static Task WriteAsync(
         HttpContext context,

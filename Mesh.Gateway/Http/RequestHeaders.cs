@@ -75,7 +75,7 @@ internal static class RequestHeaders
             || ms < 1 || ms > maxMs)
         {
             var fault = Wrong(
-                GatewayHeaders.DeadlineMs, values.ToString(), $"a whole number from 1 to {maxMs}, which is mesh.requests.max-deadline");
+                GatewayHeaders.DeadlineMs, values.ToString(), $"a whole number from 1 to {maxMs} (mesh.requests.max-deadline)");
             return GatewayFault.Rejected(Reason.InvalidDeadline, fault.Detail);
         }
 
@@ -92,12 +92,12 @@ internal static class RequestHeaders
     }
 
     private static GatewayFault Repeated(string name, StringValues values) =>
-        GatewayFault.Header($"{name} stands {values.Count} times; wanted it once.");
+        GatewayFault.Header($"The header {name} appears {values.Count} times; it must appear only once.");
 
     private static GatewayFault Wrong(string name, string found, string wanted)
     {
         found = Redaction.Of(found);
         var shown = found.Length > 64 ? found[..64] + "…" : found;
-        return GatewayFault.Header($"{name} is \"{shown}\"; wanted {wanted}.");
+        return GatewayFault.Header($"{name} is \"{shown}\"; it must be {wanted}.");
     }
 }

@@ -45,7 +45,8 @@ internal static class QueryArguments
             json.WritePropertyName(parameter.EncodedName);
             if (!TryWrite(json, parameter, query[parameter.Name]))
             {
-                (arguments, fault) = (default, $"{parameter.Name} is no JSON; a value in JSON is wanted, since it has members.");
+                (arguments, fault) = (default,
+                    $"The query parameter {parameter.Name} is not valid JSON. A parameter of a complex type must be given as JSON.");
                 return false;
             }
         }

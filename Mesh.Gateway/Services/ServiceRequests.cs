@@ -28,7 +28,7 @@ internal sealed class ServiceRequests(SendRequest send, RequestLimits limits)
 
         return context.Request.Headers.ContainsKey(GatewayHeaders.Key)
             ? ProblemResponse.WriteAsync(context, GatewayFault.Header(
-                $"{GatewayHeaders.Key} is given, and the path has a key as well; wanted one of them."))
+                $"The request has a key in both the {GatewayHeaders.Key} header and the path. Give the key only once."))
             : SendAsync(context, key);
     }
 

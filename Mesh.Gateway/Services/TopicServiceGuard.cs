@@ -9,8 +9,9 @@ internal static class TopicServiceGuard
 {
     private static readonly GatewayFault Closed = GatewayFault.Rejected(
         Reason.UnknownService,
-        $"\"{TopicKey.Service}\" runs topics, and takes no requests over HTTP; wanted GET /v1/events/TOPIC/KEY to listen, or a service "
-        + "that publishes. A service of your own with this name is reached through the nodes that offer it.");
+        $"\"{TopicKey.Service}\" is the internal service for topics, and accepts no HTTP requests. "
+        + "To listen, use GET /v1/events/TOPIC/KEY. To publish, call a service that publishes the event. "
+        + "If your own service has this name, call it through a node that offers it.");
 
     /// <summary>Guards a route that has the parameter <c>service</c>.</summary>
     internal static RequestDelegate Before(RequestDelegate answer) => context =>

@@ -57,15 +57,16 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return ProblemResponse.WriteAsync(context, state.View.IsUnknown(service)
                 ? GatewayFault.Rejected(Reason.UnknownService, $"No member offers a service \"{service}\".")
                 : GatewayFault.Rejected(
-                    Reason.NoCandidate, $"No member offers a service \"{service}\" at this moment: nodes are starting or stopping."));
+                    Reason.NoCandidate,
+                        $"No member currently offers a service \"{service}\", because nodes are starting or stopping. Retry later."));
         }
 
         if (contract is not null && method is null)
         {
             return ProblemResponse.WriteAsync(context, GatewayFault.Rejected(
                 Reason.UnknownMethod,
-                $"{service} has no method {name} at this node. If another node has a newer version, POST reaches it. The methods here: "
-                + $"{string.Join(", ", contract.Methods.Select(known => known.Name))}."));
+                $"{service} has no method {name} on this node. If another node has a newer version of the service, use POST. "
+                + $"Available methods: {string.Join(", ", contract.Methods.Select(known => known.Name))}."));
         }
 
         context.Response.Headers.Allow = HttpMethods.Post;
@@ -73,9 +74,9 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             StatusCodes.Status405MethodNotAllowed,
             "method-not-allowed",
             contract is null
-                ? $"This node does not offer {service}, and can't know whether {name} changes something; wanted POST, "
-                    + $"or a node that offers it."
-                : $"{service}'s method {name} is not marked [ReadOnly]; wanted POST."));
+                ? $"This node does not offer {service}, so it cannot tell whether {name} is read-only. "
+                    + "Use POST, or send the request to a node that offers the service."
+                : $"The method {name} of {service} is not marked [ReadOnly]. Use POST."));
     }
 
     private static (string Service, string Method) Target(HttpContext context) =>

@@ -48,8 +48,8 @@ internal static class HealthEndpoints
         }
 
         var detail = mayKnow
-            ? $"Node {state.NodeName} does not take requests now: {string.Join(" ", readiness.Faults)}"
-            : "The node does not take requests now.";
+            ? $"Node {state.NodeName} is not accepting requests: {string.Join(" ", readiness.Faults)}"
+            : "The node is not accepting requests.";
         return ProblemResponse.WriteAsync(
             context,
             new GatewayFault(StatusCodes.Status503ServiceUnavailable, "not-ready", detail),

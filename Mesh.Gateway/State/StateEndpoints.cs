@@ -51,8 +51,8 @@ internal static class StateEndpoints
     private static GatewayFault UnknownService(string name, MeshView view)
     {
         var known = view.Services.Count == 0
-            ? "none is offered now"
-            : $"wanted one of: {string.Join(", ", view.Services.Keys.Order(StringComparer.Ordinal))}";
-        return GatewayFault.Rejected(Reason.UnknownService, $"No member offers a service \"{name}\"; {known}.");
+            ? "The cluster currently has no services"
+            : $"Available services: {string.Join(", ", view.Services.Keys.Order(StringComparer.Ordinal))}";
+        return GatewayFault.Rejected(Reason.UnknownService, $"No member offers a service \"{name}\". {known}.");
     }
 }

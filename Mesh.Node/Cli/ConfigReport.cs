@@ -12,7 +12,7 @@ internal static class ConfigReport
     [
         $"  files     {string.Join(", ", files)}",
         .. plans.SelectMany(OfNode),
-        .. plans.SelectMany(plan => plan.Unread).Select(variable => $"  unread    {variable}"),
+        .. plans.SelectMany(plan => plan.Unread).Select(variable => $"  unused    {variable}"),
     ];
 
     private static IEnumerable<string> OfNode(NodePlan plan)
@@ -24,8 +24,8 @@ internal static class ConfigReport
             + $"listening on {node.BindHostname}";
         yield return $"  data      port {(node.DataPort == 0 ? "chosen by the system" : node.DataPort)}";
         yield return $"  tls       {(plan.Options.Tls.Files is { } files ? files.Certificate : "none")}";
-        yield return $"  seeds     {(node.Seeds.IsEmpty ? "none: a cluster of its own" : string.Join(", ", node.Seeds))}";
-        yield return $"  roles     {(node.Roles.IsEmpty ? "none of its own" : string.Join(", ", node.Roles))}";
+        yield return $"  seeds     {(node.Seeds.IsEmpty ? "none (single-node cluster)" : string.Join(", ", node.Seeds))}";
+        yield return $"  roles     {(node.Roles.IsEmpty ? "none configured" : string.Join(", ", node.Roles))}";
         yield return $"  services  {string.Join(", ", plan.Options.Services.Select(OfService).DefaultIfEmpty("none"))}";
         yield return $"  state     {OfState(plan.Options.State)}";
         yield return $"  gateway   {plan.Gateway.ListenUrl}";

@@ -29,7 +29,7 @@ internal static class HealthProbe
         catch (Exception fault) when (fault is SocketException or IOException or OperationCanceledException
             or AuthenticationException or CryptographicException)
         {
-            await around.Error.WriteLineAsync($"{url} does not answer: {fault.Message}").ConfigureAwait(false);
+            await around.Error.WriteLineAsync($"Health check failed: {url} did not answer: {fault.Message}").ConfigureAwait(false);
             return 1;
         }
     }

@@ -64,7 +64,7 @@ internal sealed class LossyWriter(TextWriter inner) : TextWriter(CultureInfo.Inv
     {
         if (Dropped > 0)
         {
-            var message = $"{Dropped} {(Dropped == 1 ? "line" : "lines")} could not be written here: {_why}";
+            var message = $"Output lost: {Dropped} {(Dropped == 1 ? "line" : "lines")} could not be written: {_why}";
             inner.WriteLine(isJson ? NewLine + JsonOf(message) : message); // the last line may be torn
             Dropped = 0;
         }

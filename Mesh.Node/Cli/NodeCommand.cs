@@ -135,7 +135,7 @@ internal static class NodeCommand
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
             {
-                faults.Add($"--config is {file}; it must be a file that can be read ({fault.Message.TrimEnd('.')}).");
+                faults.Add($"--config is {file}; it must be a readable file ({fault.Message.TrimEnd('.')}).");
             }
         }
 
@@ -149,13 +149,13 @@ internal static class NodeCommand
             around.Error.WriteLine(fault);
         }
 
-        around.Error.WriteLine($"The configuration has {faults.Length} {(faults.Length == 1 ? "fault" : "faults")}.");
+        around.Error.WriteLine($"The configuration has {faults.Length} {(faults.Length == 1 ? "error" : "errors")}.");
         return ExitCode.BadConfiguration;
     }
 
     private static int Report(ImmutableArray<NodePlan> plans, ImmutableArray<string> files, CommandEnvironment around)
     {
-        around.Out.WriteLine("configuration is sound");
+        around.Out.WriteLine("The configuration is valid.");
         foreach (var line in ConfigReport.Lines(plans, files))
         {
             around.Out.WriteLine(line);

@@ -9,27 +9,32 @@ internal sealed class NodeCommandLine
 {
     private readonly Option<int> _nodes = new("--nodes")
     {
-        Description = $"Run this many nodes in one process, 1 to {NodeArguments.MaxNodes}: node1, node2, ... on ports ten apart,"
-            + " gateways and pbm one apart; the first three are the voters.",
+        Description =
+            $"Run N nodes in one process, from 1 to {NodeArguments.MaxNodes}. The nodes are named node1, node2, and so on. "
+            + "Their cluster ports are 10 apart, and their gateway and pbm ports are 1 apart. The first three nodes are the voters.",
         HelpName = "N",
         DefaultValueFactory = _ => 1,
     };
 
     private readonly Option<string[]> _files = new("--config")
     {
-        Description = "A HOCON file; may be given more than once, and a later one wins. Default: hocon/node.conf.",
+        Description =
+            "A HOCON configuration file. You can repeat this option; later files override earlier files. Default: hocon/node.conf.",
         HelpName = "FILE",
         Arity = ArgumentArity.OneOrMore,
     };
 
     private readonly Option<bool> _check = new("--check-config")
     {
-        Description = "Say every fault of the configuration and of its services at once and exit 78, or what it comes to and exit 0.",
+        Description =
+            "Validate the configuration and its services. Print all errors and exit with code 78, or print a summary and exit with code 0.",
     };
 
     private readonly Option<Uri?> _health = new("--health")
     {
-        Description = "Ask a running node whether it is ready; exit 0 or 1. Default: the gateway that the configuration names.",
+        Description =
+            "Check whether a running node is ready. Exit with code 0 if it is, and with code 1 otherwise. "
+            + "Default: the gateway in the configuration.",
         HelpName = "URL",
         Arity = ArgumentArity.ZeroOrOne,
         CustomParser = HealthUrl,
@@ -38,18 +43,18 @@ internal sealed class NodeCommandLine
     private readonly Option<bool> _schema = new("--state-schema")
     {
         Description =
-            "Print the SQL that makes or updates Mesh's tables in PostgreSQL, for databases in which nodes may not do so themselves.",
+            "Print the SQL that creates or updates Mesh's tables in PostgreSQL. Use it if nodes lack the permission to change the schema.",
     };
 
     private readonly Option<string?> _export = new("--state-export")
     {
-        Description = "Write all that the store of typed services holds to a new file, while no node uses it.",
+        Description = "Export the whole state store to a new file. Stop all nodes that use the store first.",
         HelpName = "FILE",
     };
 
     private readonly Option<string?> _import = new("--state-import")
     {
-        Description = "Store what --state-export or `pbm state export` has written, in an empty store.",
+        Description = "Import a file from --state-export or `pbm state export` into an empty store.",
         HelpName = "FILE",
     };
 
@@ -58,7 +63,7 @@ internal sealed class NodeCommandLine
         _nodes.Validators.Add(NodesInRange);
         _import.Validators.Add(result => NotWith(_export, result));
         _import.Validators.Add(result => NotWith(_check, result));
-        Root = new RootCommand("Runs one node of a Mesh cluster, or a few of them to try things with.")
+        Root = new RootCommand("Runs one node of a Mesh cluster, or several nodes for local experiments.")
         {
             _nodes, _files, _check, _health, _schema, _export, _import,
         };
@@ -106,7 +111,7 @@ internal sealed class NodeCommandLine
     {
         if (result.GetResult(other) is { Implicit: false })
         {
-            result.AddError($"{other.Name} and {result.Option.Name} are both given; one of them is wanted.");
+            result.AddError($"{other.Name} and {result.Option.Name} cannot be used together.");
         }
     }
 

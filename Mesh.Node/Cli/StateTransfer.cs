@@ -31,7 +31,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 : await ExportAsync(arguments.File).ConfigureAwait(false);
             await around.Out.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{keys} keys and {messages} messages: from {(arguments.IsImport ? arguments.File : Name)} to "
+                $"Copied {keys} keys and {messages} messages from {(arguments.IsImport ? arguments.File : Name)} to "
                 + $"{(arguments.IsImport ? Name : arguments.File)}"))
                 .ConfigureAwait(false);
             return 0;
@@ -39,7 +39,8 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         catch (DecoderFallbackException fault)
         {
             await around.Error.WriteLineAsync(
-                $"Nothing was imported: {arguments.File} has the byte {Convert.ToHexString(fault.BytesUnknown ?? [])}; save it as UTF-8.")
+                $"Nothing was imported: {arguments.File} contains the invalid byte {Convert.ToHexString(fault.BytesUnknown ?? [])}. "
+                + "Save the file as UTF-8.")
                 .ConfigureAwait(false);
             return 1;
         }
@@ -100,7 +101,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
 
             if (check.Incomplete is { } fault)
             {
-                throw new FormatException($"{file} is not whole: {fault}.");
+                throw new FormatException($"{file} is incomplete: {fault}.");
             }
         }
 
@@ -115,12 +116,12 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
     {
         if (store.Provider is not { } provider)
         {
-            throw new StoreRefusedException("mesh.state names no store.");
+            throw new StoreRefusedException("no store is configured in mesh.state.");
         }
 
         if (provider.IsInUse)
         {
-            throw new StoreRefusedException($"nodes use {provider.DisplayName}. Stop them first, or changes would be lost.");
+            throw new StoreRefusedException($"nodes are using {provider.DisplayName}. Stop the nodes first, or changes would be lost.");
         }
 
         using var timeout = new CancellationTokenSource(JoinTimeout);

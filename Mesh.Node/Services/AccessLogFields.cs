@@ -68,7 +68,7 @@ internal ref struct AccessLogFields(ReadOnlySpan<byte> line)
     /// <summary>Records the fault of a field. Always returns false.</summary>
     internal bool Refuse(string name, scoped ReadOnlySpan<byte> found, string wanted)
     {
-        Fault ??= $"The line's {name} is {InputExcerpt.Quote(found)}; wanted {wanted}.";
+        Fault ??= $"The line's {name} is {InputExcerpt.Quote(found)}; it must be {wanted}.";
         return false;
     }
 

@@ -45,14 +45,15 @@ internal sealed class Sessions(IState<SessionsState> state) : KeyedActor
 
         if (!Ascii.Equals(line.Client, client))
         {
-            var detail = $"The line is of client {InputExcerpt.Quote(line.Client)}; wanted the key, \"{client}\".";
+            var detail = $"The line's client is {InputExcerpt.Quote(line.Client)}; it must be the key, \"{client}\".";
             return (Reply.Malformed(detail), totals);
         }
 
         return totals.TryCount(line, out var counted)
             ? (Report(client, counted), counted)
-            : (Reply.Unprocessable($"The size is {line.Bytes}; with the {totals.Bytes} bytes counted so far, that is "
-                + $"more than the most that can be counted, {long.MaxValue}."), totals);
+            : (Reply.Unprocessable(
+                $"The size is {line.Bytes}. Together with the {totals.Bytes} bytes counted so far, "
+                + $"it exceeds the maximum total of {long.MaxValue}."), totals);
     }
 
     private static Reply Report(string client, ClientTotals totals) => Reply.With(JsonSerializer.SerializeToUtf8Bytes(

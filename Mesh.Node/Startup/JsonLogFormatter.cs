@@ -8,7 +8,7 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace Mesh.Node.Startup;
 
-/// <summary>The log for programs: one JSON object per line and entry. <c>docs/logs.md</c> describes its fields.</summary>
+/// <summary>The log for programs: one JSON object per line and entry. <c>docs/reference/log-events.md</c> describes its fields.</summary>
 internal sealed class JsonLogFormatter(NodePlan plan, TimeProvider clock) : ConsoleFormatter(FormatterName)
 {
     internal const string FormatterName = "mesh-json";

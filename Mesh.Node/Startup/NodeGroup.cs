@@ -107,7 +107,7 @@ internal sealed class NodeGroup : IAsyncDisposable
         var code = await host.StopAsync().ConfigureAwait(false);
         if (code != ExitCode.Stopped)
         {
-            var why = host.EndReason ?? "it was removed from the cluster, or could not go on.";
+            var why = host.EndReason ?? "the node was removed from the cluster, or could not continue. See its log for the cause.";
             await PrintAsync(_error, $"{host.Plan.Name}: {why}").ConfigureAwait(false);
         }
     }

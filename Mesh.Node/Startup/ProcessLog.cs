@@ -1,26 +1,36 @@
 namespace Mesh.Node.Startup;
 
-/// <summary>Log messages about the process and its configuration: events 3100 to 3199 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log messages about the process and its configuration: events 3100 to 3199 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class ProcessLog
 {
-    [LoggerMessage(3100, LogLevel.Information, "Mesh {Version} starts: gateway {Gateway}, pbm {Pbm}, voter {Voter}")]
+    [LoggerMessage(3100, LogLevel.Information, "Starting Mesh {Version}: gateway {Gateway}, pbm {Pbm}, voter {Voter}")]
     public static partial void NodeStarts(this ILogger log, string version, string gateway, string pbm, bool voter);
 
-    [LoggerMessage(3101, LogLevel.Information, "Ready: this node takes requests")]
+    [LoggerMessage(3101, LogLevel.Information, "Ready: this node is accepting requests.")]
     public static partial void NodeReady(this ILogger log);
 
-    [LoggerMessage(3110, LogLevel.Information, "The configuration was read anew: {Upstreams} upstreams, {Tokens} callers with tokens")]
+    [LoggerMessage(3110, LogLevel.Information, "Configuration reloaded: {Upstreams} upstreams, {Tokens} callers with tokens.")]
     public static partial void ConfigurationTaken(this ILogger log, int upstreams, int tokens);
 
-    [LoggerMessage(3111, LogLevel.Error, "The configuration was read anew and is not taken; nothing changes: {Faults}")]
+    [LoggerMessage(
+        3111,
+        LogLevel.Error,
+        "Configuration reload failed. The node keeps its current configuration. Fix these errors and send SIGHUP again: {Faults}")]
     public static partial void ConfigurationNotTaken(this ILogger log, string faults);
 
-    [LoggerMessage(3112, LogLevel.Warning, "{Count} other settings have changed; they wait for the next start: {Keys}")]
+    [LoggerMessage(3112, LogLevel.Warning, "Restart required: {Count} changed settings take effect only at the next start: {Keys}")]
     public static partial void SettingsWait(this ILogger log, int count, string keys);
 
-    [LoggerMessage(3113, LogLevel.Error, "The certificate of mesh.gateway.tls can't be read any more, and stays as it was: {Why}")]
+    [LoggerMessage(
+        3113,
+        LogLevel.Error,
+        "Failed to reload the gateway certificate (mesh.gateway.tls). The gateway keeps its current certificate. "
+        + "Fix the files before that certificate expires. Cause: {Why}")]
     public static partial void GatewayCertificateUnreadable(this ILogger log, string why);
 
-    [LoggerMessage(3114, LogLevel.Warning, "Nothing reads these variables and sections: {Names}")]
+    [LoggerMessage(
+        3114,
+        LogLevel.Warning,
+        "Unknown configuration ignored. Check these environment variables and sections for typing errors: {Names}")]
     public static partial void VariablesUnread(this ILogger log, string names);
 }

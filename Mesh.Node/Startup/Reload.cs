@@ -94,10 +94,10 @@ internal sealed class Reload : IDisposable
     /// <summary>Why a valid configuration can't replace the one that this node started with.</summary>
     private static ImmutableArray<string> FaultsOf(NodeHost host, NodePlan? plan) =>
         plan is null
-            ? [$"mesh.node.name is another than {host.Plan.Name}; it must be the same until the next start."]
+            ? [$"mesh.node.name is no longer {host.Plan.Name}. A node's name can change only at a restart."]
             : host.Plan.Options.Pbm.IsExposed && !PbmOptionsValidator.AnyForPbm(plan.Options.Tokens)
-                ? [$"nobody has a token for pbm any more, which listens on {host.Plan.Options.Pbm.Host} until the next start; "
-                    + $"there must be one."]
+                ? [$"The new configuration has no token for pbm, but pbm listens on {host.Plan.Options.Pbm.Host} until the next restart. "
+                    + "Keep at least one token for pbm."]
                 : [];
 
     private static void Apply(NodeHost host, NodePlan plan, ILogger log)

@@ -14,7 +14,7 @@ internal static class StartupGreeting
     internal static IEnumerable<string> Starting(ImmutableArray<NodePlan> plans)
     {
         var width = plans.Max(plan => plan.Name.Length);
-        yield return $"Mesh {Version} starts {plans.Length} {(plans.Length == 1 ? "node" : "nodes")}";
+        yield return $"Starting Mesh {Version} with {plans.Length} {(plans.Length == 1 ? "node" : "nodes")}";
         foreach (var plan in plans)
         {
             var voter = NodeRoles.IsVoter(plan.Options.Node) ? "   voter" : string.Empty;
@@ -33,7 +33,7 @@ internal static class StartupGreeting
     /// <summary>Suggests what to try and to look at first.</summary>
     internal static IEnumerable<string> Ready(NodePlan plan)
     {
-        yield return "Ready. Ctrl+C stops.";
+        yield return "Ready. Press Ctrl+C to stop.";
         if (plan.Options.Services is [var service, ..])
         {
             yield return $"Try: curl --data hello {plan.Gateway.Url}v1/services/{service.Name}/a-key";
@@ -41,7 +41,7 @@ internal static class StartupGreeting
 
         if (plan.Gateway.Dashboard)
         {
-            yield return $"See: {plan.Gateway.Url}";
+            yield return $"Dashboard: {plan.Gateway.Url}";
         }
     }
 }

@@ -15,7 +15,9 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
     public int Init(CertificateFolder folder, int days)
     {
         folder.Init(Now, TimeSpan.FromDays(days));
-        Say($"Made an authority in {folder.Directory}. Keep ca.key to yourself: nodes need ca.pem, and their own certificate and key.");
+        Say(
+            $"Created a certificate authority in {folder.Directory}. Keep ca.key secret. "
+            + "A node needs only ca.pem and its own certificate and key.");
         Say($"Next: pbm certs node NAME -d {folder.Directory}");
         return ExitCode.Done;
     }
@@ -28,8 +30,8 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
             var subject = new CertificateSubject(name, roles.IsEmpty ? [Roles.Node] : roles);
             var (files, until, isNew) = supply.Issue(subject, hosts, Now, TimeSpan.FromDays(days));
             Say(isNew
-                ? $"{files.Certificate} and {Path.GetFileName(files.Key)} are for {subject}, until {Day(until)}"
-                : $"{files.Certificate} is good for {subject} until {Day(until)}, and was kept");
+                ? $"Issued {files.Certificate} and {Path.GetFileName(files.Key)} for {subject}, valid until {Day(until)}"
+                : $"Kept {files.Certificate} for {subject}, which is valid until {Day(until)}");
         }
 
         return ExitCode.Done;
@@ -40,16 +42,16 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
         if (finish)
         {
             folder.Finish(Now);
-            Say("ca.pem has the newest authority alone. Give it to all nodes: from then on they trust no other.");
+            Say("ca.pem now contains only the newest authority. Copy it to all nodes. The nodes then trust no other authority.");
             return ExitCode.Done;
         }
 
         folder.Rotate(Now, TimeSpan.FromDays(days));
-        Say("ca.pem has the new authority and the former. Next, each when the one before is done on all nodes:");
-        Say("  1. Give ca.pem to all nodes; running nodes read it within mesh.tls.reload, or at once on SIGHUP.");
-        Say($"  2. Make all certificates anew, those of users with their --role, and hand them out: pbm certs node NAME... -d {folder.Directory}");
-        Say("     The data plane shows them at once, the control plane as well; nothing has to be restarted.");
-        Say($"  3. pbm certs rotate --finish -d {folder.Directory}, and give ca.pem to all nodes again.");
+        Say("ca.pem now contains the new and the old authority. Complete each of these steps on all nodes before you start the next:");
+        Say("  1. Copy ca.pem to all nodes. Running nodes reload it within mesh.tls.reload, or immediately on SIGHUP.");
+        Say($"  2. Reissue and distribute all certificates (with --role for users): pbm certs node NAME... -d {folder.Directory}");
+        Say("     The data plane and the control plane use the new certificates without a restart.");
+        Say($"  3. Run pbm certs rotate --finish -d {folder.Directory}, and copy ca.pem to all nodes again.");
         return ExitCode.Done;
     }
 
@@ -85,7 +87,8 @@ internal sealed class CertsActions(Terminal terminal, TimeProvider clock)
     {
         DateTimeOffset until = one.NotAfter;
         var left = (int)(until - Now).TotalDays;
-        return (file, whom, until, fault ?? (until < Now ? "expired" : string.Create(CultureInfo.InvariantCulture, $"good, {left} days left")));
+        return (file, whom, until, fault ?? (until < Now ? "expired" : string.Create(CultureInfo.InvariantCulture,
+            $"valid, {left} days left")));
     }
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);

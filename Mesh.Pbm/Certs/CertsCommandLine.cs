@@ -13,7 +13,8 @@ internal static class CertsCommandLine
     public static RootCommand Root(Terminal terminal, TimeProvider clock)
     {
         var actions = new CertsActions(terminal, clock);
-        var certs = new Command(ClientWords.Certs, "Makes the authority and the certificates of a cluster, as files.")
+        var certs = new Command(ClientWords.Certs,
+            "Creates the certificate authority and the TLS certificates of a cluster as local files.")
         {
             Init(actions), Node(actions), Rotate(actions), Show(actions),
         };
@@ -23,7 +24,8 @@ internal static class CertsCommandLine
     private static Command Init(CertsActions actions)
     {
         var (directory, days) = (LocalCommandLine.Folder(), Days(3_650));
-        var command = new Command("init", "Makes an authority: ca.pem for everybody, ca.key for who makes certificates.") { directory, days };
+        var command = new Command("init",
+            "Creates a certificate authority: the public ca.pem, and the secret ca.key that signs certificates.") { directory, days };
         command.SetAction(parsed => actions.Init(Of(parsed, directory), parsed.GetValue(days)));
         return command;
     }
@@ -33,29 +35,31 @@ internal static class CertsCommandLine
         var (directory, days, keep) = (LocalCommandLine.Folder(), Days(90), Keep());
         var names = new Argument<string[]>("NAME")
         {
-            Description = "mesh.node.name, or a user's name; with a * at its end, for all names that begin so.",
+            Description = "The mesh.node.name of a node, or the name of a user. A trailing * matches all names with that prefix.",
             Arity = ArgumentArity.OneOrMore,
         };
         var roles = new Option<string[]>("--role")
         {
-            Description = "node (default), operator or viewer for users of pbm, or one of mesh.node.roles; may be given more than once.",
+            Description =
+                "The role: node (default), operator or viewer for pbm users, or a role from mesh.node.roles. You can repeat this option.",
             HelpName = "ROLE",
         };
         var hosts = new Option<string[]>("--host")
         {
-            Description = "A DNS name or IP address that it is good for as well; may be given more than once.",
+            Description = "An additional DNS name or IP address for the certificate. You can repeat this option.",
             HelpName = "HOST",
         };
         var to = new Option<string?>("--to")
         {
-            Description = "Puts certificate, key and ca.pem there, and keeps no key where the authority's is.",
+            Description =
+                "Write the certificate, its key and ca.pem to this directory. The key is not stored in the authority's directory.",
             HelpName = "DIRECTORY",
         };
-        names.Validators.Add(result => LocalCommandLine.Check(result, result.GetValue(names), CertificateSubject.IsName, "a name"));
-        roles.Validators.Add(result => LocalCommandLine.Check(result, result.GetValue(roles), CertificateSubject.IsRole, "a role"));
+        names.Validators.Add(result => LocalCommandLine.Check(result, result.GetValue(names), CertificateSubject.IsName, "a valid name"));
+        roles.Validators.Add(result => LocalCommandLine.Check(result, result.GetValue(roles), CertificateSubject.IsRole, "a valid role"));
         hosts.Validators.Add(result => LocalCommandLine.Check(
             result, result.GetValue(hosts), host => Uri.CheckHostName(host) != UriHostNameType.Unknown, "a DNS name or an IP address"));
-        var command = new Command("node", "Makes a certificate and its key, NAME.pem and NAME.key, or makes them anew.")
+        var command = new Command("node", "Issues or renews a certificate and its key, NAME.pem and NAME.key.")
         {
             names, roles, hosts, directory, to, days, keep,
         };
@@ -71,16 +75,19 @@ internal static class CertsCommandLine
     private static Command Rotate(CertsActions actions)
     {
         var (directory, days) = (LocalCommandLine.Folder(), Days(3_650));
-        var finish = new Option<bool>("--finish") { Description = "Trust the newest authority alone: the last step." };
-        var command = new Command("rotate", "Makes another authority; both are trusted until --finish.") { finish, directory, days };
+        var finish = new Option<bool>("--finish") { Description = "Finish the rotation, and trust only the newest authority." };
+        var command = new Command("rotate",
+            "Creates a new certificate authority. Both authorities are trusted until you run --finish.") { finish, directory, days };
         command.SetAction(parsed => actions.Rotate(Of(parsed, directory), parsed.GetValue(finish), parsed.GetValue(days)));
         return command;
     }
 
     private static Command Show(CertsActions actions)
     {
-        var (directory, json) = (LocalCommandLine.Folder(), new Option<bool>(ClientWords.JsonSwitch) { Description = "Answer in JSON." });
-        var command = new Command("show", "Shows the authorities and certificates of a directory, and when they end.") { directory, json };
+        var (directory, json) = (LocalCommandLine.Folder(), new Option<bool>(ClientWords.JsonSwitch) { Description =
+            "Print the output as JSON." });
+        var command = new Command("show",
+            "Lists the authorities and certificates in a directory, with their expiration dates.") { directory, json };
         command.SetAction(parsed => actions.Show(Of(parsed, directory), parsed.GetValue(json)));
         return command;
     }
@@ -89,7 +96,7 @@ internal static class CertsCommandLine
     {
         var days = new Option<int>("--days")
         {
-            Description = $"How long it is valid, 1 to {MaxDays}.",
+            Description = $"The validity period in days, from 1 to {MaxDays}.",
             HelpName = "DAYS",
             DefaultValueFactory = _ => otherwise,
         };
@@ -101,7 +108,7 @@ internal static class CertsCommandLine
     {
         var keep = new Option<int?>("--keep")
         {
-            Description = $"Leaves a certificate that is good for so many days more, 1 to {MaxDays}, as it is.",
+            Description = $"Keep an existing certificate that is valid for at least this many more days, from 1 to {MaxDays}.",
             HelpName = "DAYS",
         };
         keep.Validators.Add(CheckDays);
@@ -115,7 +122,7 @@ internal static class CertsCommandLine
     {
         if (result.Tokens is [var token] && !(int.TryParse(token.Value, out var given) && given is >= 1 and <= MaxDays))
         {
-            result.AddError($"{result.Option.Name} is {token.Value}; 1 to {MaxDays} is wanted.");
+            result.AddError($"{result.Option.Name} is {token.Value}; it must be a whole number from 1 to {MaxDays}.");
         }
     }
 

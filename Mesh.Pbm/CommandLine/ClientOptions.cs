@@ -63,9 +63,9 @@ internal static class ClientOptions
         ? TokenSource.Of(parsed.GetValue<string>(ClientWords.TokenFileSwitch), Environment.GetEnvironmentVariable)
         : throw new PbmException(
             ExitCode.Usage,
-            $"{ClientWords.TokenSwitch} takes no token: everybody on this machine can read the command lines of its processes, "
-            + "and shells keep them. "
-            + $"Put it into a file that you alone may read, for {ClientWords.TokenFileSwitch} FILE or PBM_TOKEN_FILE; or into the variable PBM_TOKEN.");
+            $"{ClientWords.TokenSwitch} is not supported, because other users of this machine can read command lines, "
+            + "and shells save them in their history. Put the token in a file that only you can read, "
+            + $"and use {ClientWords.TokenFileSwitch} FILE or PBM_TOKEN_FILE. Alternatively, set the environment variable PBM_TOKEN.");
 
     /// <summary>The value of <c>--timeout</c>; null without one.</summary>
     /// <exception cref="PbmException">The value is no valid time.</exception>
@@ -82,7 +82,7 @@ internal static class ClientOptions
             ? TimeSpan.FromSeconds(seconds)
             : throw new PbmException(
                 ExitCode.Usage,
-                $"{ClientWords.TimeoutSwitch} is \"{text}\"; " +
-                $"seconds are wanted, above 0, at most {MaxTimeout.TotalSeconds}.");
+                $"{ClientWords.TimeoutSwitch} is \"{text}\"; it must be a number of seconds above 0 and at most "
+                + $"{MaxTimeout.TotalSeconds}.");
     }
 }

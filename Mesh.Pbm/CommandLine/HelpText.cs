@@ -12,41 +12,43 @@ internal sealed class HelpText(Terminal terminal)
         Line(client);
         Line();
         Line("Usage: pbm [host:port] palette command [options]");
-        Line("       pbm certs --help   makes the certificates of a cluster, as files");
-        Line("       pbm token --help   makes a token for a node's callers, as a file");
+        Line("       pbm certs --help   create the TLS certificates of a cluster");
+        Line("       pbm token --help   create an access token");
         Section("Options");
         HelpTable.Write(terminal,
         [
             (
                 $"{ClientWords.TimeoutSwitch} SECONDS",
-                $"how long the command may take; {CommandLimits.Default.TotalSeconds} when absent, " +
-                "and without limit for commands that go on until they are interrupted"),
+                $"the time limit of the command (default {CommandLimits.Default.TotalSeconds}; "
+                + "no limit for commands that run until you interrupt them)"),
             (
                 $"{ClientWords.ShortHelpSwitch}, {ClientWords.HelpSwitch}",
-                "show help, also after a palette or a command"),
-            ($"{ClientWords.CertificateSwitch} FILE", "who you are to a node under TLS: PEM, with its .key and ca.pem beside it; PBM_CERTIFICATE when absent"),
+                "show help for pbm, a palette or a command"),
+            ($"{ClientWords.CertificateSwitch} FILE",
+                "your client certificate for TLS, as a PEM file with its .key file and ca.pem in the same directory (default: "
+                + "PBM_CERTIFICATE)"),
             (
                 $"{ClientWords.TokenFileSwitch} FILE",
-                "the file with your token, where nodes ask for one; PBM_TOKEN_FILE when absent, or PBM_TOKEN with the token itself"),
-            (ClientWords.JsonSwitch, "answer in JSON, one document per line"),
+                "the file that contains your access token (default: PBM_TOKEN_FILE, or the token in PBM_TOKEN)"),
+            (ClientWords.JsonSwitch, "print JSON, one document per line"),
             (ClientWords.VersionSwitch, "show the version of pbm"),
         ]);
         Section("Exit codes");
         HelpTable.Write(terminal,
         [
-            ("0", "done"),
+            ("0", "success"),
             ("1", "the command failed"),
-            ("2", "the command line has no meaning"),
+            ("2", "the command line is invalid"),
             ("3", "cannot connect to the node"),
-            ("4", "the command did not end in time"),
+            ("4", "the command timed out"),
             ("130", "interrupted"),
         ]);
         Line();
-        Line("pbm connects to a node and downloads the commands that it offers, in palettes.");
-        Line($"Without an address it connects to {NodeAddress.Default}.");
-        Line("Without a command it takes one line after the other where a terminal is, and");
-        Line("else lists the palettes; `pbm help PALETTE [COMMAND]` explains one.");
-        Line("`source <(pbm completion bash)`, or zsh, has the shell complete its commands.");
+        Line("pbm downloads its commands from a node. A palette is a group of commands.");
+        Line($"The default address is {NodeAddress.Default}.");
+        Line("Without a command, pbm starts an interactive session in a terminal, and lists");
+        Line("the palettes otherwise. For details, run `pbm help PALETTE [COMMAND]`.");
+        Line("For tab completion, run `source <(pbm completion bash)`, or the same with zsh.");
     }
 
     /// <summary>Prints everything that the node offers, or the palette or command that the words name.</summary>
@@ -96,7 +98,7 @@ internal sealed class HelpText(Terminal terminal)
         Line(TerminalText.Escape(command.Description));
         if (command.Role is { } role)
         {
-            Line($"For the role {role.Word()}.");
+            Line($"Requires the role {role.Word()}.");
         }
 
         if (!command.Arguments.IsEmpty)

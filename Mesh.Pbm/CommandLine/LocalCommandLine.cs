@@ -33,7 +33,7 @@ internal static class LocalCommandLine
     /// <summary>The option <c>-d DIRECTORY</c>.</summary>
     public static Option<string> Folder() => new("--directory", "-d")
     {
-        Description = "Where the files are kept.",
+        Description = "The directory that contains the files.",
         HelpName = "DIRECTORY",
         DefaultValueFactory = _ => "certs",
     };

@@ -68,12 +68,12 @@ internal sealed class PaletteCommandLine
             : [parsed.CommandResult.Command.Name, .. parsed.UnmatchedTokens];
         var palette = PaletteLookup.Palette(_palettes, words is [var first, ..] ? first : null);
         PaletteLookup.Command(palette, words is [_, var second, ..] ? second : null);
-        return new(ExitCode.Usage, $"\"{string.Join(' ', words)}\" has no meaning.");
+        return new(ExitCode.Usage, $"Unknown command \"{string.Join(' ', words)}\". Run \"pbm help\" to list the commands.");
     }
 
     private static string Unmatched(PaletteCommand command, string word) => command.Description.Arguments.IsEmpty
-        ? $"\"{word}\" has no meaning here: \"{command.Path}\" takes no arguments."
-        : $"\"{word}\" has no meaning here. Usage: pbm {UsageLine.Of(command.Path, command.Description)}";
+        ? $"Unexpected argument \"{word}\": \"{command.Path}\" takes no arguments."
+        : $"Unexpected argument \"{word}\". Usage: pbm {UsageLine.Of(command.Path, command.Description)}";
 
     private static PbmException Usage(string fault) => new(ExitCode.Usage, fault);
 }

@@ -53,8 +53,8 @@ internal sealed partial class ShellCompletion(Terminal terminal, TimeProvider cl
                 ["zsh"] => Zsh,
                 _ => throw new PbmException(
                     ExitCode.Usage,
-                    $"The shell is \"{string.Join(' ', words)}\"; bash or zsh is wanted: " +
-                    $"source <(pbm {ClientWords.Completion} bash)"),
+                    $"The shell is \"{string.Join(' ', words)}\"; it must be bash or zsh. "
+                    + $"Example: source <(pbm {ClientWords.Completion} bash)"),
             },
             ends: false);
         terminal.Flush();

@@ -96,7 +96,7 @@ internal sealed class InteractiveSession(
         {
             if (_connection is null)
             {
-                Say($"connecting to {address} again");
+                Say($"reconnecting to {address}");
                 await ConnectAsync(interrupted);
             }
 
@@ -131,7 +131,8 @@ internal sealed class InteractiveSession(
 
         if (invocation.TypedAddress is { } other && NodeAddress.Parse(other).ToString() != address.ToString())
         {
-            throw new PbmException(ExitCode.Usage, $"\"{other}\" has no meaning here: this session is with {address}.");
+            throw new PbmException(ExitCode.Usage,
+                $"Cannot use the address \"{other}\": this session is connected to {address}. Start another pbm for that node.");
         }
 
         var (request, command) = new PaletteCommandLine(_palettes).Parse(invocation.CommandLine);

@@ -34,8 +34,9 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
         }
         catch (Exception end) when (end is PbmException or OperationCanceledException && sent > 0)
         {
-            var progress = (done > 0 ? $"\nThe first {done} lines of the file are done; lines are counted from there." : string.Empty)
-                + (sent > done && HasMore(parts) ? $"\nWhat comes after line {sent} of the file was not sent." : string.Empty);
+            var progress = (done > 0 ? $"\nThe first {done} lines of the file were processed. "
+                + "Line numbers in this error start after those lines." : string.Empty)
+                + (sent > done && HasMore(parts) ? $"\nThe lines after line {sent} of the file were not sent." : string.Empty);
             if (progress.Length == 0)
             {
                 throw;
@@ -80,7 +81,7 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
             interrupted.ThrowIfCancellationRequested();
             throw new PbmException(ExitCode.TimedOut, string.Create(
                 CultureInfo.InvariantCulture,
-                $"\"{request.Palette} {request.Command}\" did not end within {limit.TotalSeconds} s."));
+                $"\"{request.Palette} {request.Command}\" timed out after {limit.TotalSeconds} s. Use --timeout to allow more time."));
         }
     }
 
@@ -122,7 +123,7 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
             default:
                 throw new PbmException(
                     ExitCode.Failed,
-                    $"The node answered the command with {message.GetType().Name}, which is no answer.");
+                    $"The node answered the command with an unexpected {message.GetType().Name} message.");
         }
     }
 

@@ -76,7 +76,9 @@ internal sealed record CommandFile(string Argument, string Text)
         catch (DecoderFallbackException fault)
         {
             throw new PbmException(
-                ExitCode.Usage, $"Cannot read the file \"{path}\": it has the byte {Convert.ToHexString(fault.BytesUnknown ?? [])}; save it as UTF-8.");
+                ExitCode.Usage,
+                    $"Cannot read the file \"{path}\": it contains the invalid byte {Convert.ToHexString(fault.BytesUnknown ?? [])}. "
+                    + "Save the file as UTF-8.");
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
@@ -87,7 +89,9 @@ internal sealed record CommandFile(string Argument, string Text)
     // The console has no asynchronous reader: a read that is interrupted goes on until the process ends.
     private static Task<string> ReadInputAsync(ArgumentDefinition argument, TextReader? input, CancellationToken interrupted) => input is null
         ? throw new PbmException(
-            ExitCode.Usage, $"{argument.Label} is \"-\", the standard input, which has the lines of this session; @FILE takes it from a file.")
+            ExitCode.Usage,
+                $"{argument.Label} is \"-\", but an interactive session reads its commands from standard input. "
+                + "Use @FILE to read the value from a file.")
         : Task.Run(() => Read(input, "The standard input"), interrupted).WaitAsync(interrupted);
 
     private static string Read(TextReader reader, string name)
@@ -99,7 +103,7 @@ internal sealed record CommandFile(string Argument, string Text)
             text.Append(buffer, 0, read);
             if (text.Length > FileText.MaxChars)
             {
-                throw new PbmException(ExitCode.Usage, $"{name} has more than {FileText.MaxChars} characters; at most so many are wanted.");
+                throw new PbmException(ExitCode.Usage, $"{name} is too long. The maximum is {FileText.MaxChars} characters.");
             }
         }
 

@@ -30,7 +30,7 @@ internal static class LineParts
             }
             else if (part.Append(buffer, 0, read).Length > Usual + MaxLine)
             {
-                throw new PbmException(ExitCode.Usage, $"{name} has a line of more than {MaxLine} characters; at most so many are wanted.");
+                throw new PbmException(ExitCode.Usage, $"{name} has a line that is too long. The maximum is {MaxLine} characters.");
             }
         }
 

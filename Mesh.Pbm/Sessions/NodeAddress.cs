@@ -30,7 +30,7 @@ internal sealed record NodeAddress(string Host, int Port)
         var (host, port) = text.StartsWith('[') ? SplitBrackets(text) : SplitPlain(text);
         if (host.Length == 0 || host.AsSpan().ContainsAny("[]/@ "))
         {
-            throw Fault(text, "its host is missing or malformed");
+            throw Fault(text, "the host is missing or malformed");
         }
 
         return new(host, port is null ? Default.Port : PortOf(text, port));
@@ -45,7 +45,7 @@ internal sealed record NodeAddress(string Host, int Port)
         var end = text.IndexOf(']');
         if (end < 0 || !IsV6(text[1..end]))
         {
-            throw Fault(text, "there is no IPv6 address between brackets");
+            throw Fault(text, "the brackets do not contain an IPv6 address");
         }
 
         return text[(end + 1)..] switch
@@ -60,7 +60,7 @@ internal sealed record NodeAddress(string Host, int Port)
     {
         [var host] => (host, null),
         [var host, var port] => (host, port),
-        _ => throw Fault(text, "an IPv6 address must stand in brackets"),
+        _ => throw Fault(text, "an IPv6 address must be in brackets"),
     };
 
     private static bool IsV6(string host) =>
@@ -70,10 +70,9 @@ internal sealed record NodeAddress(string Host, int Port)
         int.TryParse(port, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
         && number is > 0 and <= 65_535
             ? number
-            : throw Fault(text, $"its port is \"{port}\"; 1 to 65535 is wanted");
+            : throw Fault(text, $"the port is \"{port}\"; it must be from 1 to 65535");
 
     private static PbmException Fault(string text, string why) => new(
         ExitCode.Usage,
-        $"\"{text}\" is no address of a node: {why}. " +
-        "Write host:port, for example 127.0.0.1:9110 or [::1]:9110.");
+        $"\"{text}\" is not a valid node address: {why}. Use host:port, for example 127.0.0.1:9110 or [::1]:9110.");
 }

@@ -28,7 +28,7 @@ internal sealed record NodeConnection(NodeSession Session, ImmutableArray<Palett
         {
             throw new PbmException(ExitCode.CannotConnect, string.Create(
                 CultureInfo.InvariantCulture,
-                $"Cannot connect to {address}: no pbm host answered within {limit.TotalSeconds} s"));
+                $"Cannot connect to {address}: no node answered within {limit.TotalSeconds} s. Check the address and the pbm port."));
         }
     }
 

@@ -71,11 +71,11 @@ internal sealed class NodeSession : IAsyncDisposable
         var palettes = ImmutableArray.CreateBuilder<PaletteDescription>();
         while (true)
         {
-            var items = await ReceiveAsync(cancellation) as Palettes ?? throw Broken("it did not answer with palettes");
+            var items = await ReceiveAsync(cancellation) as Palettes ?? throw Broken("the server did not send its palettes");
             palettes.AddRange(items.Items);
             if (palettes.Count > MaxPalettes)
             {
-                throw Broken($"it offers more than {MaxPalettes} palettes");
+                throw Broken($"the server offers more than {MaxPalettes} palettes");
             }
 
             if (items.Final)
@@ -117,7 +117,7 @@ internal sealed class NodeSession : IAsyncDisposable
             await SendAsync(new ValuesRequest(kind, prefix) { Service = service }, cancellation);
             return await ReceiveAsync(cancellation) is Values values
                 ? values.Items
-                : throw Broken("it did not answer with values");
+                : throw Broken("the server did not send the requested values");
         }
         finally
         {
@@ -214,7 +214,8 @@ internal sealed class NodeSession : IAsyncDisposable
             socket.Dispose();
             throw CannotConnect(
                 address,
-                $"there was no TLS handshake: {fault.Message.TrimEnd('.')}. If the node has no TLS, leave out {ClientWords.CertificateSwitch} and PBM_CERTIFICATE.");
+                $"the TLS handshake failed: {fault.Message.TrimEnd('.')}. "
+                + $"If the node does not use TLS, omit {ClientWords.CertificateSwitch} and unset PBM_CERTIFICATE.");
         }
         catch
         {
@@ -230,8 +231,8 @@ internal sealed class NodeSession : IAsyncDisposable
         {
             throw CannotConnect(
                 _address,
-                "your token is not sent to another machine without TLS; "
-                + $"{ClientWords.CertificateSwitch} FILE or PBM_CERTIFICATE must say who you are");
+                "pbm does not send your token to another machine without TLS. "
+                + $"Provide a client certificate with {ClientWords.CertificateSwitch} FILE or PBM_CERTIFICATE.");
         }
     }
 
@@ -246,9 +247,9 @@ internal sealed class NodeSession : IAsyncDisposable
                 NodeName = accepted.NodeName;
                 break;
             case HelloRefused refused:
-                throw CannotConnect(_address, $"the node refuses: {refused.Reason}");
+                throw CannotConnect(_address, $"the node refused the session: {refused.Reason}");
             default:
-                throw Broken("it did not answer the hello");
+                throw Broken("the server did not answer the pbm handshake");
         }
     }
 
@@ -256,8 +257,10 @@ internal sealed class NodeSession : IAsyncDisposable
     private string WithHint(string why) => (_helloAnswered, _address.Identity) switch
     {
         (true, _) => why,
-        (_, null) => $"{why.TrimEnd('.')}. If the node has TLS, {ClientWords.CertificateSwitch} FILE or PBM_CERTIFICATE must say who you are.",
-        _ => $"{why.TrimEnd('.')}. If it has refused your certificate, its log says why.",
+        (_, null) =>
+            $"{why.TrimEnd('.')}. If the node uses TLS, provide a client certificate with {ClientWords.CertificateSwitch} FILE or "
+            + "PBM_CERTIFICATE.",
+        _ => $"{why.TrimEnd('.')}. If the node refused your certificate, its log has the reason.",
     };
 
     private async Task SendAsync(InspectionMessage message, CancellationToken cancellation)
@@ -277,7 +280,7 @@ internal sealed class NodeSession : IAsyncDisposable
     {
         IsLost = true;
         return _commandSent
-            ? new(ExitCode.Failed, $"The connection to {_address} was lost before the command ended: {why}")
+            ? new(ExitCode.Failed, $"The connection to {_address} was lost before the command finished, so the command may have run: {why}")
             : CannotConnect(_address, WithHint(why));
     }
 
@@ -285,9 +288,9 @@ internal sealed class NodeSession : IAsyncDisposable
     {
         IsLost = true;
         return _commandSent
-            ? new(ExitCode.Failed, $"The node at {_address} broke the protocol before the command ended: {how}")
+            ? new(ExitCode.Failed, $"The node at {_address} violated the protocol before the command finished: {how}")
             : how == Frame.SpeaksTls ? CannotConnect(_address, WithHint(how))
-            : CannotConnect(_address, $"what listens there is no pbm host that this client understands: {how}");
+            : CannotConnect(_address, $"the server at that port does not use a pbm protocol that this client supports: {how}");
     }
 
     private static PbmException CannotConnect(NodeAddress address, string why) =>

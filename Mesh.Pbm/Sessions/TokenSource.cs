@@ -42,14 +42,15 @@ internal sealed class TokenSource
             {
                 throw new PbmException(
                     ExitCode.Usage,
-                    $"The token in {_file} is not used: others may read it, or write it. chmod 600 {_file} closes it; treat it as known by now.");
+                    $"The token in {_file} was not used, because other users can read or write the file. "
+                    + $"Run chmod 600 {_file}, and treat the token as compromised.");
             }
 
             return Checked(File.ReadAllText(_file).Trim(), _file);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            throw new PbmException(ExitCode.Usage, $"The token's file {_file} can't be read: {fault.Message}");
+            throw new PbmException(ExitCode.Usage, $"Cannot read the token file {_file}: {fault.Message}");
         }
     }
 
@@ -62,5 +63,6 @@ internal sealed class TokenSource
             ? token
             : throw new PbmException(
                 ExitCode.Usage,
-                $"{place} has no token; a line of 1 to {AccessToken.MaxChars} letters, digits and signs is wanted, as `pbm token` writes it.");
+                $"{place} does not contain a valid token. A token is one line of 1 to {AccessToken.MaxChars} visible ASCII characters, "
+                + "as `pbm token` writes it.");
 }

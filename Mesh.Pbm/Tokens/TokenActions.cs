@@ -13,27 +13,29 @@ internal sealed class TokenActions(Terminal terminal)
         {
             if (!scopes.IsEmpty)
             {
-                throw new PbmException(ExitCode.Usage, "--finish changes no scopes; --scope belongs to a new token.");
+                throw new PbmException(ExitCode.Usage, "--scope cannot be used with --finish. Set the scopes when you create a token.");
             }
 
             folder.Finish(name);
-            Say($"{settings} has the newest token alone. Give it to all nodes, and send each SIGHUP: the former token ends there.");
+            Say(
+                $"{settings} now contains only the newest token. Copy the file to all nodes, "
+                + "and send each node SIGHUP to revoke the old token.");
             return ExitCode.Done;
         }
 
         var hasFormer = folder.Make(name, scopes);
-        Say($"{token} is a new token of {name}, which you alone may read; {settings} has its hash and scopes.");
+        Say($"Created {token}, a new token for {name} that only you can read. {settings} contains its hash and scopes.");
         if (hasFormer)
         {
-            Say("The former token is good as well. Next, each when the one before is done everywhere:");
-            Say($"  1. Give {settings} to all nodes, and send each SIGHUP.");
-            Say($"  2. Give {token} to whoever uses it.");
-            Say($"  3. pbm token {name} --finish -d {folder.Directory}, and step 1 again.");
+            Say("The old token is still valid. Complete each of these steps everywhere before you start the next:");
+            Say($"  1. Copy {settings} to all nodes, and send each node SIGHUP.");
+            Say($"  2. Give {token} to the users of the token.");
+            Say($"  3. Run pbm token {name} --finish -d {folder.Directory}, and repeat step 1.");
         }
         else
         {
-            Say($"Next: start nodes with {settings} behind their other files: --config node.conf --config {settings}");
-            Say($"pbm takes it by --token-file {token} or PBM_TOKEN_FILE; over HTTP it is Authorization: Bearer TOKEN.");
+            Say($"Next: start the nodes with {settings} after their other files: --config node.conf --config {settings}");
+            Say($"For pbm, use --token-file {token} or PBM_TOKEN_FILE. For HTTP, send the header Authorization: Bearer TOKEN.");
         }
 
         return ExitCode.Done;

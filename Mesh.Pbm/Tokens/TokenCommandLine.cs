@@ -10,11 +10,11 @@ internal static class TokenCommandLine
     /// <summary>Builds its grammar; see <see cref="LocalCommandLine"/>.</summary>
     public static RootCommand Root(Terminal terminal)
     {
-        var name = new Argument<string>("NAME") { Description = "Whose it is, for logs and the audit." };
+        var name = new Argument<string>("NAME") { Description = "The name of the caller, which appears in logs and audit entries." };
         var scopes = new Option<string[]>("--scope")
         {
-            Description = $"What it is good for: {AccessScope.Choices}; may be given more than once. "
-                + "Without it, what the former token is good for.",
+            Description =
+                $"A permission of the token: {AccessScope.Choices}. You can repeat this option. Default: the scopes of the previous token.",
             HelpName = "SCOPE",
         };
         scopes.CompletionSources.Add(
@@ -22,14 +22,18 @@ internal static class TokenCommandLine
             AccessScope.Viewer, AccessScope.Operator, AccessScope.Admin, AccessScope.Read,
             $"{AccessScope.Invoke}:*", $"{AccessScope.Forward}:*", $"{AccessScope.Listen}:*",
         ]);
-        var finish = new Option<bool>("--finish") { Description = "Have the newest token alone be good: the last step of replacing one." };
+        var finish = new Option<bool>("--finish") { Description = "Finish a token rotation, and keep only the newest token valid." };
         var directory = LocalCommandLine.Folder();
         name.Validators.Add(result => LocalCommandLine.Check(
-            result, [result.GetValue(name) ?? ""], NameRules.IsCaller, "a name; 1 to 63 letters, digits, '-', '_' and '.' are wanted"));
+            result, [result.GetValue(name) ?? ""], NameRules.IsCaller,
+                "a valid name; it must be 1 to 63 letters, digits, '-', '_' and '.'"));
         scopes.Validators.Add(result => LocalCommandLine.Check(
-            result, result.GetValue(scopes), scope => AccessScope.Parse(scope) is not null, $"a scope; wanted {AccessScope.Choices}"));
+            result, result.GetValue(scopes), scope => AccessScope.Parse(scope) is not null,
+                $"a valid scope; it must be {AccessScope.Choices}"));
         var command = new Command(
-            ClientWords.Token, "Makes a token, NAME.token, and what nodes need to know of it, NAME.conf; for a NAME that has one, another beside it.")
+            ClientWords.Token,
+                "Creates a token (NAME.token) and the matching node configuration (NAME.conf). "
+                + "If NAME already has a token, adds a second token for rotation.")
         {
             name, scopes, finish, directory,
         };

@@ -1,43 +1,45 @@
 namespace Mesh.Identity;
 
-/// <summary>A permission of a caller, such as <c>mesh.read</c> or <c>mesh.invoke:orders</c>.</summary>
-/// <param name="Kind">One of the constants of this type.</param>
-/// <param name="Target">The service, upstream or topic that it applies to, or <see cref="Any"/>; null for kinds without one.</param>
+/// <summary>Represents a permission of a caller, such as <c>mesh.read</c> or <c>mesh.invoke:orders</c>.</summary>
+/// <param name="Kind">The kind of permission, which is one of the constants of this type.</param>
+/// <param name="Target">
+/// The service, upstream or topic that the permission applies to, or <see cref="Any"/>. Null for kinds that have no target.
+/// </param>
 public readonly record struct AccessScope(string Kind, string? Target = null)
 {
-    /// <summary>Send requests to a service.</summary>
+    /// <summary>The permission to send requests to a service.</summary>
     public const string Invoke = "mesh.invoke";
 
-    /// <summary>Forward requests to an upstream.</summary>
+    /// <summary>The permission to forward requests to an upstream.</summary>
     public const string Forward = "mesh.forward";
 
-    /// <summary>Listen to the events of a topic, whatever their key.</summary>
+    /// <summary>The permission to listen to the events of every key of a topic.</summary>
     public const string Listen = "mesh.listen";
 
-    /// <summary>Change upstreams.</summary>
+    /// <summary>The permission to change upstreams.</summary>
     public const string Admin = "mesh.admin";
 
-    /// <summary>Read the state of a node.</summary>
+    /// <summary>The permission to read the state of a node.</summary>
     public const string Read = "mesh.read";
 
-    /// <summary>Run the pbm commands that change nothing.</summary>
+    /// <summary>The permission to run read-only <c>pbm</c> commands.</summary>
     public const string Viewer = "mesh.viewer";
 
-    /// <summary>Run every pbm command.</summary>
+    /// <summary>The permission to run every <c>pbm</c> command.</summary>
     public const string Operator = "mesh.operator";
 
     /// <summary>The target that matches every service, upstream or topic.</summary>
     public const string Any = "*";
 
-    /// <summary>The valid scopes without <see cref="Listen"/>; <see cref="Choices"/> has all.</summary>
+    /// <summary>A text that lists the valid scopes except <see cref="Listen"/>. For the complete list, use <see cref="Choices"/>.</summary>
     public const string Wanted =
         "mesh.invoke:SERVICE, mesh.forward:UPSTREAM (or * for all), mesh.admin, mesh.read, mesh.viewer or mesh.operator";
 
-    /// <summary>The valid scopes, for error messages.</summary>
+    /// <summary>Gets a text that lists all valid scopes, for use in error messages.</summary>
     public static string Choices =>
         "mesh.invoke:SERVICE, mesh.forward:UPSTREAM, mesh.listen:TOPIC (or * for all), mesh.admin, mesh.read, mesh.viewer or mesh.operator";
 
-    /// <summary>Parses a scope; null when the text is not one.</summary>
+    /// <summary>Parses a scope. Returns null if the text is not a valid scope.</summary>
     public static AccessScope? Parse(string text)
     {
         ArgumentNullException.ThrowIfNull(text);

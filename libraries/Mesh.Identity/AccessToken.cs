@@ -4,24 +4,26 @@ using System.Text;
 
 namespace Mesh.Identity;
 
-/// <summary>A secret that identifies its bearer. Only its hash is kept in configuration.</summary>
+/// <summary>
+/// Generates and hashes access tokens. A token is a secret that identifies a caller. The configuration contains only its hash.
+/// </summary>
 public static class AccessToken
 {
-    /// <summary>The prefix of every generated token, so that leaked ones can be found.</summary>
+    /// <summary>The prefix of every generated token, which lets secret scanners find leaked tokens.</summary>
     public const string Prefix = "mesh_";
 
-    /// <summary>Maximum length of a token in characters.</summary>
+    /// <summary>The maximum length of a token, in characters.</summary>
     public const int MaxChars = 512;
 
-    /// <summary>Length of <see cref="HashOf"/> in characters.</summary>
+    /// <summary>The length of the result of <see cref="HashOf"/>, in characters.</summary>
     public const int HashChars = 2 * SHA256.HashSizeInBytes;
 
     private const int SecretBytes = 32;
 
-    /// <summary>Generates a token: the prefix and 43 letters, digits, hyphens and underscores.</summary>
+    /// <summary>Generates a token, which consists of the prefix and 43 random letters, digits, hyphens and underscores.</summary>
     public static string New() => Prefix + Base64Url.EncodeToString(RandomNumberGenerator.GetBytes(SecretBytes));
 
-    /// <summary>The SHA-256 of a token in lower-case hex, as it is kept in configuration.</summary>
+    /// <summary>Returns the SHA-256 hash of a token in lowercase hexadecimal, which is the form that the configuration uses.</summary>
     public static string HashOf(ReadOnlySpan<char> token)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
@@ -29,7 +31,7 @@ public static class AccessToken
         return Convert.ToHexStringLower(hash);
     }
 
-    /// <summary>Writes the SHA-256 of a token to <paramref name="hash"/>.</summary>
+    /// <summary>Writes the SHA-256 hash of a token to <paramref name="hash"/>.</summary>
     public static void Hash(ReadOnlySpan<char> token, Span<byte> hash)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(token.Length, MaxChars);

@@ -5,26 +5,27 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// A directory with a certificate authority, its key, and the certificates that it issued. Only their owner can read the keys.
+/// Represents a directory that contains a certificate authority (CA), its key, and the certificates that it issued. Only the owner of the
+/// key files can read them.
 /// </summary>
-/// <param name="Directory">The directory.</param>
+/// <param name="Directory">The path of the directory.</param>
 public sealed record CertificateFolder(string Directory)
 {
     private const string AuthorityName = "Mesh CA";
 
-    /// <summary>The file with the trusted authorities.</summary>
+    /// <summary>Gets the path of the file that contains the trusted authorities.</summary>
     public string Authorities => Path.Combine(Directory, TlsFiles.AuthoritiesName);
 
     private string AuthorityKey => Path.Combine(Directory, TlsFiles.AuthorityKeyName);
 
-    /// <summary>Creates the authority.</summary>
-    /// <exception cref="InvalidOperationException">The directory has an authority already.</exception>
+    /// <summary>Creates the certificate authority.</summary>
+    /// <exception cref="InvalidOperationException">The directory already contains an authority.</exception>
     public void Init(DateTimeOffset now, TimeSpan lifetime)
     {
         if (File.Exists(Authorities) || File.Exists(AuthorityKey))
         {
             throw new InvalidOperationException(
-                $"{Authorities} is there; another authority takes its place step by step: pbm certs rotate");
+                $"{Authorities} already exists. To replace the certificate authority, run: pbm certs rotate");
         }
 
         System.IO.Directory.CreateDirectory(Directory);
@@ -33,9 +34,9 @@ public sealed record CertificateFolder(string Directory)
         AtomicFile.Write(Authorities, authority.ExportCertificatePem() + "\n", secret: false);
     }
 
-    /// <summary>Issues a certificate, replacing an existing one.</summary>
-    /// <returns>Its files, and the end of its validity.</returns>
-    /// <exception cref="InvalidOperationException">There is no authority with a key.</exception>
+    /// <summary>Issues a certificate. An existing certificate with the same name is replaced.</summary>
+    /// <returns>The certificate's files and its expiration time.</returns>
+    /// <exception cref="InvalidOperationException">The directory does not contain a valid authority with its key.</exception>
     public (TlsFiles Files, DateTimeOffset Until) Issue(
         CertificateSubject subject, ImmutableArray<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
@@ -49,13 +50,15 @@ public sealed record CertificateFolder(string Directory)
     {
         if (string.Equals(Path.GetFileName(files.Certificate), TlsFiles.AuthoritiesName, StringComparison.OrdinalIgnoreCase))
         {
-            throw new InvalidOperationException($"\"{subject.Name}\" would get the files of the authority; another name is wanted");
+            throw new InvalidOperationException(
+                $"The name \"{subject.Name}\" would overwrite the files of the certificate authority. Choose another name.");
         }
 
         using var authority = LoadSigningAuthority();
         if (authority.NotAfter < now.LocalDateTime)
         {
-            throw new InvalidOperationException($"the authority of {Authorities} has expired; pbm certs rotate makes another");
+            throw new InvalidOperationException(
+                $"The certificate authority in {Authorities} has expired. To create a new one, run: pbm certs rotate");
         }
 
         using var made = CertificateMaker.Issue(authority, subject, hosts, now, lifetime);
@@ -64,7 +67,7 @@ public sealed record CertificateFolder(string Directory)
         return (files, made.NotAfter);
     }
 
-    /// <summary>Creates a new authority, which signs all later certificates; the previous ones stay trusted.</summary>
+    /// <summary>Creates a new authority, which signs all later certificates. The previous authorities remain trusted.</summary>
     public void Rotate(DateTimeOffset now, TimeSpan lifetime)
     {
         var former = Trusted();
@@ -74,8 +77,8 @@ public sealed record CertificateFolder(string Directory)
         WriteKey(AuthorityKey, authority);
     }
 
-    /// <summary>Trusts only the newest authority.</summary>
-    /// <exception cref="InvalidOperationException">The directory has certificates of a previous one.</exception>
+    /// <summary>Finishes a rotation, so that only the newest authority is trusted.</summary>
+    /// <exception cref="InvalidOperationException">The directory still contains certificates from a previous authority.</exception>
     public void Finish(DateTimeOffset now)
     {
         using var authority = LoadSigningAuthority();
@@ -84,23 +87,24 @@ public sealed record CertificateFolder(string Directory)
         if (former.Length > 0)
         {
             throw new InvalidOperationException(
-                $"{string.Join(", ", former.Select(one => Path.GetFileName(one.File)))} are from a former authority;"
-                + " make them anew first (pbm certs node), or remove them");
+                "Cannot finish the rotation: these certificates are not valid under the newest authority: "
+                + $"{string.Join(", ", former.Select(one => Path.GetFileName(one.File)))}. "
+                + "Reissue them with pbm certs node, or remove them.");
         }
 
         AtomicFile.Write(Authorities, authority.ExportCertificatePem() + "\n", secret: false);
     }
 
-    /// <summary>The trusted authorities, newest first.</summary>
-    /// <exception cref="InvalidOperationException">There is none.</exception>
+    /// <summary>Returns the trusted authorities, newest first.</summary>
+    /// <exception cref="InvalidOperationException">The directory contains no authority.</exception>
     public X509Certificate2Collection Trusted()
     {
         return File.Exists(Authorities)
             ? PemFile.ReadCertificates(Authorities)
-            : throw new InvalidOperationException($"{Authorities} is not there; pbm certs init makes an authority");
+            : throw new InvalidOperationException($"{Authorities} does not exist. To create a certificate authority, run: pbm certs init");
     }
 
-    /// <summary>The certificates next to the authorities, ordered by file name.</summary>
+    /// <summary>Returns the certificates in the directory, except the authorities, ordered by file name.</summary>
     public IEnumerable<(string File, X509Certificate2 Certificate)> Certificates() => System.IO.Directory
         .EnumerateFiles(Directory, "*.pem")
         .Where(file => Path.GetFileName(file) != TlsFiles.AuthoritiesName)
@@ -116,7 +120,8 @@ public sealed record CertificateFolder(string Directory)
     {
         if (!File.Exists(AuthorityKey))
         {
-            throw new InvalidOperationException($"{AuthorityKey} is not there; only who has the authority's key can make certificates");
+            throw new InvalidOperationException(
+                $"{AuthorityKey} does not exist. Issuing certificates requires the key of the certificate authority.");
         }
 
         return PemFile.ReadWithKey(Authorities, AuthorityKey).Own;

@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// Creates a private certificate authority and the certificates that it signs: ECDSA on P-256, SHA-256 (RFC 5280, RFC 5480).
+/// Creates a certificate authority and the certificates that it signs. Certificates use ECDSA with P-256 and SHA-256 (RFC 5280, RFC 5480).
 /// </summary>
 public static class CertificateMaker
 {
@@ -15,10 +15,10 @@ public static class CertificateMaker
 
     private static readonly OidCollection ServerAndClient = [new Oid("1.3.6.1.5.5.7.3.1"), new Oid("1.3.6.1.5.5.7.3.2")];
 
-    /// <summary>Creates an authority, with its key.</summary>
-    /// <param name="name">Its common name.</param>
+    /// <summary>Creates a certificate authority with its private key.</summary>
+    /// <param name="name">The common name of the authority.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="lifetime">How long it is valid.</param>
+    /// <param name="lifetime">The validity period.</param>
     public static X509Certificate2 Authority(string name, DateTimeOffset now, TimeSpan lifetime)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -31,12 +31,12 @@ public static class CertificateMaker
         return request.CreateSelfSigned(now - ClockSkew, now + lifetime);
     }
 
-    /// <summary>Issues a certificate, with its key.</summary>
-    /// <param name="authority">The authority that signs it; with its key.</param>
-    /// <param name="subject">The name and roles that it is issued for.</param>
-    /// <param name="hosts">Further DNS names and IP addresses that it is valid for, for clients other than Mesh's.</param>
+    /// <summary>Issues a certificate with its private key.</summary>
+    /// <param name="authority">The authority that signs the certificate. It must include its private key.</param>
+    /// <param name="subject">The name and roles that the certificate is issued for.</param>
+    /// <param name="hosts">Additional DNS names and IP addresses of the certificate, for clients other than Mesh's own.</param>
     /// <param name="now">The current time.</param>
-    /// <param name="lifetime">How long it is valid; at most until its authority expires.</param>
+    /// <param name="lifetime">The validity period. The certificate expires no later than its authority.</param>
     public static X509Certificate2 Issue(
         X509Certificate2 authority, CertificateSubject subject, ImmutableArray<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {

@@ -2,12 +2,14 @@ using System.Security.Authentication;
 
 namespace Mesh.Identity;
 
-/// <summary>Thrown when this process rejects a peer's certificate; the message says why.</summary>
-/// <param name="message">Why it was rejected.</param>
-/// <param name="period">The certificate's validity period, if it was rejected because this machine's clock is outside it; null
-/// for any other reason.</param>
+/// <summary>The exception that is thrown when this process rejects a peer's certificate. The message gives the reason.</summary>
+/// <param name="message">The reason for the rejection.</param>
+/// <param name="period">
+/// The certificate's validity period, if this machine's clock is outside that period. Null if the certificate was rejected for another
+/// reason.
+/// </param>
 public sealed class CertificateRefusedException(string message, ValidityPeriod? period) : AuthenticationException(message)
 {
-    /// <summary>The certificate's validity period, if it was rejected because of that.</summary>
+    /// <summary>Gets the certificate's validity period if that period caused the rejection, or null otherwise.</summary>
     public ValidityPeriod? Period { get; } = period;
 }

@@ -5,10 +5,11 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// The name and roles that a certificate is issued for: <c>mesh-node:</c> and <c>mesh-role:</c> URIs in its subject alternative name.
+/// Represents the name and roles that a certificate is issued for. The certificate stores them as <c>mesh-node:</c> and <c>mesh-role:</c>
+/// URIs in its subject alternative name.
 /// </summary>
-/// <param name="Name">A name; or a prefix and <c>*</c>, for nodes that are created on demand and share that prefix.</param>
-/// <param name="Roles">The roles of its holder; see <see cref="Identity.Roles"/>.</param>
+/// <param name="Name">A name, or a prefix followed by <c>*</c>. Use a prefix for nodes that are created on demand.</param>
+/// <param name="Roles">The roles of the certificate's holder. See <see cref="Identity.Roles"/>.</param>
 public sealed record CertificateSubject(string Name, ImmutableArray<string> Roles)
 {
     private const string NamePrefix = "mesh-node:";
@@ -21,12 +22,12 @@ public sealed record CertificateSubject(string Name, ImmutableArray<string> Role
     internal IEnumerable<Uri> Uris =>
         [new(NamePrefix + System.Uri.EscapeDataString(Name)), .. Roles.Select(role => new Uri(RolePrefix + role))];
 
-    /// <summary>Whether its holder may use this name.</summary>
+    /// <summary>Determines whether the certificate's holder may use the specified name.</summary>
     public bool Allows(string name) => Name.EndsWith('*')
         ? name.AsSpan().StartsWith(Name.AsSpan(..^1), StringComparison.Ordinal)
         : name == Name;
 
-    /// <summary>Whether it has any of these roles.</summary>
+    /// <summary>Determines whether the subject has at least one of the specified roles.</summary>
     public bool HasAny(params ReadOnlySpan<string> roles)
     {
         foreach (var role in roles)
@@ -41,15 +42,18 @@ public sealed record CertificateSubject(string Name, ImmutableArray<string> Role
     }
 
     /// <summary>
-    /// Whether a text is a valid name: 1 to 63 letters, digits, <c>-</c>, <c>_</c> and <c>.</c>, optionally ending with <c>*</c>.
+    /// Determines whether a string is a valid name. A name has 1 to 63 letters, digits, <c>-</c>, <c>_</c> and <c>.</c> characters, and may
+    /// end with <c>*</c>.
     /// </summary>
     public static bool IsName(string text) => text == "*" || IsRole(text.EndsWith('*') ? text[..^1] : text);
 
-    /// <summary>Whether a text is a valid role: 1 to 63 letters, digits, <c>-</c>, <c>_</c> and <c>.</c></summary>
+    /// <summary>
+    /// Determines whether a string is a valid role. A role has 1 to 63 letters, digits, <c>-</c>, <c>_</c> and <c>.</c> characters.
+    /// </summary>
     public static bool IsRole(string text) => text.Length is > 0 and <= LongestName
         && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
 
-    /// <summary>Reads the subject of a certificate; null if it was not issued for Mesh.</summary>
+    /// <summary>Reads the subject of a certificate. Returns null if the certificate was not issued for Mesh.</summary>
     public static CertificateSubject? Of(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);

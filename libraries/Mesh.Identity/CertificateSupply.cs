@@ -6,19 +6,22 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// Issues certificates into the directory that nodes read, away from the authority's key, and renews them when they need it.
+/// Issues certificates into a directory that nodes read, and renews them when necessary. That directory can be separate from the directory
+/// that contains the authority's key.
 /// </summary>
-/// <param name="From">The folder with the authority; it keeps a copy of each certificate, without its key.</param>
+/// <param name="From">The folder that contains the authority. It keeps a copy of each certificate, without the private key.</param>
 /// <param name="To">The directory that receives the authorities, certificates and keys.</param>
-/// <param name="Keep">A certificate that stays valid for at least this long is kept; null to issue a new one each time.</param>
+/// <param name="Keep">
+/// The minimum remaining validity for which an existing certificate is kept. Null issues a new certificate every time.
+/// </param>
 public sealed record CertificateSupply(CertificateFolder From, string To, TimeSpan? Keep)
 {
-    /// <summary>Ensures that the directory has a valid certificate and the current authorities.</summary>
-    /// <returns>Its files, the end of its validity, and whether this call issued it.</returns>
-    /// <exception cref="InvalidOperationException">There is no authority with a key.</exception>
+    /// <summary>Ensures that the target directory contains a valid certificate and the current authorities.</summary>
+    /// <returns>The certificate's files, its expiration time, and whether this call issued it.</returns>
+    /// <exception cref="InvalidOperationException">The source folder does not contain an authority with its key.</exception>
     /// <remarks>
-    /// During a rotation (<see cref="CertificateFolder.Rotate"/>) the first call copies the authorities and the next one issues
-    /// the new certificate: nodes that do not know the new authority yet would reject it.
+    /// During a rotation (<see cref="CertificateFolder.Rotate"/>), the first call copies the authorities, and the next call issues the new
+    /// certificate. Nodes that do not trust the new authority yet would otherwise reject the certificate.
     /// </remarks>
     public (TlsFiles Files, DateTimeOffset Until, bool IsNew) Issue(
         CertificateSubject subject, ImmutableArray<string> hosts, DateTimeOffset now, TimeSpan lifetime)

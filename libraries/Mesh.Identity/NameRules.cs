@@ -1,11 +1,14 @@
 namespace Mesh.Identity;
 
-/// <summary>Rules for names that are known beyond one node.</summary>
+/// <summary>Validates names that several nodes share, such as service names.</summary>
 public static class NameRules
 {
     private const int Longest = 63;
 
-    /// <summary>Whether a text is a valid service name: 1 to 63 lower-case letters, digits and hyphens, starting with a letter.</summary>
+    /// <summary>
+    /// Determines whether a string is a valid service name. A service name has 1 to 63 lowercase letters, digits and hyphens, and starts
+    /// with a letter.
+    /// </summary>
     public static bool IsService(string text)
     {
         ArgumentNullException.ThrowIfNull(text);
@@ -16,7 +19,8 @@ public static class NameRules
     }
 
     /// <summary>
-    /// Whether a text is a valid name for a caller with a token: 1 to 63 letters, digits, <c>-</c>, <c>_</c> and <c>.</c>
+    /// Determines whether a string is a valid name for a caller with a token. Such a name has 1 to 63 letters, digits, <c>-</c>, <c>_</c>
+    /// and <c>.</c> characters.
     /// </summary>
     public static bool IsCaller(string text) => CertificateSubject.IsRole(text);
 }

@@ -4,15 +4,15 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Mesh.Identity;
 
-/// <summary>Validates the certificates of peers. Pure functions.</summary>
+/// <summary>Validates the certificates of peers. The methods have no side effects.</summary>
 public static class PeerCheck
 {
     private const int MaxShownChars = 128;
 
-    /// <summary>Why a certificate is rejected; null when it is valid.</summary>
-    /// <param name="certificate">The certificate that the peer presented; null for none.</param>
-    /// <param name="authorities">The authorities that this cluster trusts; those of the machine are never used.</param>
-    /// <param name="roles">The accepted roles; the certificate needs one of them.</param>
+    /// <summary>Returns the reason why a certificate is rejected, or null if the certificate is valid.</summary>
+    /// <param name="certificate">The certificate that the peer presented, or null if the peer presented none.</param>
+    /// <param name="authorities">The authorities that this cluster trusts. The machine's trust store is never used.</param>
+    /// <param name="roles">The accepted roles. The certificate must have at least one of them.</param>
     /// <param name="now">The current time.</param>
     public static string? FaultOf(
         X509Certificate2? certificate, X509Certificate2Collection authorities, ReadOnlySpan<string> roles, DateTimeOffset now)
@@ -21,20 +21,22 @@ public static class PeerCheck
 
         if (certificate is null)
         {
-            return "it has no certificate";
+            return "the peer presented no certificate";
         }
 
         if (CertificateSubject.Of(certificate) is not { } subject)
         {
-            return $"its certificate ({Shown(certificate.Subject)}) names no node";
+            return $"the peer's certificate ({Shown(certificate.Subject)}) contains no Mesh node name";
         }
 
         return ChainFaultOf(certificate, authorities, now) is { } fault
             ? $"the certificate of {subject} {fault}"
-            : subject.HasAny(roles) ? null : $"the certificate of {subject} has not the role {string.Join(" or ", roles)}";
+            : subject.HasAny(roles) ? null : $"the certificate of {subject} does not have the role {string.Join(" or ", roles)}";
     }
 
-    /// <summary>Why a certificate is not valid under these authorities at this time; null when it is.</summary>
+    /// <summary>
+    /// Returns the reason why a certificate is not valid under the specified authorities at the specified time, or null if it is valid.
+    /// </summary>
     public static string? ChainFaultOf(X509Certificate2 certificate, X509Certificate2Collection authorities, DateTimeOffset now)
     {
         if (certificate.NotAfter < now.LocalDateTime)
@@ -46,8 +48,8 @@ public static class PeerCheck
         {
             var behind = Rounded(certificate.NotBefore - now.LocalDateTime);
             return string.Create(CultureInfo.InvariantCulture, $"is not valid before {certificate.NotBefore.ToUniversalTime():u}")
-                + $", and this machine's clock is {behind} short of that: it is behind its peers' clocks, "
-                + $"unless the certificate is meant for later";
+                + $", which is {behind} ahead of this machine's clock. Either this clock is behind the peers' clocks, "
+                + "or the certificate was issued for later use";
         }
 
         using var chain = new X509Chain();
@@ -60,7 +62,7 @@ public static class PeerCheck
         chain.ChainPolicy.ApplicationPolicy.Add(new Oid("1.3.6.1.5.5.7.3.2"));
         return chain.Build(certificate)
             ? null
-            : "is not from this cluster's authority: "
+            : "was not issued by this cluster's certificate authority: "
                 + string.Join(", ", chain.ChainStatus.Select(status => status.StatusInformation.Trim().TrimEnd('.')).Distinct());
     }
 

@@ -26,7 +26,7 @@ internal sealed record PemBlock(string Label, ImmutableArray<byte> Content, bool
         {
             var (block, end) = BlockAt(text, at + Begin.Length);
             blocks.Add(block ?? throw new FormatException(
-                $"the block that begins on line {text.AsSpan(0, at).Count('\n') + 1} is damaged, or its end is missing"));
+                $"the PEM block that begins on line {text.AsSpan(0, at).Count('\n') + 1} is damaged, or its END line is missing"));
             at = end;
         }
 

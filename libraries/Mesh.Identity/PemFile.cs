@@ -5,8 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// Reads certificates and keys from PEM files as people have them: in any order, in one file or two, with text around them, in any
-/// encoding. Every fault is a <see cref="CryptographicException"/> that names the file and the cause.
+/// Reads certificates and keys from PEM files. The blocks can be in any order, in one file or two, surrounded by other text, and in any
+/// encoding. Every error is a <see cref="CryptographicException"/> that names the file and the cause.
 /// </summary>
 public static class PemFile
 {
@@ -16,8 +16,8 @@ public static class PemFile
 
     private static readonly ImmutableArray<string> CertificateLabels = ["CERTIFICATE", "X509 CERTIFICATE"];
 
-    /// <summary>Reads all certificates of a file, in its order; at least one.</summary>
-    /// <exception cref="CryptographicException">The file can't be read, has no certificate, or a part of it is damaged.</exception>
+    /// <summary>Reads all certificates in a file, in file order. The result contains at least one certificate.</summary>
+    /// <exception cref="CryptographicException">The file cannot be read, contains no certificate, or is damaged.</exception>
     public static X509Certificate2Collection ReadCertificates(string file)
     {
         ArgumentNullException.ThrowIfNull(file);
@@ -25,11 +25,13 @@ public static class PemFile
         return CertificatesOf(file, Blocks(file));
     }
 
-    /// <summary>Reads a private key and its certificate, wherever in the file that is.</summary>
-    /// <param name="certificateFile">The file with the certificate, and maybe others between it and its root.</param>
-    /// <param name="keyFile">The file with the key. If there is none, the key may be in <paramref name="certificateFile"/>.</param>
-    /// <returns>The certificate with its key, and the other certificates of the file.</returns>
-    /// <exception cref="CryptographicException">A file can't be read, or they don't belong together.</exception>
+    /// <summary>Reads a private key and its certificate. The certificate can be at any position in its file.</summary>
+    /// <param name="certificateFile">The file that contains the certificate, and optionally intermediate certificates.</param>
+    /// <param name="keyFile">
+    /// The file that contains the key. If this file does not exist, the key may be in <paramref name="certificateFile"/>.
+    /// </param>
+    /// <returns>The certificate with its key, and the other certificates in the file.</returns>
+    /// <exception cref="CryptographicException">A file cannot be read, or the key does not match any certificate.</exception>
     public static (X509Certificate2 Own, X509Certificate2Collection Others) ReadWithKey(string certificateFile, string keyFile)
     {
         ArgumentNullException.ThrowIfNull(certificateFile);
@@ -45,7 +47,7 @@ public static class PemFile
         var keys = (keyFile == certificateFile ? blocks : Blocks(keyFile)).Where(IsKey).ToArray();
         if (keys.Length == 0)
         {
-            throw Unusable(keyFile, "it has no private key");
+            throw Unusable(keyFile, "the file contains no private key");
         }
 
         var open = keys.Where(key => !IsEncrypted(key)).Select(key => PemEncoding.WriteString(key.Label, key.Content.AsSpan())).ToArray();
@@ -53,13 +55,14 @@ public static class PemFile
         {
             throw Unusable(
                 keyFile,
-                $"its key has a passphrase, which nobody is there to type; openssl pkey -in {keyFile} -out NEW.key writes it without");
+                "the key is protected by a passphrase, which is not supported. "
+                + $"To remove the passphrase, run: openssl pkey -in {keyFile} -out NEW.key");
         }
 
         var own = Pair(certificates, open, out var why)
             ?? throw Unusable(
                 keyFile,
-                $"its key belongs to no certificate in {certificateFile} "
+                $"the key does not match any certificate in {certificateFile} "
                 + $"({string.Join("; ", certificates.Select(one => one.Subject))}): {why}");
         return (own, [.. certificates.Where(one => !one.RawDataMemory.Span.SequenceEqual(own.RawDataMemory.Span))]);
     }
@@ -107,13 +110,14 @@ public static class PemFile
             }
             catch (CryptographicException fault)
             {
-                throw Unusable(file, $"its certificate {certificates.Count + 1} is damaged ({fault.Message.TrimEnd('.')})");
+                throw Unusable(file, $"certificate {certificates.Count + 1} in the file is damaged ({fault.Message.TrimEnd('.')})");
             }
         }
 
         return certificates.Count > 0
             ? certificates
-            : throw Unusable(file, $"it has no CERTIFICATE, but {string.Join(", ", blocks.Select(block => block.Label).Distinct())}");
+            : throw Unusable(file,
+                $"the file contains no CERTIFICATE block, only {string.Join(", ", blocks.Select(block => block.Label).Distinct())}");
     }
 
     private static ImmutableArray<PemBlock> Blocks(string file)
@@ -125,7 +129,7 @@ public static class PemFile
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
-            throw Unusable(file, $"PEM that can be read is wanted ({fault.Message.TrimEnd('.')})");
+            throw Unusable(file, $"the PEM file cannot be read ({fault.Message.TrimEnd('.')})");
         }
 
         try
@@ -140,16 +144,16 @@ public static class PemFile
 
     private static string WithoutBlocks(string file, byte[] bytes) => bytes switch
     {
-        [] => "it is empty, and PEM is wanted",
+        [] => "the file is empty, but it must be in PEM format",
         [0x30, >= 0x80, ..] => // the beginning of DER
-            $"it is binary, and PEM is wanted; openssl x509 -inform der -in {file} writes it, "
-            + $"or for PKCS#12 (.pfx, .p12) openssl pkcs12 -nodes -in {file}",
-        _ => "PEM is wanted, and it has no line such as -----BEGIN CERTIFICATE-----, with five hyphens on both sides",
+            $"the file is binary, but it must be in PEM format. Convert it with openssl x509 -inform der -in {file}, or for PKCS#12 (.pfx, "
+            + $".p12) with openssl pkcs12 -nodes -in {file}",
+        _ => "the file is not in PEM format. It has no line such as -----BEGIN CERTIFICATE-----, with five hyphens on both sides",
     };
 
     private static bool IsKey(PemBlock block) => block.Label.EndsWith(Key, StringComparison.Ordinal);
 
     private static bool IsEncrypted(PemBlock block) => block.IsEncrypted || block.Label == EncryptedKey;
 
-    private static CryptographicException Unusable(string file, string why) => new($"{file} can't be used; {why}");
+    private static CryptographicException Unusable(string file, string why) => new($"{file} cannot be used: {why}");
 }

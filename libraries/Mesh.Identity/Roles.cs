@@ -1,14 +1,14 @@
 namespace Mesh.Identity;
 
-/// <summary>The certificate roles that Mesh knows; operators can define others.</summary>
+/// <summary>Defines the built-in certificate roles. Operators can define additional roles.</summary>
 public static class Roles
 {
-    /// <summary>A node: may use the data plane and the control plane, and pbm as an operator.</summary>
+    /// <summary>The role of a node. A node may use the data plane and the control plane, and may use <c>pbm</c> as an operator.</summary>
     public const string Node = "node";
 
-    /// <summary>May run every pbm command.</summary>
+    /// <summary>The role that may run every <c>pbm</c> command.</summary>
     public const string Operator = "operator";
 
-    /// <summary>May run the pbm commands that change nothing.</summary>
+    /// <summary>The role that may run read-only <c>pbm</c> commands.</summary>
     public const string Viewer = "viewer";
 }

@@ -5,14 +5,15 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// The certificate of this process and the authorities it trusts, read from files and reloaded while it runs. Thread-safe.
+/// Holds the certificate of this process and the authorities that it trusts. Both are read from files and can be reloaded at run time. This
+/// class is thread-safe.
 /// </summary>
-/// <remarks>Reloaded material applies to new connections; existing ones continue.</remarks>
+/// <remarks>Reloaded certificates apply to new connections. Existing connections stay open.</remarks>
 public sealed class TlsIdentity
 {
     /// <summary>
-    /// The versions between a node and its users: macOS and Windows 10 have no TLS 1.3 with client certificates. Nodes use 1.3 alone
-    /// among themselves.
+    /// The TLS versions that a node accepts from users. TLS 1.2 is included because macOS and Windows 10 do not support TLS 1.3 with client
+    /// certificates. Connections between nodes use only TLS 1.3.
     /// </summary>
     public const SslProtocols UserProtocols = SslProtocols.Tls12 | SslProtocols.Tls13;
 
@@ -20,8 +21,8 @@ public sealed class TlsIdentity
     private TlsMaterial _current;
 
     /// <summary>Creates an identity.</summary>
-    /// <param name="files">The files it is read from.</param>
-    /// <param name="first">The material that was read from them.</param>
+    /// <param name="files">The files that the identity is read from.</param>
+    /// <param name="first">The certificate and authorities that were initially read from the files.</param>
     /// <param name="clock">The clock that validity periods are checked against.</param>
     public TlsIdentity(TlsFiles files, TlsMaterial first, TimeProvider clock)
     {
@@ -30,31 +31,31 @@ public sealed class TlsIdentity
         _clock = clock;
     }
 
-    /// <summary>The files it is read from.</summary>
+    /// <summary>Gets the files that the identity is read from.</summary>
     public TlsFiles Files { get; }
 
-    /// <summary>The material that was read last.</summary>
+    /// <summary>Gets the certificate and authorities that were read most recently.</summary>
     public TlsMaterial Current => Volatile.Read(ref _current);
 
     /// <summary>Replaces the certificate, the authorities, or both.</summary>
     public void Take(TlsMaterial material) => Volatile.Write(ref _current, material);
 
-    /// <summary>Performs the TLS handshake with a peer that connected; both sides present a certificate.</summary>
-    /// <param name="inner">The connection; the returned stream owns it.</param>
-    /// <param name="roles">The accepted roles; the peer needs one of them.</param>
-    /// <param name="cancellation">Cancels the handshake.</param>
-    /// <returns>The stream, and the subject of the peer's certificate.</returns>
-    /// <exception cref="AuthenticationException">The peer is not trusted; the message says why.</exception>
+    /// <summary>Performs the TLS handshake for an inbound connection. Both sides present a certificate.</summary>
+    /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
+    /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
+    /// <param name="cancellation">A token that cancels the handshake.</param>
+    /// <returns>The encrypted stream, and the subject of the peer's certificate.</returns>
+    /// <exception cref="AuthenticationException">The peer is not trusted. The message gives the reason.</exception>
     /// <exception cref="IOException">The connection was lost.</exception>
     public Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
         Stream inner, IReadOnlyList<string> roles, CancellationToken cancellation) =>
         AcceptAsync(inner, roles, SslProtocols.Tls13, cancellation);
 
     /// <inheritdoc cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)"/>
-    /// <param name="inner">The connection; the returned stream owns it.</param>
-    /// <param name="roles">The accepted roles; the peer needs one of them.</param>
-    /// <param name="protocols">The accepted versions: <see cref="UserProtocols"/> for users.</param>
-    /// <param name="cancellation">Cancels the handshake.</param>
+    /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
+    /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
+    /// <param name="protocols">The accepted TLS versions. For connections from users, pass <see cref="UserProtocols"/>.</param>
+    /// <param name="cancellation">A token that cancels the handshake.</param>
     public Task<(SslStream Stream, CertificateSubject Peer)> AcceptAsync(
         Stream inner, IReadOnlyList<string> roles, SslProtocols protocols, CancellationToken cancellation)
     {
@@ -74,23 +75,23 @@ public sealed class TlsIdentity
     }
 
     /// <summary>
-    /// Performs the handshake with a peer that this process connected to. See
+    /// Performs the TLS handshake for an outbound connection. See
     /// <see cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)"/>.
     /// </summary>
-    /// <param name="inner">The connection; the returned stream owns it.</param>
-    /// <param name="roles">The accepted roles; the peer needs one of them.</param>
-    /// <param name="name">The name that the peer's certificate must allow; null for any.</param>
-    /// <param name="cancellation">Cancels the handshake.</param>
+    /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
+    /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
+    /// <param name="name">The name that the peer's certificate must allow, or null to accept any name.</param>
+    /// <param name="cancellation">A token that cancels the handshake.</param>
     public Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
         Stream inner, IReadOnlyList<string> roles, string? name, CancellationToken cancellation) =>
         DialAsync(inner, roles, name, SslProtocols.Tls13, cancellation);
 
     /// <inheritdoc cref="DialAsync(Stream, IReadOnlyList{string}, string, CancellationToken)"/>
-    /// <param name="inner">The connection; the returned stream owns it.</param>
-    /// <param name="roles">The accepted roles; the peer needs one of them.</param>
-    /// <param name="name">The name that the peer's certificate must allow; null for any.</param>
-    /// <param name="protocols">The accepted versions: <see cref="UserProtocols"/> for users.</param>
-    /// <param name="cancellation">Cancels the handshake.</param>
+    /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
+    /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
+    /// <param name="name">The name that the peer's certificate must allow, or null to accept any name.</param>
+    /// <param name="protocols">The accepted TLS versions. For connections of users, pass <see cref="UserProtocols"/>.</param>
+    /// <param name="cancellation">A token that cancels the handshake.</param>
     public Task<(SslStream Stream, CertificateSubject Peer)> DialAsync(
         Stream inner, IReadOnlyList<string> roles, string? name, SslProtocols protocols, CancellationToken cancellation)
     {
@@ -124,7 +125,7 @@ public sealed class TlsIdentity
             _peer = fault is null ? CertificateSubject.Of(certificate!) : null;
             if (_peer is not null && name is not null && !_peer.Allows(name))
             {
-                fault = $"its certificate is for {_peer}, and {name} was dialled";
+                fault = $"the peer's certificate is for {_peer}, but {name} was expected";
             }
 
             _refusal = fault is null ? null : new(fault, PeriodWithout(now, certificate));
@@ -137,7 +138,7 @@ public sealed class TlsIdentity
             try
             {
                 await greet(ssl).ConfigureAwait(false);
-                return (ssl, _peer ?? throw new AuthenticationException("it has no certificate"));
+                return (ssl, _peer ?? throw new AuthenticationException("the peer presented no certificate"));
             }
             catch
             {

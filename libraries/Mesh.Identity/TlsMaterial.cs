@@ -4,7 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Mesh.Identity;
 
-/// <summary>A certificate and the trusted authorities, as they were read at one time. Immutable.</summary>
+/// <summary>Holds a certificate and the trusted authorities, as they were read at one point in time. This class is immutable.</summary>
 public sealed class TlsMaterial
 {
     private TlsMaterial(
@@ -16,20 +16,20 @@ public sealed class TlsMaterial
         Context = SslStreamCertificateContext.Create(own, others, offline: true);
     }
 
-    /// <summary>This node's certificate, with its key.</summary>
+    /// <summary>Gets this node's certificate, with its private key.</summary>
     public X509Certificate2 Own { get; }
 
-    /// <summary>The name and roles that the certificate is issued for.</summary>
+    /// <summary>Gets the name and roles that the certificate is issued for.</summary>
     public CertificateSubject Subject { get; }
 
-    /// <summary>The authorities that this node trusts.</summary>
+    /// <summary>Gets the authorities that this node trusts.</summary>
     public X509Certificate2Collection Authorities { get; }
 
-    /// <summary>The same certificate in the form that TLS sends.</summary>
+    /// <summary>Gets the certificate in the form that the TLS handshake uses.</summary>
     public SslStreamCertificateContext Context { get; }
 
-    /// <summary>Reads the files.</summary>
-    /// <returns>The material; or null, and the fault as a sentence.</returns>
+    /// <summary>Reads the certificate, its key and the authorities from their files.</summary>
+    /// <returns>The material and a null error on success. Otherwise, null and a sentence that describes the error.</returns>
     public static (TlsMaterial? Material, string? Fault) Read(TlsFiles files)
     {
         ArgumentNullException.ThrowIfNull(files);
@@ -40,7 +40,9 @@ public sealed class TlsMaterial
             var (own, others) = PemFile.ReadWithKey(files.Certificate, files.Key);
             return CertificateSubject.Of(own) is { } subject
                 ? (new TlsMaterial(own, subject, authorities, others), null)
-                : (null, $"{files.Certificate} is for {own.Subject}, and names no node; a certificate of `pbm certs node` is wanted.");
+                : (null,
+                    $"{files.Certificate} is for {own.Subject}, and contains no Mesh node name. "
+                    + "Use a certificate that `pbm certs node` issued.");
         }
         catch (CryptographicException fault)
         {

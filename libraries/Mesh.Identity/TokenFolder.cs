@@ -3,22 +3,26 @@ using System.Text.RegularExpressions;
 
 namespace Mesh.Identity;
 
-/// <summary>A directory of tokens: each in a file that only its owner can read, next to a file with the settings that nodes need.</summary>
-/// <param name="Directory">The directory.</param>
+/// <summary>
+/// Represents a directory of access tokens. Each token is in a file that only its owner can read, next to a file with the settings that
+/// nodes need.
+/// </summary>
+/// <param name="Directory">The path of the directory.</param>
 public sealed partial record TokenFolder(string Directory)
 {
-    /// <summary>The file with a caller's token.</summary>
+    /// <summary>Returns the path of the file that contains a caller's token.</summary>
     public string TokenFile(string name) => Path.Combine(Directory, $"{name}.token");
 
-    /// <summary>The file with a caller's token hashes and scopes, in HOCON.</summary>
+    /// <summary>Returns the path of the HOCON file that contains a caller's token hashes and scopes.</summary>
     public string SettingsFile(string name) => Path.Combine(Directory, $"{name}.conf");
 
-    /// <summary>Creates a token. The caller's previous token stays valid until <see cref="Finish"/>.</summary>
-    /// <param name="name">The caller's name: <see cref="NameRules.IsCaller"/>.</param>
-    /// <param name="scopes">The token's permissions; empty to keep those of the previous token.</param>
-    /// <returns>Whether a previous token is still valid.</returns>
-    /// <exception cref="InvalidOperationException">The caller has two tokens already, or there are neither scopes nor a previous
-    /// token.</exception>
+    /// <summary>Creates a token. The caller's previous token stays valid until you call <see cref="Finish"/>.</summary>
+    /// <param name="name">The name of the caller. See <see cref="NameRules.IsCaller"/>.</param>
+    /// <param name="scopes">The token's permissions. An empty array keeps the permissions of the previous token.</param>
+    /// <returns>True if a previous token is still valid.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The caller already has two tokens, or no scopes are given and there is no previous token.
+    /// </exception>
     public bool Make(string name, ImmutableArray<AccessScope> scopes)
     {
         System.IO.Directory.CreateDirectory(Directory);
@@ -26,13 +30,13 @@ public sealed partial record TokenFolder(string Directory)
         if (former.Length > 1)
         {
             throw new InvalidOperationException(
-                $"{SettingsFile(name)} has two tokens already; once every node and user has the newer one: "
+                $"{SettingsFile(name)} already contains two tokens. When every node and user has the newer token, run: "
                 + $"pbm token {name} --finish -d {Directory}");
         }
 
         if (scopes.IsEmpty && formerScopes.IsEmpty)
         {
-            throw new InvalidOperationException($"{name} has no scopes; --scope must say at least one of {AccessScope.Choices}");
+            throw new InvalidOperationException($"{name} has no scopes. Use --scope to give at least one of {AccessScope.Choices}");
         }
 
         var token = AccessToken.New();
@@ -42,14 +46,14 @@ public sealed partial record TokenFolder(string Directory)
         return former.Length > 0;
     }
 
-    /// <summary>Keeps only the newest token valid.</summary>
+    /// <summary>Finishes a token rotation, so that only the newest token is valid.</summary>
     /// <exception cref="InvalidOperationException">The caller has no token.</exception>
     public void Finish(string name)
     {
         if (!File.Exists(SettingsFile(name)))
         {
             throw new InvalidOperationException(
-                $"{SettingsFile(name)} is not there; pbm token {name} --scope SCOPE -d {Directory} makes a token");
+                $"{SettingsFile(name)} does not exist. To create a token, run: pbm token {name} --scope SCOPE -d {Directory}");
         }
 
         var (hashes, scopes) = Read(name);
@@ -59,7 +63,7 @@ public sealed partial record TokenFolder(string Directory)
     private void WriteSettings(string name, ImmutableArray<string> hashes, ImmutableArray<string> scopes) => AtomicFile.Write(
         SettingsFile(name),
         $$"""
-        # Made by pbm token. Nodes take it with --config, and read it anew on SIGHUP.
+        # Created by pbm token. Pass this file to nodes with --config. Nodes reload it on SIGHUP.
         mesh.access.tokens.{{(name.Contains('.') ? $"\"{name}\"" : name)}} {
           hashes = [{{Quoted(hashes)}}]
           scopes = [{{Quoted(scopes)}}]
@@ -76,7 +80,7 @@ public sealed partial record TokenFolder(string Directory)
         ImmutableArray<string> scopes = [.. Listed(text, "scopes").Where(scope => AccessScope.Parse(scope) is not null)];
         return hashes.IsEmpty || scopes.IsEmpty
             ? throw new InvalidOperationException(
-                $"{SettingsFile(name)} has no hashes and scopes as pbm token writes them; move it away to begin anew")
+                $"{SettingsFile(name)} does not contain hashes and scopes in the format of pbm token. Move the file away to start again.")
             : (hashes, scopes);
     }
 

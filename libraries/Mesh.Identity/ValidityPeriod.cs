@@ -2,12 +2,12 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace Mesh.Identity;
 
-/// <summary>The period in which a certificate is valid.</summary>
-/// <param name="From">Its first moment.</param>
-/// <param name="Until">Its last one.</param>
+/// <summary>Represents the period in which a certificate is valid.</summary>
+/// <param name="From">The start of the period, inclusive.</param>
+/// <param name="Until">The end of the period, inclusive.</param>
 public readonly record struct ValidityPeriod(DateTimeOffset From, DateTimeOffset Until)
 {
-    /// <summary>The period of a certificate.</summary>
+    /// <summary>Returns the validity period of a certificate.</summary>
     public static ValidityPeriod Of(X509Certificate2 certificate)
     {
         ArgumentNullException.ThrowIfNull(certificate);
@@ -15,6 +15,6 @@ public readonly record struct ValidityPeriod(DateTimeOffset From, DateTimeOffset
         return new(certificate.NotBefore.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
     }
 
-    /// <summary>Whether the period contains a time.</summary>
+    /// <summary>Determines whether the period contains the specified time.</summary>
     public bool Contains(DateTimeOffset time) => From <= time && time <= Until;
 }

@@ -3,16 +3,20 @@ using System.Text.Json.Serialization;
 
 namespace Mesh.Inspection;
 
-/// <summary>Describes one argument of a command; the client parses, completes and explains the argument by it.</summary>
-/// <param name="Name">Its name in handlers and help; lower-case letters, digits and hyphens, starting with a letter.</param>
-/// <param name="Description">The help text: one sentence, or a part of one.</param>
-/// <param name="Switches">The switches that introduce the value (<c>-d</c>, <c>--depth</c>); empty for a positional argument.</param>
-/// <param name="Mandatory">Whether the command requires it.</param>
-/// <param name="AllowMultiple">Whether it may be given more than once; of the positional arguments, only the last may be.</param>
-/// <param name="Hints">Values that completion offers; others are allowed.</param>
-/// <param name="Default">The value of an absent argument; null leaves it absent.</param>
-/// <param name="IsFile">Whether the value is the name of a local file, whose text the client sends along.</param>
-/// <param name="Flag">Whether it is a switch without a value.</param>
+/// <summary>Describes one argument of a command. The client uses the description for parsing, tab completion and help.</summary>
+/// <param name="Name">
+/// The name that handlers and the help use. It consists of lowercase letters, digits and hyphens, and starts with a letter.
+/// </param>
+/// <param name="Description">The help text, as one sentence or phrase.</param>
+/// <param name="Switches">
+/// The switches that precede the value, such as <c>-d</c> and <c>--depth</c>. Empty for a positional argument.
+/// </param>
+/// <param name="Mandatory">Whether the argument is required.</param>
+/// <param name="AllowMultiple">Whether the argument can be repeated. Among positional arguments, only the last can be repeated.</param>
+/// <param name="Hints">The values that tab completion suggests. Other values are also allowed.</param>
+/// <param name="Default">The value to use when the argument is omitted, or null for no default.</param>
+/// <param name="IsFile">Whether the value is the name of a local file. The client sends the text of that file with the command.</param>
+/// <param name="Flag">Whether the argument is a switch without a value.</param>
 public sealed record ArgumentDefinition(
     string Name,
     string Description,
@@ -24,37 +28,40 @@ public sealed record ArgumentDefinition(
     bool IsFile = false,
     bool Flag = false)
 {
-    /// <summary>The value of a flag that was given.</summary>
+    /// <summary>The value that a flag has when the user specifies it.</summary>
     public const string Given = "true";
 
     /// <summary>
-    /// What the value names, one of <see cref="ValueKinds"/>, so that the client can complete it; null if the node cannot list such values.
+    /// Gets the kind of value, one of <see cref="ValueKinds"/>, which the client uses for tab completion. Null means that the node cannot
+    /// list the possible values.
     /// </summary>
     public string? Kind { get; init; }
 
     /// <summary>
-    /// Whether <c>@FILE</c> and <c>-</c> stand for the text of a local file and of the standard input, which the client sends along. The
-    /// command gets the text as the value.
+    /// Gets a value that indicates whether the argument accepts <c>@FILE</c> for a local file and <c>-</c> for standard input. The client
+    /// sends the text, and the command receives that text as the value.
     /// </summary>
     public bool AcceptsFile { get; init; }
 
     /// <summary>
-    /// Whether the file, which then needs <see cref="IsFile"/>, may have any length: the client sends it in parts of whole lines, and the command
-    /// runs once for each.
+    /// Gets a value that indicates whether the file may have any length. The client sends such a file in parts that consist of whole lines,
+    /// and the command runs once for each part. This setting requires <see cref="IsFile"/>.
     /// </summary>
     public bool IsLines { get; init; }
 
-    /// <summary>Whether the value is user data, of which logs contain only the length.</summary>
+    /// <summary>Gets a value that indicates whether the value is user data. Logs contain only the length of user data.</summary>
     [JsonIgnore]
     public bool IsPayload { get; init; }
 
-    /// <summary>Whether the value is identified by its position instead of a switch.</summary>
+    /// <summary>Gets a value that indicates whether the argument is identified by its position instead of a switch.</summary>
     public bool IsPositional => Switches.IsEmpty;
 
-    /// <summary>Its name in help and error messages: <c>-d</c>, or <c>SERVICE</c> for a positional argument.</summary>
+    /// <summary>
+    /// Gets the argument's name in help and error messages, such as <c>-d</c>, or <c>SERVICE</c> for a positional argument.
+    /// </summary>
     public string Label => IsPositional ? Name.ToUpperInvariant() : Switches[0];
 
-    /// <summary>Whether a value of an argument with <see cref="AcceptsFile"/> names a text, and is none itself.</summary>
+    /// <summary>Determines whether a value refers to a file or to standard input. See <see cref="AcceptsFile"/>.</summary>
     public static bool IsFileReference(string value)
     {
         ArgumentNullException.ThrowIfNull(value);
@@ -66,15 +73,15 @@ public sealed record ArgumentDefinition(
         new(name, description, [], Mandatory: true, AllowMultiple: false, Hints: []);
 
     /// <summary>Creates an optional argument with a switch.</summary>
-    /// <param name="name">Its name in handlers and help.</param>
+    /// <param name="name">The name that handlers and the help use.</param>
     /// <param name="description">The help text.</param>
-    /// <param name="defaultValue">The value of an absent argument; null leaves it absent.</param>
-    /// <param name="switches">One or more, each with its leading hyphens.</param>
+    /// <param name="defaultValue">The value to use when the argument is omitted, or null for no default.</param>
+    /// <param name="switches">One or more switches, each with its leading hyphens.</param>
     public static ArgumentDefinition Switch(
         string name, string description, string? defaultValue, params ImmutableArray<string> switches) =>
         new(name, description, switches, Mandatory: false, AllowMultiple: false, Hints: [], defaultValue);
 
-    /// <summary>Creates a flag: a switch without a value.</summary>
+    /// <summary>Creates a flag, which is a switch without a value.</summary>
     public static ArgumentDefinition FlagOf(string name, string description, params ImmutableArray<string> switches) =>
         Switch(name, description, null, switches) with { Flag = true };
 }

@@ -18,30 +18,30 @@ internal static partial class ArgumentRules
     {
         if (!PaletteRules.NamePattern.IsMatch(argument.Name))
         {
-            yield return $"an argument's name is \"{argument.Name}\"; " +
-                "it must be 1 to 40 lower-case letters, digits and hyphens, a letter first.";
+            yield return $"an argument's name is \"{argument.Name}\"; it must be 1 to 40 lowercase letters, digits and hyphens, "
+                + "starting with a letter.";
         }
 
         if (argument.Mandatory && argument.Default is not null)
         {
-            yield return $"argument \"{argument.Name}\" is mandatory and has the default \"{argument.Default}\"; " +
-                "a default needs an optional argument.";
+            yield return $"argument \"{argument.Name}\" is mandatory and has the default \"{argument.Default}\". "
+                + "Only an optional argument can have a default.";
         }
 
         if (argument.Flag && (argument.IsPositional || argument.Mandatory || argument.Default is not null))
         {
-            yield return $"\"{argument.Name}\" is a flag; it needs a switch, is never mandatory, and has no default.";
+            yield return $"\"{argument.Name}\" is a flag. A flag must have a switch, must be optional, and cannot have a default.";
         }
 
         foreach (var word in argument.Switches)
         {
             if (!SwitchPattern.IsMatch(word))
             {
-                yield return $"a switch of \"{argument.Name}\" is \"{word}\"; it must be like -d or --depth.";
+                yield return $"a switch of \"{argument.Name}\" is \"{word}\"; it must have the form -d or --depth.";
             }
             else if (ClientWords.Switches.Contains(word))
             {
-                yield return $"a switch of \"{argument.Name}\" is \"{word}\", which belongs to the client.";
+                yield return $"a switch of \"{argument.Name}\" is \"{word}\", which is reserved for pbm itself.";
             }
         }
     }
@@ -49,7 +49,7 @@ internal static partial class ArgumentRules
     private static IEnumerable<string> Repeated(IEnumerable<string> words, string what) => words
         .GroupBy(word => word, StringComparer.Ordinal)
         .Where(twins => twins.Count() > 1)
-        .Select(twins => $"the {what} \"{twins.Key}\" is used {twins.Count()} times; once is wanted.");
+        .Select(twins => $"the {what} \"{twins.Key}\" is used {twins.Count()} times; it must be unique.");
 
     // A positional value is unambiguous only when no argument before it can be absent or repeated.
     private static IEnumerable<string> FaultsOfPositional(ImmutableArray<ArgumentDefinition> places)
@@ -58,12 +58,12 @@ internal static partial class ArgumentRules
         {
             if (places[i - 1].AllowMultiple)
             {
-                yield return $"\"{places[i - 1].Name}\" may be repeated, so no argument can follow it by place.";
+                yield return $"\"{places[i - 1].Name}\" can be repeated, so no positional argument can follow it.";
             }
 
             if (places[i].Mandatory && !places[i - 1].Mandatory)
             {
-                yield return $"\"{places[i].Name}\" is mandatory and follows the optional \"{places[i - 1].Name}\".";
+                yield return $"\"{places[i].Name}\" is mandatory, so it cannot follow the optional \"{places[i - 1].Name}\".";
             }
         }
     }

@@ -1,6 +1,6 @@
 namespace Mesh.Inspection;
 
-/// <summary>One argument value of a call.</summary>
-/// <param name="Name">The argument's name, not its switch.</param>
-/// <param name="Value">The value as the user gave it.</param>
+/// <summary>Represents one argument value in a command call.</summary>
+/// <param name="Name">The name of the argument, not its switch.</param>
+/// <param name="Value">The value as the user entered it.</param>
 public sealed record ArgumentValue(string Name, string Value);

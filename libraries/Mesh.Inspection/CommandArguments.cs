@@ -3,33 +3,34 @@ using System.Collections.Immutable;
 
 namespace Mesh.Inspection;
 
-/// <summary>The argument values of one call, validated against the command's definition, with defaults applied. Immutable.</summary>
+/// <summary>Holds the validated argument values of one command call, with defaults applied. This class is immutable.</summary>
 public sealed class CommandArguments
 {
     private readonly FrozenDictionary<string, ImmutableArray<string>> _values;
 
     private CommandArguments(FrozenDictionary<string, ImmutableArray<string>> values) => _values = values;
 
-    /// <summary>The value of an argument; null when it is absent and has no default.</summary>
+    /// <summary>Returns the value of an argument, or null if the argument was omitted and has no default.</summary>
     public string? Value(string name) => Values(name) is [var first, ..] ? first : null;
 
-    /// <summary>All values of an argument, in the order given.</summary>
+    /// <summary>Returns all values of an argument, in the order that the user gave them.</summary>
     /// <exception cref="ArgumentException">The command has no argument of that name.</exception>
     public ImmutableArray<string> Values(string name) => _values.TryGetValue(name, out var values)
         ? values
         : throw new ArgumentException($"The command has no argument \"{name}\".", nameof(name));
 
-    /// <summary>Whether a flag, or any other argument, has a value.</summary>
+    /// <summary>Determines whether a flag is set, or whether any other argument has a value.</summary>
     public bool Has(string name) => !Values(name).IsEmpty;
 
-    /// <summary>The value of an argument that is mandatory or has a default.</summary>
+    /// <summary>Returns the value of an argument that is mandatory or has a default.</summary>
     public string Required(string name) => Value(name)
-        ?? throw new ArgumentException($"\"{name}\" is optional and has no value here.", nameof(name));
+        ?? throw new ArgumentException(
+            $"The optional argument \"{name}\" has no value. Use Value instead of Required to read it.", nameof(name));
 
-    /// <summary>Binds the given values, or reports all faults at once.</summary>
+    /// <summary>Validates the given values and binds them to the command's arguments. Returns null if there are errors.</summary>
     /// <param name="command">The command that is called.</param>
     /// <param name="given">The values from the caller, in order.</param>
-    /// <param name="faults">Each fault as a sentence; empty when the result is not null.</param>
+    /// <param name="faults">Receives one sentence for each error. The array is empty if binding succeeds.</param>
     public static CommandArguments? Bind(
         CommandDescription command, IReadOnlyCollection<ArgumentValue> given, out ImmutableArray<string> faults)
     {
@@ -44,8 +45,8 @@ public sealed class CommandArguments
         .Distinct(StringComparer.Ordinal)
         .Except(command.Arguments.Select(a => a.Name), StringComparer.Ordinal)
         .Select(name => command.Arguments.IsEmpty
-            ? $"\"{name}\" is no argument of this command; it takes none."
-            : $"\"{name}\" is no argument of this command; it takes {Names(command)}.");
+            ? $"Unknown argument \"{name}\". This command takes no arguments."
+            : $"Unknown argument \"{name}\". This command takes {Names(command)}.");
 
     private static string Names(CommandDescription command) =>
         string.Join(", ", command.Arguments.Select(a => a.Name));
@@ -60,7 +61,7 @@ public sealed class CommandArguments
 
         if (count > 1 && !argument.AllowMultiple)
         {
-            yield return $"{argument.Label} is given {count} times; once is wanted.";
+            yield return $"{argument.Label} is given {count} times. Give it only once.";
         }
     }
 

@@ -3,29 +3,29 @@ using System.Text.Json.Nodes;
 
 namespace Mesh.Inspection;
 
-/// <summary>One item of a command's output, for people and for programs. Immutable.</summary>
-/// <param name="Document">What <c>--json</c> prints, on one line; null for nothing.</param>
-/// <param name="Parts">What is printed without <c>--json</c>.</param>
+/// <summary>Represents one item of a command's output, in both text and JSON form. This record is immutable.</summary>
+/// <param name="Document">The JSON that <c>--json</c> prints on one line, or null to print nothing.</param>
+/// <param name="Parts">The parts that are printed without <c>--json</c>.</param>
 public sealed record Output(JsonNode? Document, ImmutableArray<OutputPart> Parts)
 {
-    /// <summary>A line of plain text; in JSON, a string.</summary>
+    /// <summary>Converts a string to a line of plain text. Its JSON form is a string.</summary>
     public static implicit operator Output(string line) => new(JsonValue.Create(line), [LineOf(line)]);
 
-    /// <summary>Lines of plain text; in JSON, one string each.</summary>
+    /// <summary>Creates output from lines of plain text. The JSON form of each line is a string.</summary>
     public static IAsyncEnumerable<Output> Lines(IEnumerable<string> lines) =>
         lines.Select(line => (Output)line).ToAsyncEnumerable();
 
-    /// <summary>Output of a single item.</summary>
+    /// <summary>Creates output that consists of a single item.</summary>
     public static IAsyncEnumerable<Output> Only(JsonNode document, params IEnumerable<OutputPart> parts) =>
         new[] { new Output(document, [.. parts]) }.ToAsyncEnumerable();
 
-    /// <summary>A line of text in one or more tones.</summary>
+    /// <summary>Creates a line of text from one or more spans.</summary>
     public static OutputPart LineOf(params ImmutableArray<OutputSpan> spans) => new() { Line = spans };
 
-    /// <summary>A table.</summary>
-    /// <param name="columns">At least one.</param>
-    /// <param name="rows">One cell per column each.</param>
-    /// <exception cref="ArgumentException">A row has a different number of cells.</exception>
+    /// <summary>Creates the parts of a table.</summary>
+    /// <param name="columns">The columns. A table must have at least one column.</param>
+    /// <param name="rows">The rows. Each row must have one cell per column.</param>
+    /// <exception cref="ArgumentException">The number of cells in a row differs from the number of columns.</exception>
     public static IEnumerable<OutputPart> Table(
         ImmutableArray<OutputColumn> columns, IEnumerable<ImmutableArray<OutputSpan>> rows)
     {

@@ -2,40 +2,46 @@ using System.Collections.Immutable;
 
 namespace Mesh.Inspection;
 
-/// <summary>Text of one tone.</summary>
-/// <param name="Text">A text without line ends; the client escapes terminal control characters in it.</param>
-/// <param name="Tone">Its meaning beyond the words.</param>
+/// <summary>Represents a piece of text that has one tone.</summary>
+/// <param name="Text">The text, without line breaks. The client escapes terminal control characters.</param>
+/// <param name="Tone">The tone, which determines how the client styles the text.</param>
 public sealed record OutputSpan(string Text, Tone Tone = Tone.Plain)
 {
-    /// <summary>Plain text.</summary>
+    /// <summary>Converts a string to a span of plain text.</summary>
     public static implicit operator OutputSpan(string text) => new(text);
 }
 
-/// <summary>A column of a table.</summary>
-/// <param name="Heading">Its name; may be empty.</param>
-/// <param name="ToTheRight">Whether its cells are right-aligned, as numbers are.</param>
+/// <summary>Describes a column of a table.</summary>
+/// <param name="Heading">The column heading, which may be empty.</param>
+/// <param name="ToTheRight">Whether the cells are right-aligned, which suits numbers.</param>
 public sealed record OutputColumn(string Heading, bool ToTheRight = false);
 
-/// <summary>The smallest unit of a command's output. Exactly one member is set; only <see cref="GoesOn"/> accompanies another.</summary>
-/// <remarks>A table consists of its columns and the rows that follow; any other part ends it.</remarks>
+/// <summary>
+/// Represents the smallest unit of a command's output. Exactly one property is set, except that <see cref="GoesOn"/> accompanies
+/// <see cref="Json"/>.
+/// </summary>
+/// <remarks>A table consists of a part with columns and the rows that follow it. Any other part ends the table.</remarks>
 public sealed record OutputPart
 {
-    /// <summary>A line.</summary>
+    /// <summary>Gets a line of text.</summary>
     public ImmutableArray<OutputSpan>? Line { get; init; }
 
-    /// <summary>The columns of a table that begins here.</summary>
+    /// <summary>Gets the columns of a table that begins with this part.</summary>
     public ImmutableArray<OutputColumn>? Columns { get; init; }
 
-    /// <summary>The next row of the table, with one cell per column.</summary>
+    /// <summary>Gets the next row of the table, with one cell per column.</summary>
     public ImmutableArray<OutputSpan>? Row { get; init; }
 
-    /// <summary>Begins a picture that replaces the previous one if the output allows it, and follows it otherwise.</summary>
+    /// <summary>
+    /// Gets a value that starts a new screen of output. The screen replaces the previous screen if the terminal supports that, and is
+    /// appended otherwise.
+    /// </summary>
     public bool? Picture { get; init; }
 
-    /// <summary>A piece of a JSON document: ASCII, without line ends.</summary>
+    /// <summary>Gets a piece of a JSON document, in ASCII and without line breaks.</summary>
     public string? Json { get; init; }
 
-    /// <summary>Set with <see cref="Json"/> when the document continues in the next part; never set alone.</summary>
+    /// <summary>Gets a value that indicates whether the document in <see cref="Json"/> continues in the next part.</summary>
     public bool? GoesOn { get; init; }
 
     internal bool HasNullElement =>

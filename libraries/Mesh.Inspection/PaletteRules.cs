@@ -4,17 +4,19 @@ using System.Text.RegularExpressions;
 namespace Mesh.Inspection;
 
 /// <summary>Validates palettes, so that every command line has exactly one meaning.</summary>
-/// <remarks>A node validates its palettes at startup; a client validates those that it downloads, because it trusts no node.</remarks>
+/// <remarks>
+/// A node validates its palettes at startup. A client also validates the palettes that it downloads, because it does not trust the node.
+/// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static partial class PaletteRules
 {
-    /// <summary>All faults at once, each with the palette, the value found and the value wanted.</summary>
+    /// <summary>Returns all errors in the palettes. Each error names the palette, the invalid value and the expected value.</summary>
     public static IEnumerable<string> Faults(IReadOnlyCollection<PaletteDescription> palettes)
     {
         foreach (var twins in palettes.GroupBy(p => p.Name, StringComparer.Ordinal).Where(g => g.Count() > 1))
         {
             var described = string.Join(" and ", twins.Select(p => $"\"{p.Name}\" ({p.Description})"));
-            yield return $"Palettes need names of their own; these share one: {described}.";
+            yield return $"Palette names must be unique, but these palettes have the same name: {described}.";
         }
 
         foreach (var fault in palettes.SelectMany(FaultsOf))
@@ -33,7 +35,7 @@ public static partial class PaletteRules
 
         if (ClientWords.Words.Contains(palette.Name))
         {
-            yield return $"{place}: \"{palette.Name}\" is a word of the client; choose another name.";
+            yield return $"{place}: \"{palette.Name}\" is reserved for pbm itself. Choose another name.";
         }
 
         if (palette.Commands.IsEmpty)
@@ -43,17 +45,17 @@ public static partial class PaletteRules
 
         if (palette.Default is { } absent && palette.Commands.All(c => c.Name != absent))
         {
-            yield return $"{place} has the default \"{absent}\", which is none of its commands.";
+            yield return $"{place} has the default \"{absent}\", which is not one of its commands.";
         }
 
         if (palette.Commands.Any(c => c.Name == palette.Name))
         {
-            yield return $"{place} has a command of its own name; choose another, and make it the palette's default.";
+            yield return $"{place} has a command with the palette's own name. Rename the command, and make it the palette's default.";
         }
 
         foreach (var twins in palette.Commands.GroupBy(c => c.Name, StringComparer.Ordinal).Where(g => g.Count() > 1))
         {
-            yield return $"{place} has {twins.Count()} commands named \"{twins.Key}\"; names must differ.";
+            yield return $"{place} has {twins.Count()} commands named \"{twins.Key}\". Command names must be unique.";
         }
 
         foreach (var argumentFault in palette.Commands.SelectMany(c => FaultsOf(palette, c)))
@@ -78,8 +80,7 @@ public static partial class PaletteRules
 
     private static string? NameFault(string name, string place) => NamePattern.IsMatch(name)
         ? null
-        : $"{place}: the name is \"{name}\"; " +
-            "it must be 1 to 40 lower-case letters, digits and hyphens, a letter first.";
+        : $"{place}: the name is \"{name}\"; it must be 1 to 40 lowercase letters, digits and hyphens, starting with a letter.";
 
     [GeneratedRegex("^[a-z][a-z0-9-]{0,39}\\z", RegexOptions.CultureInvariant)]
     internal static partial Regex NamePattern { get; }

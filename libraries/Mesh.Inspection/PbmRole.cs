@@ -3,25 +3,25 @@ using System.Text.Json.Serialization;
 
 namespace Mesh.Inspection;
 
-/// <summary>The permissions of a session, or those that a command requires. Each role includes the lower ones.</summary>
+/// <summary>Specifies the permissions that a session has or a command requires. Each role includes the lower roles.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<PbmRole>))]
 public enum PbmRole
 {
-    /// <summary>No access.</summary>
+    /// <summary>The session has no access.</summary>
     None,
 
-    /// <summary>Commands that change nothing.</summary>
+    /// <summary>The session may run read-only commands.</summary>
     Viewer,
 
-    /// <summary>All commands.</summary>
+    /// <summary>The session may run all commands.</summary>
     Operator,
 }
 
-/// <summary>The names of roles in text.</summary>
+/// <summary>Provides the display names of <see cref="PbmRole"/> values.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class PbmRoleWords
 {
-    /// <summary>The name of a role in text.</summary>
+    /// <summary>Returns the display name of a role.</summary>
     public static string Word(this PbmRole role) => role switch
     {
         PbmRole.Operator => "operator",

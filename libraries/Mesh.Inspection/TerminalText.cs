@@ -11,8 +11,8 @@ public static class TerminalText
     private const char Tab = '\t';
 
     /// <summary>
-    /// Escapes one line: control characters other than the tab, line and paragraph separators, text direction controls and
-    /// unpaired surrogates become <c>\uXXXX</c>.
+    /// Escapes one line of text. The following characters become <c>\uXXXX</c>: control characters other than the tab, line and paragraph
+    /// separators, text direction controls, and unpaired surrogates.
     /// </summary>
     public static string Escape(string text)
     {
@@ -41,7 +41,7 @@ public static class TerminalText
         return safe.ToString();
     }
 
-    /// <summary>Splits a text into lines, and escapes each.</summary>
+    /// <summary>Splits a text into lines, and escapes each line.</summary>
     public static IEnumerable<string> Lines(string text) => text.ReplaceLineEndings("\n").Split('\n').Select(Escape);
 
     private static bool IsSuspicious(char c) => c != Tab

@@ -3,13 +3,13 @@ using System.Text.Json.Serialization;
 namespace Mesh.Inspection;
 
 /// <summary>
-/// The meaning of a piece of text beyond its words. The client chooses the style, or none where colour is not wanted, so no
-/// output may depend on the tone alone.
+/// Specifies the emphasis or severity of a piece of text. The client chooses the style, and applies no style when color is disabled. Output
+/// must therefore be understandable without its tone.
 /// </summary>
 [JsonConverter(typeof(JsonStringEnumConverter<Tone>))]
 public enum Tone
 {
-    /// <summary>No special meaning.</summary>
+    /// <summary>Text without emphasis.</summary>
     Plain,
 
     /// <summary>The most important text.</summary>
@@ -18,12 +18,12 @@ public enum Tone
     /// <summary>Secondary text.</summary>
     Faint,
 
-    /// <summary>A good state.</summary>
+    /// <summary>Text that reports a healthy state.</summary>
     Good,
 
-    /// <summary>A state that needs attention.</summary>
+    /// <summary>Text that reports a state that needs attention.</summary>
     Doubtful,
 
-    /// <summary>A bad state.</summary>
+    /// <summary>Text that reports an error or an unhealthy state.</summary>
     Bad,
 }

@@ -1,21 +1,21 @@
 namespace Mesh.Inspection;
 
-/// <summary>What an argument's value names, so that the node can list the possible values.</summary>
-/// <remarks>Kinds are sent as strings; a node has no completions for a kind that it does not know.</remarks>
+/// <summary>Defines the kinds of argument values that a node can list for tab completion.</summary>
+/// <remarks>Kinds are sent as strings. A node returns no completions for an unknown kind.</remarks>
 public static class ValueKinds
 {
-    /// <summary>A service that some member offers.</summary>
+    /// <summary>The name of a service that a member offers.</summary>
     public const string Service = "service";
 
-    /// <summary>A method of the typed service that is given before it.</summary>
+    /// <summary>The name of a method of the typed service that appears earlier on the command line.</summary>
     public const string Method = "method";
 
-    /// <summary>An HTTP service that requests are forwarded to.</summary>
+    /// <summary>The name of an upstream, which is an HTTP service that requests are forwarded to.</summary>
     public const string Upstream = "upstream";
 
-    /// <summary>A member's name.</summary>
+    /// <summary>The name of a member.</summary>
     public const string Node = "node";
 
-    /// <summary>A member's address, as <c>host:port</c>.</summary>
+    /// <summary>The address of a member, as <c>host:port</c>.</summary>
     public const string Address = "address";
 }

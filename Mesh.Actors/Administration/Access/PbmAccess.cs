@@ -16,7 +16,7 @@ internal sealed record PbmVerdict(PbmRole Role, string? Caller, string? Refusal)
 /// </remarks>
 internal static class PbmAccess
 {
-    private const string Remedy = "--token-file FILE, PBM_TOKEN_FILE or PBM_TOKEN gives pbm a token of mesh.access.tokens";
+    private const string Remedy = "Pass a token from mesh.access.tokens with --token-file FILE, PBM_TOKEN_FILE or PBM_TOKEN";
 
     /// <summary>Determines the role of a session, or why it is refused.</summary>
     /// <param name="isLocal">Whether only this machine can reach the port.</param>
@@ -33,12 +33,12 @@ internal static class PbmAccess
 
         if (!cameWithToken)
         {
-            return Refused($"it wants a token, and none came: {Remedy}; a pbm that is older than this node can't send one");
+            return Refused($"a token is required, but pbm sent none. {Remedy}. A pbm that is older than this node may not support tokens");
         }
 
         if (caller is null)
         {
-            return Refused($"it knows no such token, or not any more: {Remedy}");
+            return Refused($"the token is unknown or was revoked. {Remedy}");
         }
 
         var byToken = RoleOf(caller.Scopes);
@@ -46,9 +46,10 @@ internal static class PbmAccess
         return (role, byToken) switch
         {
             (_, PbmRole.None) => Refused(
-                $"the token of {caller.Name} has neither scope {AccessScope.Viewer} nor {AccessScope.Operator}", caller.Name),
+                $"the token of {caller.Name} must have the scope {AccessScope.Viewer} or {AccessScope.Operator}", caller.Name),
             (PbmRole.None, _) => Refused(
-                $"the certificate of {certificate?.ToString() ?? "nobody"} has none of the roles {Roles.Node}, {Roles.Operator} and {Roles.Viewer}",
+                $"the certificate of {certificate?.ToString() ?? "nobody"} must have the role {Roles.Node}, "
+                + $"{Roles.Operator} or {Roles.Viewer}",
                 caller.Name),
             _ => new(role, caller.Name, null),
         };

@@ -10,7 +10,7 @@ namespace Mesh.Administration;
 internal static class TokenReader
 {
     private const string Section = "mesh.access.tokens";
-    private const string WantedHash = "the SHA-256 of a token in hex, 64 digits";
+    private const string WantedHash = "the SHA-256 hash of a token, as 64 hexadecimal digits";
     private const int MostHashes = 2;
 
     internal static ImmutableArray<TokenDefinition> Read(SettingsReader settings)
@@ -26,7 +26,8 @@ internal static class TokenReader
         foreach (var all in twice)
         {
             settings.Fault(
-                $"{Section} has one hash {all.Count()} times, for {string.Join(" and ", all.Select(one => one.Name).Distinct())}; it must be there once.");
+                $"{Section} contains the same hash {all.Count()} times, for "
+                + $"{string.Join(" and ", all.Select(one => one.Name).Distinct())}. Each hash must appear only once.");
         }
 
         return tokens;
@@ -43,7 +44,7 @@ internal static class TokenReader
         var texts = settings.Has(path) ? settings.List(path) : [];
         if (texts.Length is 0 or > MostHashes)
         {
-            settings.Fault(path, texts.IsEmpty ? "empty" : $"a list of {texts.Length}", "one hash, or two while a token is replaced");
+            settings.Fault(path, texts.IsEmpty ? "empty" : $"a list of {texts.Length}", "one hash, or two hashes during a token rotation");
         }
 
         var hashes = ImmutableArray.CreateBuilder<ImmutableArray<byte>>();
@@ -55,7 +56,8 @@ internal static class TokenReader
             }
             else
             {
-                var found = text.StartsWith(AccessToken.Prefix, StringComparison.Ordinal) ? "a token itself" : $"{text.Length} characters";
+                var found = text.StartsWith(AccessToken.Prefix, StringComparison.Ordinal) ? "a token instead of its "
+                    + "hash" : $"{text.Length} characters";
                 settings.Fault($"{path}[{index}]", found, WantedHash);
             }
         }

@@ -19,6 +19,7 @@ internal static class HungRequests
     private static string TextOf(string node, string service, IReadOnlyList<string> keys)
     {
         var named = string.Join(", ", keys.Take(MostNamed).Select(key => $"'{key}'")) + (keys.Count > MostNamed ? $" and {keys.Count - MostNamed} more" : "");
-        return $"{node}: requests for {named} of {service} ignore their deadline, and keep others for the same key waiting. A restart of the node ends them.";
+        return $"Hung requests on {node}: requests for {named} of the service {service} ignore their deadline and block other requests for "
+            + "the same key. Restart the node to end them.";
     }
 }

@@ -12,5 +12,6 @@ internal static class ParkedMessages
             "messages-parked",
             one.Service,
             [],
-            $"Messages or reminders of {one.Service} were given up: \"pbm state parked {one.Service}\" shows them, and \"pbm state retry\" tries them again."));
+            $"Parked messages (dead letters): messages or reminders of {one.Service} failed too often and are not retried. "
+            + $"List them with \"pbm state parked {one.Service}\", fix the cause, and run \"pbm state retry\"."));
 }

@@ -120,7 +120,7 @@ internal sealed class Audit
     {
         var (role, command) = (entry.Role ?? "caller", entry.Command ?? "session");
         var detail = entry.Detail is null ? "" : $": {entry.Detail}";
-        var others = omitted == 0 ? "" : $" ({omitted} more were refused before)";
+        var others = omitted == 0 ? "" : $" ({omitted} earlier refusals were not logged)";
         if (entry.Outcome is Begun or "done")
         {
             _log.Audited(entry.Id, who, role, command, entry.Outcome, detail, others);

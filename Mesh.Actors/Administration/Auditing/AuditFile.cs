@@ -21,7 +21,7 @@ internal sealed class AuditFile(string path)
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
-                return $"mesh.audit.file is {path}, and can't be written: {fault.Message.TrimEnd('.')}";
+                return $"the audit file {path} (mesh.audit.file) cannot be written: {fault.Message.TrimEnd('.')}";
             }
         }
     }

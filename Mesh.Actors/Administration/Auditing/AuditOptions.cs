@@ -1,5 +1,5 @@
 namespace Mesh.Configuration;
 
-/// <summary>The <c>mesh.audit</c> section.</summary>
-/// <param name="File">Path of the audit file; empty for none.</param>
+/// <summary>Holds the settings of the <c>mesh.audit</c> configuration section.</summary>
+/// <param name="File">The path of the audit file, or an empty string if the node writes no audit file.</param>
 public sealed record AuditOptions(string File);

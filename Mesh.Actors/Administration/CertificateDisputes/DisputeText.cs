@@ -11,19 +11,24 @@ internal static class DisputeText
     public static string Of(DisputeFault fault, CertificateDispute dispute, string peer, ValidityPeriod own, DisputeEvidence evidence) => fault switch
     {
         DisputeFault.OwnCertificate =>
-            $"this node's certificate {Ended(own, evidence.Median)}, and {peer} refuses it; make another with pbm certs node.",
+            $"this node's certificate {Ended(own, evidence.Median)}, and {peer} refuses it. Issue a new certificate with pbm certs node.",
         DisputeFault.OwnClock =>
-            $"this node's clock says {Text(evidence.Now)}, and the clocks of most nodes {Text(evidence.Median)}, {Difference(evidence)}: "
-            + $"it refuses the certificate of {peer}, which is valid; set the clock.",
+            $"this node's clock shows {Text(evidence.Now)}, but the clocks of most nodes show {Text(evidence.Median)}, "
+            + $"which is {Difference(evidence)}. This node therefore refuses the valid certificate of {peer}. "
+            + "Correct this machine's clock.",
         DisputeFault.PeersCertificate =>
-            $"{dispute.Fault}: this node refuses it, and {peer} has to leave; make another with pbm certs node {peer}.",
+            $"{dispute.Fault}. This node refuses the certificate, and {peer} must leave the cluster. "
+            + $"Issue a new certificate with pbm certs node {peer}.",
         _ when dispute.Fault is not null =>
-            $"{dispute.Fault}: this node refuses it, and others do not; see that clocks and authorities agree.",
-        _ => $"{peer} refuses this node's certificate, and others do not; see that clocks and authorities agree.",
+            $"{dispute.Fault}. This node refuses the certificate, but other nodes accept it. "
+            + "Check that all nodes have the same time and trust the same certificate authorities.",
+        _ =>
+            $"{peer} refuses this node's certificate, but other nodes accept it. "
+            + "Check that all nodes have the same time and trust the same certificate authorities.",
     };
 
     private static string Ended(ValidityPeriod period, DateTimeOffset now) =>
-        now < period.From ? $"is not valid before {Text(period.From)}" : $"ended on {Text(period.Until)}";
+        now < period.From ? $"is not valid before {Text(period.From)}" : $"expired on {Text(period.Until)}";
 
     private static string Difference(DisputeEvidence evidence)
     {

@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Administration;
 
-/// <summary>Log messages about pbm sessions and their queries: events 1800 to 1899 of <c>docs/logs.md</c>.</summary>
+/// <summary>Log messages about pbm sessions and their queries: events 1800 to 1899 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class InspectionLog
 {
     [LoggerMessage(1800, LogLevel.Debug, "Received petabridge.cmd connection from client [{Client}]")]
@@ -12,24 +12,39 @@ internal static partial class InspectionLog
     [LoggerMessage(1801, LogLevel.Debug, "petabridge.cmd client [{Client}] disconnected. Shutting down...")]
     public static partial void ClientLeft(this ILogger log, EndPoint? client);
 
-    [LoggerMessage(1802, LogLevel.Debug, "A pbm client broke the protocol")]
+    [LoggerMessage(
+        1802,
+        LogLevel.Debug,
+        "A pbm client violated the protocol, and its connection was closed. Use a pbm of the same version as the node.")]
     public static partial void ClientBrokeProtocol(this ILogger log, Exception breach);
 
-    [LoggerMessage(1803, LogLevel.Debug, "A pbm client is gone")]
+    [LoggerMessage(1803, LogLevel.Debug, "The connection to a pbm client was lost. No action is needed.")]
     public static partial void ClientGone(this ILogger log, Exception gone);
 
-    [LoggerMessage(1804, LogLevel.Debug, "A pbm client could not be told why its session ends")]
+    [LoggerMessage(1804, LogLevel.Debug, "Failed to tell a pbm client why its session ends. No action is needed.")]
     public static partial void ClientUntold(this ILogger log, Exception gone);
 
-    [LoggerMessage(1805, LogLevel.Information, "The log has its configured level again: {Source}")]
+    [LoggerMessage(1805, LogLevel.Information, "Temporary log level expired for {Source}. The configured level applies again.")]
     public static partial void LogLevelBack(this ILogger log, string source);
 
-    [LoggerMessage(1810, LogLevel.Error, "The handler of pbm command \"{Command}\" threw")]
+    [LoggerMessage(
+        1810,
+        LogLevel.Error,
+        "The pbm command \"{Command}\" failed with an exception. If the command is your own, fix its handler. "
+        + "Otherwise, report this error.")]
     public static partial void CommandThrew(this ILogger log, Exception fault, string command);
 
-    [LoggerMessage(1811, LogLevel.Error, "The handler of pbm command \"{Command}\" threw while it ended")]
+    [LoggerMessage(
+        1811,
+        LogLevel.Error,
+        "The pbm command \"{Command}\" threw an exception while it was stopping. If the command is your own, fix its handler. "
+        + "Otherwise, report this error.")]
     public static partial void CommandThrewAtItsEnd(this ILogger log, Exception fault, string command);
 
-    [LoggerMessage(1812, LogLevel.Error, "An inquiry '{Kind}' of another node's failed")]
+    [LoggerMessage(
+        1812,
+        LogLevel.Error,
+        "Failed to answer the status query '{Kind}' from another node. The pbm or dashboard output on that node is incomplete. "
+        + "Report this error with the exception.")]
     public static partial void InquiryFailed(this ILogger log, Exception fault, string kind);
 }

@@ -2,48 +2,56 @@ using System.Collections.Immutable;
 
 namespace Mesh.Inspection;
 
-/// <summary>A named group of commands that this node offers to <c>pbm</c>, each with its handler.</summary>
-/// <remarks>Services add their own with <c>services.AddSingleton(new Palette(...))</c>.</remarks>
-/// <param name="Name">The word before the command; lower-case letters, digits and hyphens, starting with a letter.</param>
-/// <param name="Description">For people: one sentence.</param>
-/// <param name="Commands">At least one.</param>
+/// <summary>Represents a palette: a named group of commands that this node offers to <c>pbm</c>.</summary>
+/// <remarks>To add your own commands, call <c>services.AddSingleton(new Palette(...))</c>.</remarks>
+/// <param name="Name">
+/// The word that precedes the command on the command line. It consists of lowercase letters, digits and hyphens, and starts with a letter.
+/// </param>
+/// <param name="Description">One sentence of help text.</param>
+/// <param name="Commands">The commands. A palette must have at least one command.</param>
 public sealed record Palette(string Name, string Description, ImmutableArray<CommandDefinition> Commands)
 {
-    /// <summary>The command that runs when only the palette is named, as in <c>pbm uptime</c>; null for none.</summary>
+    /// <summary>
+    /// Gets the name of the command that runs when the user gives only the palette, as in <c>pbm uptime</c>. Null means no default.
+    /// </summary>
     public string? Default { get; init; }
 
-    /// <summary>Returns the description that clients download.</summary>
+    /// <summary>Returns the description of this palette that clients download.</summary>
     public PaletteDescription Describe() => new(Name, Description, [.. Commands.Select(c => c.Describe())], Default);
 }
 
-/// <summary>A command and its handler.</summary>
-/// <param name="Name">The word that calls it; lower-case letters, digits and hyphens, starting with a letter.</param>
-/// <param name="Description">For people: one sentence.</param>
-/// <param name="Arguments">Positional ones in their order; the others in the order of the help text.</param>
-/// <param name="Handler">Runs the command.</param>
+/// <summary>Defines a <c>pbm</c> command and its handler.</summary>
+/// <param name="Name">The name of the command. It consists of lowercase letters, digits and hyphens, and starts with a letter.</param>
+/// <param name="Description">One sentence of help text.</param>
+/// <param name="Arguments">
+/// The arguments. List positional arguments in command-line order. The help shows the other arguments in the given order.
+/// </param>
+/// <param name="Handler">The delegate that runs the command.</param>
 public sealed record CommandDefinition(
     string Name,
     string Description,
     ImmutableArray<ArgumentDefinition> Arguments,
     CommandHandler Handler)
 {
-    /// <summary>Whether the command runs until it is interrupted; clients then apply no time limit of their own.</summary>
+    /// <summary>
+    /// Gets a value that indicates whether the command runs until it is interrupted. Clients apply no default timeout to such a command.
+    /// </summary>
     public bool Streams { get; init; }
 
     /// <summary>
-    /// The least role that may run the command. Set it to viewer for commands that only read; all others are
-    /// audited, see <c>mesh.audit</c>.
+    /// Gets the lowest role that may run the command. Use <see cref="PbmRole.Viewer"/> for commands that only read. All other commands are
+    /// audited (see <c>mesh.audit</c>).
     /// </summary>
     public PbmRole Role { get; init; } = PbmRole.Operator;
 
-    /// <summary>Returns the description that clients download.</summary>
+    /// <summary>Returns the description of this command that clients download.</summary>
     public CommandDescription Describe() => new(Name, Description, Arguments, Streams) { Role = Role };
 }
 
-/// <summary>Runs a command and streams its output; each element has a version for people and one for programs.</summary>
+/// <summary>Runs a command and streams its output. Each element has a text form and a JSON form.</summary>
 /// <remarks>
-/// Output is sent as it is produced, and requested only as fast as the client reads it. Throw
-/// <see cref="CommandFailedException"/> to fail with a message; earlier output has been sent by then. Several sessions may run a
-/// handler at once. A handler must observe <see cref="CommandContext.Cancellation"/> wherever it waits.
+/// The node sends output as the handler produces it, and requests output only as fast as the client reads it. To fail with a message, throw
+/// <see cref="CommandFailedException"/>. The client still receives the earlier output. Several sessions may run a handler at the same time.
+/// A handler must observe <see cref="CommandContext.Cancellation"/> wherever it waits.
 /// </remarks>
 public delegate IAsyncEnumerable<Output> CommandHandler(CommandContext context);

@@ -5,14 +5,14 @@ using Mesh.Inspection.Protocol;
 
 namespace Mesh.Inspection;
 
-/// <summary>All palettes of this node, validated once. Immutable.</summary>
+/// <summary>Holds all palettes of this node, which are validated once. This class is immutable.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PaletteRegistry
 {
     private readonly FrozenDictionary<string, Palette> _palettes;
 
     /// <summary>Creates the registry from the palettes that are registered as services.</summary>
-    /// <exception cref="InvalidOperationException">Some palettes are invalid; the message lists every fault.</exception>
+    /// <exception cref="InvalidOperationException">At least one palette is invalid. The message lists every error.</exception>
     public PaletteRegistry(IEnumerable<Palette> palettes)
     {
         ImmutableArray<Palette> all = [.. palettes];
@@ -21,27 +21,27 @@ public sealed class PaletteRegistry
         if (!faults.IsEmpty)
         {
             throw new InvalidOperationException(
-                "The pbm palettes can't be served." + Environment.NewLine + string.Join(Environment.NewLine, faults));
+                "The node cannot offer its pbm palettes, because their definitions have errors:" + Environment.NewLine + string.Join(Environment.NewLine, faults));
         }
 
         _palettes = all.ToFrozenDictionary(p => p.Name, StringComparer.Ordinal);
     }
 
-    /// <summary>The descriptions that clients download, sorted by name.</summary>
+    /// <summary>Gets the descriptions that clients download, sorted by name.</summary>
     public ImmutableArray<PaletteDescription> Descriptions { get; }
 
-    /// <summary>Finds a command by the names of its palette and itself.</summary>
-    /// <exception cref="CommandFailedException">There is none; the message lists those that exist.</exception>
+    /// <summary>Finds a command by its palette name and command name.</summary>
+    /// <exception cref="CommandFailedException">The palette or command does not exist. The message lists the available names.</exception>
     public CommandDefinition Find(string palette, string command)
     {
         if (!_palettes.TryGetValue(palette, out var found))
         {
             throw new CommandFailedException(
-                $"This node has no palette \"{palette}\"; it has {Names(Descriptions.Select(p => p.Name))}.");
+                $"Unknown palette \"{palette}\". Available palettes: {Names(Descriptions.Select(p => p.Name))}.");
         }
 
         return found.Commands.FirstOrDefault(c => c.Name == command) ?? throw new CommandFailedException(
-            $"\"{palette}\" has no command \"{command}\"; it has {Names(found.Commands.Select(c => c.Name))}.");
+            $"The palette \"{palette}\" has no command \"{command}\". Available commands: {Names(found.Commands.Select(c => c.Name))}.");
     }
 
     private static string Names(IEnumerable<string> names) => string.Join(", ", names);

@@ -2,10 +2,10 @@ using System.Net;
 
 namespace Mesh.Configuration;
 
-/// <summary>The <c>petabridge.cmd</c> section.</summary>
+/// <summary>Holds the settings of the <c>petabridge.cmd</c> configuration section, which configures the port for <c>pbm</c>.</summary>
 /// <param name="Host">The address to listen on.</param>
-/// <param name="Port">The port to listen on; 0 lets the system choose.</param>
-/// <param name="LogPalettesOnStartup">Whether to log the palettes at start.</param>
+/// <param name="Port">The port to listen on. With 0, the operating system chooses a port.</param>
+/// <param name="LogPalettesOnStartup">Whether the node logs its palettes at startup.</param>
 public sealed record PbmOptions(string Host, int Port, bool LogPalettesOnStartup)
 {
     /// <summary>Whether other machines can reach pbm's port.</summary>

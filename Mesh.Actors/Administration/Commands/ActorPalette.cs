@@ -10,15 +10,15 @@ internal static class ActorPalette
 {
     private const int MaxDepth = 64;
 
-    public static Palette Create() => new("actor", "The actors of this node.",
+    public static Palette Create() => new("actor", "Inspects the actors of this node.",
     [
-        new("system", "The name of the actor system.", [], System) { Role = PbmRole.Viewer },
+        new("system", "Shows the name of the actor system.", [], System) { Role = PbmRole.Viewer },
         new(
             "hierarchy",
-            "The paths of the actors, parents before children.",
+            "Lists actor paths, with parents before their children.",
             [
-                ArgumentDefinition.Switch("depth", "levels below the start; 0 is the start alone", "4", "-d"),
-                ArgumentDefinition.Switch("start", "where to begin; /system and /user when absent", null, "-s"),
+                ArgumentDefinition.Switch("depth", "the number of levels to list; 0 lists only the start actor", "4", "-d"),
+                ArgumentDefinition.Switch("start", "the actor path to start at (default /system and /user)", null, "-s"),
             ],
             Hierarchy)
         { Role = PbmRole.Viewer },
@@ -40,7 +40,7 @@ internal static class ActorPalette
     private static int DepthOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var depth) && depth <= MaxDepth
             ? depth
-            : throw new CommandFailedException($"-d is \"{text}\"; a whole number from 0 to {MaxDepth} is wanted.");
+            : throw new CommandFailedException($"-d is \"{text}\"; it must be a whole number from 0 to {MaxDepth}.");
 
     private static ExtendedActorSystem SystemOf(CommandContext context) =>
         (ExtendedActorSystem)context.Services.GetRequiredService<ActorSystem>();

@@ -20,13 +20,13 @@ internal sealed record ActorTree(string Path, IActorRef Actor)
         if (found is null || !path.StartsWith('/'))
         {
             var beginnings = string.Join(" or ", roots.Select(root => root.Path));
-            throw new CommandFailedException($"-s is \"{path}\"; a path that begins with {beginnings} is wanted.");
+            throw new CommandFailedException($"-s is \"{path}\"; it must be a path that begins with {beginnings}.");
         }
 
         foreach (var name in names.Skip(1))
         {
             found = found.Child(name) ?? throw new CommandFailedException(
-                $"There is no actor \"{path}\": {found.Path} has no child \"{name}\"{found.Others()}.");
+                $"The actor \"{path}\" does not exist: {found.Path} has no child \"{name}\"{found.Others()}.");
         }
 
         return found;
@@ -63,6 +63,6 @@ internal sealed record ActorTree(string Path, IActorRef Actor)
     private ActorTree? Child(string name) => Children().FirstOrDefault(child => child.Path == $"{Path}/{name}");
 
     private string Others() => Children() is [_, ..] children
-        ? $"; it has {string.Join(", ", children.Take(20).Select(c => c.Actor.Path.Name))}"
-        : "; it has none";
+        ? $". Its children are {string.Join(", ", children.Take(20).Select(c => c.Actor.Path.Name))}"
+        : ". It has no children";
 }

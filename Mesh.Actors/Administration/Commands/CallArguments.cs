@@ -43,13 +43,13 @@ internal static class CallArguments
         {
             if (!method.Parameters.Contains(argument.Name, StringComparer.OrdinalIgnoreCase))
             {
-                var wanted = method.Parameters.IsEmpty ? "it takes none" : $"it takes {string.Join(", ", method.Parameters)}";
-                throw Refusal($"{method.Names[0]} has no argument \"{argument.Name}\"; {wanted}.");
+                var wanted = method.Parameters.IsEmpty ? "The method takes no arguments" : $"The method takes {string.Join(", ", method.Parameters)}";
+                throw Refusal($"The method {method.Names[0]} has no argument \"{argument.Name}\". {wanted}.");
             }
 
             if (!seen.Add(argument.Name))
             {
-                throw Refusal($"The argument \"{argument.Name}\" is given twice; once is wanted.");
+                throw Refusal($"The argument \"{argument.Name}\" is given twice. Give it only once.");
             }
         }
     }
@@ -67,7 +67,8 @@ internal static class CallArguments
         }
 
         var column = Encoding.UTF8.GetCharCount(json.AsSpan(start, Math.Min((int)(fault.BytePositionInLine ?? 0), json.Length - start)));
-        var hint = text.Contains('"', StringComparison.Ordinal) ? "" : " If its quotes are missing, put all of it between ' and '.";
-        return $"The arguments are no JSON, at line {line + 1}, column {column + 1}: {fault.Message.Split(" LineNumber:")[0]}{hint}";
+        var hint = text.Contains('"', StringComparison.Ordinal) ? "" : " If the shell removed the double quotes, "
+            + "enclose the whole JSON text in single quotes.";
+        return $"The arguments are not valid JSON at line {line + 1}, column {column + 1}: {fault.Message.Split(" LineNumber:")[0]}{hint}";
     }
 }

@@ -17,13 +17,13 @@ internal static class CallCommand
 
     public static CommandDefinition Definition { get; } = new(
         "call",
-        "Calls a method of a typed service, and prints its result as JSON; a stream item by item, until Ctrl+C.",
+        "Calls a method of a typed service and prints the result as JSON. Prints a stream item by item, until it ends or you press Ctrl+C.",
         [
-            ArgumentDefinition.Positional("service", "the service's name") with { Kind = ValueKinds.Service },
-            ArgumentDefinition.Positional("key", "whom or what the call is about"),
-            ArgumentDefinition.Positional("method", "the method's name") with { Kind = ValueKinds.Method },
+            ArgumentDefinition.Positional("service", "the name of the service") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Positional("key", "the key to call"),
+            ArgumentDefinition.Positional("method", "the name of the method") with { Kind = ValueKinds.Method },
             ArgumentDefinition.Positional(
-                "json", "the arguments: an object such as '{\"count\":2}'; @FILE or - takes it from a file or the standard input")
+                "json", "the arguments as a JSON object, such as '{\"count\":2}'; use @FILE to read a file, or - to read standard input")
                 with { Mandatory = false, AcceptsFile = true, IsPayload = true },
             DeadlineArgument.Definition,
         ],
@@ -55,7 +55,8 @@ internal static class CallCommand
             yield return ToOutput(Encoding.UTF8.GetString(reply.Span));
             if (method is null && MayGoOn(reply))
             {
-                throw new CommandFailedException($"If {name} returns a stream, this is only its first part. {unknown}");
+                throw new CommandFailedException(
+                    $"The output may be incomplete. If {name} returns a stream, this is only its first part. {unknown}");
             }
         }
 
@@ -121,15 +122,15 @@ internal static class CallCommand
         if (!offered.Members.Any(member => member.HasMethodsOf(service)))
         {
             throw new CommandFailedException(
-                $"\"{service}\" takes bytes, and has no methods: \"pbm mesh route {service} KEY PAYLOAD\" sends a text, and HTTP anything "
-                + $"(POST /v1/services/{service}/KEY).");
+                $"The service \"{service}\" uses the byte-level API and has no methods. "
+                + $"Send text with \"pbm mesh route {service} KEY PAYLOAD\", or any payload over HTTP (POST /v1/services/{service}/KEY).");
         }
 
         var answer = await context.Services.GetRequiredService<INodeQueryClient>()
             .AskAsync(route.Chosen, NodeQueryKinds.Methods, new(service), context.Cancellation);
         return answer.Value?.Find(name) is { } method
             ? (method, null)
-            : (null, $"{route.Chosen} doesn't say what {name} returns: {answer.Fault ?? "it has no such method."}");
+            : (null, $"{route.Chosen} did not report the return type of {name}: {answer.Fault ?? "the node has no such method."}");
     }
 
     private static byte[] ToPayload(string method, byte[] arguments)

@@ -9,7 +9,7 @@ internal static class CertsCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "certs",
-        "The certificates that every node shows, whom it trusts, and when these end. Asks all nodes.",
+        "Shows each node's certificates, the authorities that it trusts, and their expiration dates. Queries all nodes.",
         [],
         Run)
     { Role = PbmRole.Viewer };

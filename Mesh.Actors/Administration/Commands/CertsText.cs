@@ -45,9 +45,9 @@ internal static class CertsText
     private static OutputSpan Summary(int all, int ending, string within) => (all, ending) switch
     {
         (0, _) => new("No node that answered has a certificate.", Tone.Doubtful),
-        (_, 0) => new($"No certificate ends within {within}.", Tone.Good),
-        (_, 1) => new($"1 certificate ends within {within}, or has ended.", Tone.Bad),
-        _ => new($"{ending} certificates end within {within}, or have ended.", Tone.Bad),
+        (_, 0) => new($"No certificate expires within {within}.", Tone.Good),
+        (_, 1) => new($"1 certificate expires within {within}, or has expired.", Tone.Bad),
+        _ => new($"{ending} certificates expire within {within}, or have expired.", Tone.Bad),
     };
 
     private static IEnumerable<OutputPart> Table(IEnumerable<string> headings, IEnumerable<ImmutableArray<OutputSpan>> rows) => rows.Any()
@@ -60,7 +60,8 @@ internal static class CertsText
         [
             Output.LineOf(),
             .. LabelledText.Paragraph(
-                $"Without TLS to other nodes: {string.Join(", ", nodes)}; whoever reaches the ports between nodes can join.", Tone.Doubtful),
+                $"These nodes do not use TLS between nodes: {string.Join(", ", nodes)}. "
+                + "Anyone who can reach their cluster ports can join the cluster.", Tone.Doubtful),
         ];
 
     /// <summary>Reports clocks that differ: a node with a wrong clock refuses valid certificates.</summary>
@@ -70,8 +71,8 @@ internal static class CertsText
         var median = clocks.Select(clock => clock.Now).Order().ElementAtOrDefault(clocks.Length / 2);
         return clocks.Where(clock => (clock.Now - median).Duration() > ClockTolerance).SelectMany(clock =>
             LabelledText.Paragraph(
-                $"The clock of {clock.Node} is {Difference(clock.Now, median)} {(clock.Now < median ? "behind" : "ahead of")} "
-                + "the others': it refuses certificates that are valid. Set it.",
+                $"The clock of {clock.Node} is {Difference(clock.Now, median)} {(clock.Now < median ? "behind" : "ahead of")} the other "
+                + "nodes' clocks, so the node may refuse valid certificates. Correct its clock.",
                 Tone.Bad).Prepend(Output.LineOf()));
     }
 

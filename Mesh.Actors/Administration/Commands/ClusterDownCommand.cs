@@ -11,9 +11,10 @@ internal static class ClusterDownCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "down",
-        "Declares a node dead: the cluster goes on without it, and what it runs is lost.",
+        "Marks a node as down and removes it. Work that runs on the node is lost.",
         [
-            new(ClusterMembers.Address, "the node's address", ClusterMembers.Switches, Mandatory: true, AllowMultiple: false, Hints: [])
+            new(ClusterMembers.Address,
+                "the address of the node", ClusterMembers.Switches, Mandatory: true, AllowMultiple: false, Hints: [])
             {
                 Kind = ValueKinds.Address,
             },
@@ -22,7 +23,7 @@ internal static class ClusterDownCommand
 
     public static CommandDefinition DownUnreachableDefinition { get; } = new(
         "down-unreachable",
-        "Declares all unreachable members dead.",
+        "Marks all unreachable members as down.",
         [],
         DownUnreachable);
 
@@ -46,5 +47,5 @@ internal static class ClusterDownCommand
         new JsonObject { ["downed"] = new JsonArray([.. gone.Select(address => (JsonNode)address.ToString())]) },
         gone is []
             ? [Output.LineOf("No member is unreachable.")]
-            : gone.Select(address => Output.LineOf($"{address} is declared dead.")));
+            : gone.Select(address => Output.LineOf($"{address} is marked as down.")));
 }

@@ -7,10 +7,10 @@ internal static class ClusterLeaveCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "leave",
-        "Has a node drain, leave the cluster and end.",
+        "Drains a node, removes it from the cluster, and stops it.",
         [
             ArgumentDefinition.Switch(
-                ClusterMembers.Address, "the node's address; this node without it", null, ClusterMembers.Switches)
+                ClusterMembers.Address, "the address of the node (default: this node)", null, ClusterMembers.Switches)
                     with { Kind = ValueKinds.Address },
         ],
         Run);
@@ -30,6 +30,6 @@ internal static class ClusterLeaveCommand
             cluster.Leave(address);
         }
 
-        return Output.Lines([$"{address} drains, and leaves the cluster."]);
+        return Output.Lines([$"{address} is draining and will leave the cluster."]);
     }
 }

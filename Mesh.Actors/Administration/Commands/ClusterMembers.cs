@@ -29,7 +29,7 @@ internal static class ClusterMembers
         .Select(member => member.Address)
         .FirstOrDefault(address => IsMeantBy(address, given))
         ?? throw new CommandFailedException(cluster.State.Members.IsEmpty
-            ? $"-a is {given}; this node is in no cluster, and knows no other."
+            ? $"-a is {given}, but this node is not in a cluster and knows no other nodes."
             : $"-a is {given}; it must be one of {string.Join(", ", cluster.State.Members.Select(member => member.Address))}.");
 
     private static bool IsMeantBy(Address address, string given) =>

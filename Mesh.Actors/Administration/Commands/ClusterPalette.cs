@@ -5,7 +5,7 @@ namespace Mesh.Administration;
 /// <summary>The <c>pbm cluster</c> commands: membership, as this node knows it from Akka's gossip.</summary>
 internal static class ClusterPalette
 {
-    public static Palette Create() => new("cluster", "The members of the cluster, as this node sees them.",
+    public static Palette Create() => new("cluster", "Shows and manages the cluster members, as this node sees them.",
     [
         ClusterShowCommand.Definition,
         ClusterStatusCommand.Definition,

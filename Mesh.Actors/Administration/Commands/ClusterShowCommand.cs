@@ -9,14 +9,14 @@ internal static class ClusterShowCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "show",
-        "All members: address, roles, status, reachability, version.",
+        "Lists the members with address, roles, status, reachability and version.",
         [
-            ArgumentDefinition.Switch("role", "only members with this role", null, "-r", "--role"),
-            ArgumentDefinition.Switch("status", "only members of this status", null, "-s", "--status") with
+            ArgumentDefinition.Switch("role", "show only members with this role", null, "-r", "--role"),
+            ArgumentDefinition.Switch("status", "show only members with this status", null, "-s", "--status") with
             {
                 Hints = ["joining", "up", "leaving", "exiting", "down"],
             },
-            ArgumentDefinition.FlagOf("unreachable", "only members that somebody can't reach", "--unreachable"),
+            ArgumentDefinition.FlagOf("unreachable", "show only members that another member cannot reach", "--unreachable"),
         ],
         Run)
     { Role = PbmRole.Viewer };
@@ -54,6 +54,6 @@ internal static class ClusterShowCommand
         "exiting" => MemberStatus.Exiting,
         "down" => MemberStatus.Down,
         _ => throw new CommandFailedException(
-            $"-s is \"{word}\"; joining, weaklyup, up, leaving, exiting or down is wanted."),
+            $"-s is \"{word}\"; it must be joining, weaklyup, up, leaving, exiting or down."),
     };
 }

@@ -10,7 +10,7 @@ internal static class ClusterStatusCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "status",
-        "This node's own line of \"cluster show\"; fails unless it is up, reachable and can store state.",
+        "Shows this node's status and problems. Fails unless the node is up, is reachable and can store state.",
         [],
         Run)
     { Role = PbmRole.Viewer };
@@ -18,7 +18,7 @@ internal static class ClusterStatusCommand
     /// <summary>Why this node takes no requests, and what else needs a person's attention.</summary>
     private static IEnumerable<string> ProblemsOf(IMeshState state) =>
     [
-        .. state.Readiness.Faults.Select(fault => $"It takes no requests: {fault}"),
+        .. state.Readiness.Faults.Select(fault => $"The node is not accepting requests: {fault}"),
         .. state.Alarms.Select(alarm => alarm.Text),
     ];
 
@@ -32,7 +32,7 @@ internal static class ClusterStatusCommand
         await Task.CompletedTask;
         var cluster = ClusterMembers.Of(context);
         var self = ClusterMembers.Self(cluster)
-            ?? throw new CommandFailedException($"This node ({cluster.SelfAddress}) is in no cluster{WaitsFor(context)}.");
+            ?? throw new CommandFailedException($"This node ({cluster.SelfAddress}) is not in a cluster{WaitsFor(context)}.");
         var unreachable = cluster.State.Unreachable.Contains(self);
         var problems = ProblemsOf(context.Services.GetRequiredService<IMeshState>()).ToArray();
         var document = MemberLine.DocumentOf(self, unreachable);
@@ -45,17 +45,17 @@ internal static class ClusterStatusCommand
             document, [MemberLine.Of(self, unreachable), .. problems.SelectMany(problem => LabelledText.Paragraph(problem, Tone.Bad))]);
         if (unreachable)
         {
-            throw new CommandFailedException("This node is unreachable for other members.");
+            throw new CommandFailedException("Other members cannot reach this node. Check the network.");
         }
 
         if (self.Status != MemberStatus.Up)
         {
-            throw new CommandFailedException($"This node is {MemberLine.StatusOf(self)}, not up.");
+            throw new CommandFailedException($"This node's status is {MemberLine.StatusOf(self)}, not up.");
         }
 
         if (HasLostItsStore(context))
         {
-            throw new CommandFailedException("The store of this node takes no writes.");
+            throw new CommandFailedException("This node cannot write to its state store.");
         }
     }
 }

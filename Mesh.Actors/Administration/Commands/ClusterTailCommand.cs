@@ -15,7 +15,7 @@ internal static class ClusterTailCommand
 
     public static CommandDefinition Definition { get; } = new(
         "tail",
-        "The members, and each change of one as it happens, until it is interrupted.",
+        "Lists the members, and then prints each membership change until you press Ctrl+C.",
         [],
         context => Run(context, context.Cancellation))
     { Role = PbmRole.Viewer, Streams = true };

@@ -17,12 +17,14 @@ internal static class DecisionsCommand
 
     public static CommandDefinition Definition { get; } = new(
         "decisions",
-        "Where this node sent its latest requests, and why; with --json, to be made again by \"mesh replay\".",
+        "Shows where this node routed its latest requests, and why. The --json output is the input for \"mesh replay\".",
         [
-            ArgumentDefinition.Switch("count", $"how many, the latest; {Rows}, and with --json all", null, "-n", "--count"),
-            ArgumentDefinition.Switch("service", "only this service's", null, "-s", "--service") with { Kind = ValueKinds.Service },
-            ArgumentDefinition.Switch("key", "only this key's", null, "-k", "--key"),
-            ArgumentDefinition.Switch("node", "only those that chose this node", null, "--node") with { Kind = ValueKinds.Node },
+            ArgumentDefinition.Switch("count",
+                $"the number of recent decisions to show (default {Rows}, or all with --json)", null, "-n", "--count"),
+            ArgumentDefinition.Switch("service",
+                "show only decisions for this service", null, "-s", "--service") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Switch("key", "show only decisions for this key", null, "-k", "--key"),
+            ArgumentDefinition.Switch("node", "show only decisions that chose this node", null, "--node") with { Kind = ValueKinds.Node },
         ],
         Run)
     { Role = PbmRole.Viewer };
@@ -48,8 +50,8 @@ internal static class DecisionsCommand
         if (document.Decisions.IsEmpty)
         {
             return [Output.LineOf(remembered == 0
-                ? "No decision is remembered: no request was sent from this node, or mesh.decisions is 0."
-                : string.Create(CultureInfo.InvariantCulture, $"None of the {remembered:N0} decisions remembered is such a one."))];
+                ? "No routing decisions are recorded. This node has sent no requests, or mesh.decisions is 0."
+                : string.Create(CultureInfo.InvariantCulture, $"None of the {remembered:N0} recorded decisions matches the filter."))];
         }
 
         var services = document.Epochs.ToDictionary(epoch => epoch.Number, epoch => epoch.Service);
@@ -60,7 +62,7 @@ internal static class DecisionsCommand
                 document.Decisions.TakeLast(rows).Select(one => Row(one, services[one.Epoch]))),
             Output.LineOf(string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Math.Min(rows, document.Decisions.Length):N0} of {remembered:N0} remembered.")),
+                $"Showing {Math.Min(rows, document.Decisions.Length):N0} of {remembered:N0} recorded decisions.")),
         ];
     }
 
@@ -93,5 +95,5 @@ internal static class DecisionsCommand
 
     private static int? Count(string? given) => given is null ? null
         : int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MostRows ? count
-        : throw new CommandFailedException($"-n is \"{given}\"; a whole number from 1 to {MostRows} is wanted.");
+        : throw new CommandFailedException($"-n is \"{given}\"; it must be a whole number from 1 to {MostRows}.");
 }

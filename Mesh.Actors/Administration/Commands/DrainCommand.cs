@@ -10,8 +10,9 @@ internal static class DrainCommand
 
     public static CommandDefinition Definition { get; } = new(
         "drain",
-        "Takes a node out of the cluster without losing a request: says what still runs, until it leaves.",
-        [ArgumentDefinition.Positional("node", "the node's name; this node without it") with { Mandatory = false, Kind = ValueKinds.Node }],
+        "Removes a node from the cluster without losing requests. Shows the remaining work until the node leaves.",
+        [ArgumentDefinition.Positional("node",
+            "the name of the node (default: this node)") with { Mandatory = false, Kind = ValueKinds.Node }],
         Run)
     { Streams = true };
 
@@ -28,9 +29,9 @@ internal static class DrainCommand
         var drain = context.Services.GetRequiredService<ManagedNode>().Drain;
         try
         {
-            var run = drain.RunAsync($"asked by pbm ({context.Client})");
+            var run = drain.RunAsync($"requested by pbm ({context.Client})");
             var shown = drain.RemainingWork;
-            yield return $"Draining; under way: {shown}.";
+            yield return $"Draining. In progress: {shown}.";
             if (risk is not null)
             {
                 yield return risk;
@@ -43,11 +44,11 @@ internal static class DrainCommand
                 if (!run.IsCompleted && drain.RemainingWork is var remaining && remaining != shown)
                 {
                     shown = remaining;
-                    yield return $"Under way: {remaining}.";
+                    yield return $"In progress: {remaining}.";
                 }
             }
 
-            yield return $"Drained; under way: {drain.RemainingWork}. This node leaves the cluster now.";
+            yield return $"Drained. In progress: {drain.RemainingWork}. This node is leaving the cluster.";
         }
         finally
         {
@@ -67,8 +68,8 @@ internal static class DrainCommand
         var state = context.Services.GetRequiredService<IMeshState>();
         var watch = new DrainWatch(state.View, node);
         var answer = await AskAsync(begin: true);
-        var status = answer.Value ?? throw new CommandFailedException($"{node} does not drain, as far as this node knows: {answer.Fault}");
-        yield return $"Draining {node}; under way: {status.UnderWay}.";
+        var status = answer.Value ?? throw new CommandFailedException($"{node} did not confirm that it is draining: {answer.Fault}");
+        yield return $"Draining {node}. In progress: {status.UnderWay}.";
         if (risk is not null)
         {
             yield return risk;
@@ -82,7 +83,8 @@ internal static class DrainCommand
             watch.Observe(state.View);
             if (watch.HasDied)
             {
-                throw new CommandFailedException($"{node} was taken for dead before it had drained; under way there at last: {status.UnderWay}.");
+                throw new CommandFailedException(
+                    $"{node} was marked as down before it finished draining. Last known work in progress: {status.UnderWay}.");
             }
 
             if (watch.IsReplaced)
@@ -92,11 +94,11 @@ internal static class DrainCommand
 
             if (answer.Value is { Done: false } reply && reply.UnderWay != status.UnderWay)
             {
-                yield return $"Under way: {reply.UnderWay}.";
+                yield return $"In progress: {reply.UnderWay}.";
             }
             else if (answer.Value is null && queryClient.Nodes.Contains(node))
             {
-                yield return $"No word of {node}: {answer.Fault}";
+                yield return $"Failed to get the status of {node}: {answer.Fault}";
             }
             else if (answer.Value is null)
             {
@@ -107,7 +109,7 @@ internal static class DrainCommand
         }
 
         yield return status.Done
-            ? $"Drained; under way: {status.UnderWay}. {node} leaves the cluster now."
+            ? $"Drained. In progress: {status.UnderWay}. {node} is leaving the cluster."
             : $"{node} has left the cluster.";
 
         Task<NodeAnswer<DrainAnswer>> AskAsync(bool begin) =>

@@ -17,8 +17,9 @@ internal static class DrainRisk
         var staying = view.Members.Where(member => member.Name != node && member is { Status: MemberStatus.Up, Reachable: true }).ToArray();
         var left = staying.Count(member => member.Voter);
         return staying.Length > 0 && left < Voters.Majority(voters) && view.Members.Any(member => member.Name == node && member.Voter)
-            ? $"Without {node}, {left} of {voters} voters would be there, and {Voters.Majority(voters)} are needed: the other nodes end with "
-                + $"{ExitCode.Removed}, and wait for a majority. To take a voter out for good, begin with \"mesh voters remove\"."
+            ? $"Quorum would be lost: without {node}, only {left} of {voters} voters remain, and {Voters.Majority(voters)} are needed. "
+                + $"The other nodes then exit with code {ExitCode.Removed}, and wait for a quorum after they restart. "
+                + "To remove a voter permanently, run \"mesh voters remove\" first."
             : null;
     }
 }

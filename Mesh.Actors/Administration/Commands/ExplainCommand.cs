@@ -9,10 +9,10 @@ internal static class ExplainCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "explain",
-        "Where a request would go now, and why.",
+        "Shows which node would receive a request for a key, and why.",
         [
-            ArgumentDefinition.Positional("service", "the service's name") with { Kind = ValueKinds.Service },
-            ArgumentDefinition.Positional("key", "what the request is about"),
+            ArgumentDefinition.Positional("service", "the name of the service") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Positional("key", "the key of the request"),
         ],
         Run)
     { Role = PbmRole.Viewer };

@@ -15,14 +15,14 @@ internal static class ExplanationText
     public static IEnumerable<OutputPart> Parts(RouteExplanation route, string observer, RingAgreementText ringAgreement) =>
     [
         .. LabelledText.Parts("Request", $"{route.Service} / {route.Key}"),
-        .. LabelledText.Parts("Goes to", route.Chosen),
+        .. LabelledText.Parts("Routed to", route.Chosen),
         .. LabelledText.Parts("Because", route.Rule),
-        .. LabelledText.Parts("Else to", Fallbacks(route)),
+        .. LabelledText.Parts("Fallback", Fallbacks(route)),
         .. LabelledText.Parts("Owner", route.Owner),
         .. LabelledText.Parts("Position", Invariant(
-            $"{route.Position:x16}, the key's hash: {RingFraction(route.Position):P2} around the ring")),
+            $"{route.Position:x16} (hash of the key), {RingFraction(route.Position):P2} around the ring")),
         .. LabelledText.Parts("Ring", Invariant(
-            $"digest {route.RingDigest:x16}, version {route.RingVersion} here, {Count(route.PreferenceList.Length)}")),
+            $"digest {route.RingDigest:x16}, local version {route.RingVersion}, {Count(route.PreferenceList.Length)}")),
         .. ringAgreement.Parts(),
         .. LabelledText.Parts("Policy", $"{route.Policy}, affinity {route.Affinity}"),
         .. LabelledText.Parts("Seen by", observer),
@@ -34,8 +34,8 @@ internal static class ExplanationText
     private static string Fallbacks(RouteExplanation route) => route.Next is { } next
         ? string.Join(", then ", [next, .. route.Then])
         : route.Affinity == "strict"
-            ? "nobody: a strict key waits for its owner"
-            : "nobody: there is no other candidate";
+            ? "none: requests for a strict key wait for its owner"
+            : "none: there is no other candidate";
 
     private static IEnumerable<OutputPart> Notes(RouteExplanation route)
     {
@@ -44,23 +44,25 @@ internal static class ExplanationText
             .. route.PreferenceList.Where(one => one.Suspicion.IsSuspect)
                 .SelectMany(one => LabelledText.Paragraph(SuspectLine(one), Tone.Bad)),
             .. route.PreferenceList.Where(one => one.Ejected)
-                .SelectMany(one => LabelledText.Paragraph($"{one.Node} is ejected: it keeps failing.", Tone.Bad)),
+                .SelectMany(one => LabelledText.Paragraph(
+                    $"{one.Node} is ejected from routing, because its requests keep failing.", Tone.Bad)),
             .. route.PreferenceList.Where(one => one.Draining)
-                .SelectMany(one => LabelledText.Paragraph($"{one.Node} is draining: it takes no new work.", Tone.Doubtful)),
+                .SelectMany(one => LabelledText.Paragraph($"{one.Node} is draining and accepts no new work.", Tone.Doubtful)),
             .. route.PreferenceList.Where(one => one.KeyShare < 1).SelectMany(one => LabelledText.Paragraph(
-                Invariant($"{one.Node} is new: it gets {one.KeyShare:P0} of its keys by now."), Tone.Doubtful)),
+                Invariant($"{one.Node} is warming up and currently receives {one.KeyShare:P0} of its keys."), Tone.Doubtful)),
         ];
         return notes is [] ? [] : [Output.LineOf(""), .. notes];
     }
 
     private static string SuspectLine(RouteCandidate candidate) => candidate.Suspicion.Cause switch
     {
-        SuspicionCause.NeverConnected => $"{candidate.Node} is suspect: no connection to it has been made yet.",
+        SuspicionCause.NeverConnected => $"{candidate.Node} is suspect: this node has not connected to it yet.",
         SuspicionCause.ConnectionLost => $"{candidate.Node} is suspect: its connection was lost.",
-        SuspicionCause.PingUnanswered => $"{candidate.Node} is suspect: a ping was not answered in time.",
-        SuspicionCause.PhiAboveThreshold => $"{candidate.Node} is suspect: phi is above its threshold.",
-        SuspicionCause.Unreachable => $"{candidate.Node} is suspect: not linked to this node, and unreachable to the cluster.",
-        SuspicionCause.CheckFailed => $"{candidate.Node} is suspect: its health check is answered badly.",
+        SuspicionCause.PingUnanswered => $"{candidate.Node} is suspect: it did not answer a ping in time.",
+        SuspicionCause.PhiAboveThreshold => $"{candidate.Node} is suspect: it has been silent for too long (phi is above the threshold).",
+        SuspicionCause.Unreachable =>
+            $"{candidate.Node} is suspect: the cluster reports it as unreachable, and this node has no direct link to it.",
+        SuspicionCause.CheckFailed => $"{candidate.Node} is suspect: its health check failed.",
         _ => $"{candidate.Node} is suspect.",
     };
 

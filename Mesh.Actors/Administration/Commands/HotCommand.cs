@@ -12,10 +12,11 @@ internal static class HotCommand
 
     public static CommandDefinition Definition { get; } = new(
         "hot",
-        "The keys that came most often in the last half minute or so, over all nodes; asks all of them.",
+        "Shows the keys with the most requests in about the last 30 seconds. Queries all nodes.",
         [
-            ArgumentDefinition.Positional("service", "only this one's") with { Mandatory = false, Kind = ValueKinds.Service },
-            ArgumentDefinition.Switch("count", $"how many keys; 1 to {MostKeys}", "20", "-n", "--count"),
+            ArgumentDefinition.Positional("service",
+                "show only keys of this service") with { Mandatory = false, Kind = ValueKinds.Service },
+            ArgumentDefinition.Switch("count", $"the number of keys to show, from 1 to {MostKeys}", "20", "-n", "--count"),
         ],
         Run)
     { Role = PbmRole.Viewer };
@@ -29,7 +30,8 @@ internal static class HotCommand
             NodeQueryKinds.Busiest, new BusiestKeysQuery(service, KeyTraffic.Capacity), context.Cancellation);
         if (service is not null && answers.All(one => one.Value is not null && one.Value.Services.IsEmpty))
         {
-            throw new CommandFailedException($"No node offers the service \"{TerminalText.Escape(service)}\"; \"mesh services\" shows those that there are.");
+            throw new CommandFailedException(
+                $"No node offers the service \"{TerminalText.Escape(service)}\". Run \"mesh services\" to list the services.");
         }
 
         yield return HotKeysText.Of(HotKey.Of(answers, count), answers);
@@ -38,5 +40,5 @@ internal static class HotCommand
     private static int Count(string given) =>
         int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MostKeys
             ? count
-            : throw new CommandFailedException($"-n is \"{given}\"; a whole number from 1 to {MostKeys} is wanted.");
+            : throw new CommandFailedException($"-n is \"{given}\"; it must be a whole number from 1 to {MostKeys}.");
 }

@@ -49,7 +49,7 @@ internal static class HotKeysText
         JsonSerializer.SerializeToNode(Document(keys, answers), StateJson.RelaxedEscaping.HotKeysDocument),
         [
             .. keys.IsEmpty
-                ? [Output.LineOf("No request with a key came of late.")]
+                ? [Output.LineOf("No requests with a key were received recently.")]
                 : Output.Table(
                     [new("SERVICE"), new("KEY"), new("NODE"), new("REQUESTS/S", true), new("AT LEAST", true), new("SHARE", true)],
                     keys.Select(Row)),

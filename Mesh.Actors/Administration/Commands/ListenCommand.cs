@@ -13,11 +13,11 @@ internal static class ListenCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "listen",
-        "The events of a topic's key that its node still has, and all later ones, until it is interrupted.",
+        "Prints the events of a topic key that are still in memory, and then new events until you press Ctrl+C.",
         [
-            ArgumentDefinition.Positional("topic", "the topic's name"),
-            ArgumentDefinition.Positional("key", "its key"),
-            ArgumentDefinition.Switch("after", "the number of the last event to leave out", "0", "--after"),
+            ArgumentDefinition.Positional("topic", "the name of the topic"),
+            ArgumentDefinition.Positional("key", "the key within the topic"),
+            ArgumentDefinition.Switch("after", "print only events with a higher number than this", "0", "--after"),
         ],
         context => Run(context, context.Cancellation))
     { Streams = true };
@@ -28,17 +28,17 @@ internal static class ListenCommand
         var after = context.Arguments.Required("after");
         if (key.Fault() is { } fault)
         {
-            throw new CommandFailedException($"Nobody can listen to {key}: {fault}");
+            throw new CommandFailedException($"Cannot listen to {key}: {fault}");
         }
 
         if (!long.TryParse(after, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
-            throw new CommandFailedException($"--after is \"{after}\"; the number of an event is wanted, or 0.");
+            throw new CommandFailedException($"--after is \"{after}\"; it must be an event number or 0.");
         }
 
         if (context.Services.GetRequiredService<IMeshState>().View.IsUnknown(TopicKey.Service))
         {
-            throw new CommandFailedException("No node has a service that publishes or takes events.");
+            throw new CommandFailedException("No node has a service that publishes or subscribes to events.");
         }
 
         using var listener = await Explained(() => ValueTask.FromResult(context.Services.GetRequiredService<Listeners>().Add(key, number)));
@@ -47,7 +47,8 @@ internal static class ListenCommand
             var run = await Explained(() => listener.ReadAsync(cancellation));
             if (run.Missed is { } missed)
             {
-                yield return new(null, [Output.LineOf($"Missed events: the last was {missed.Last}, and the next comes after {missed.After}.")]);
+                yield return new(null, [Output.LineOf(
+                    $"Missed events: the last event received was {missed.Last}, and the stream continues after event {missed.After}.")]);
             }
 
             foreach (var live in run.Events)

@@ -14,15 +14,15 @@ internal static class LogFilterArguments
 
     public static ImmutableArray<ArgumentDefinition> All { get; } =
     [
-        ArgumentDefinition.Switch("level", "this level and above", null, "-l", "--level") with
+        ArgumentDefinition.Switch("level", "show only this level and higher levels", null, "-l", "--level") with
         {
             Hints = Levels,
         },
-        ArgumentDefinition.Switch("source", "how the source begins, in any case", null, "-s", "--source") with
+        ArgumentDefinition.Switch("source", "show only sources with this prefix, ignoring case", null, "-s", "--source") with
         {
             Hints = ["Mesh", "Akka"],
         },
-        ArgumentDefinition.Switch("text", "what stands in the message, in any case", null, "-g", "--grep"),
+        ArgumentDefinition.Switch("text", "show only lines that contain this text, ignoring case", null, "-g", "--grep"),
     ];
 
     public static LogFilter Read(CommandArguments arguments) => new(
@@ -40,6 +40,6 @@ internal static class LogFilterArguments
         "warning" or "warn" or "wrn" => LogLevel.Warning,
         "error" or "err" => LogLevel.Error,
         "critical" or "crit" or "fatal" => LogLevel.Critical,
-        _ => throw new CommandFailedException($"{label} is \"{word}\"; {Wanted} is wanted."),
+        _ => throw new CommandFailedException($"{label} is \"{word}\"; it must be {Wanted}."),
     };
 }

@@ -16,18 +16,19 @@ internal static partial class LogLevelCommand
 
     public static CommandDefinition Definition { get; } = new(
         "level",
-        "Makes this node log more or less for a time; without a level, says what was changed.",
+        "Changes this node's log level temporarily. Without a level, lists the current changes.",
         [
-            ArgumentDefinition.Positional("level", $"{LogFilterArguments.Wanted}; {Configured} puts back what was changed") with
+            ArgumentDefinition.Positional("level", $"{LogFilterArguments.Wanted}; use {Configured} to restore the configured level") with
             {
                 Mandatory = false,
                 Hints = [.. LogFilterArguments.Levels, Configured],
             },
-            ArgumentDefinition.Switch("source", "how the source begins, in any case; all sources without it", null, "-s", "--source") with
+            ArgumentDefinition.Switch("source",
+                "change only sources with this prefix, ignoring case (default: all sources)", null, "-s", "--source") with
             {
                 Hints = ["Mesh"],
             },
-            ArgumentDefinition.Switch("for", "how long, up to 24h", "10m", "--for"),
+            ArgumentDefinition.Switch("for", "the duration of the change, at most 24h", "10m", "--for"),
         ],
         Run);
 
@@ -42,7 +43,7 @@ internal static partial class LogLevelCommand
 
         var changes = context.Services.GetRequiredService<LogLevels>().Changes;
         return changes.IsEmpty
-            ? Output.Lines(["This node logs as it is configured."])
+            ? Output.Lines(["This node uses its configured log levels."])
             : changes.Select(change => Of(change.Key, change.Value)).ToAsyncEnumerable();
     }
 
@@ -57,23 +58,25 @@ internal static partial class LogLevelCommand
         var least = LogFilterArguments.LevelOf("LEVEL", level);
         if (least < LogLevel.Warning && source.StartsWith(LogLineFactory.Akka, StringComparison.OrdinalIgnoreCase))
         {
-            throw new CommandFailedException($"-s is \"{source}\"; Akka.NET logs from akka.loglevel on, which only a start reads.");
+            throw new CommandFailedException(
+                $"-s is \"{source}\", but Akka.NET reads its log level only at startup. Set akka.loglevel and restart the node.");
         }
 
         var time = Quantity.Duration(duration) is { } given && given > TimeSpan.Zero && given <= MaxDuration
             ? given
-            : throw new CommandFailedException($"--for is \"{duration}\"; a time up to 24h is wanted, such as 30s, 10m or 2h.");
+            : throw new CommandFailedException($"--for is \"{duration}\"; it must be a duration of at most 24h, such as 30s, 10m or 2h.");
         if (!levels.TrySet(source, least, time))
         {
             throw new CommandFailedException(
-                $"{TimedLogLevels.MaxSources} sources have a level of their own, which is the most; \"log level {Configured}\" puts them back.");
+                $"Cannot change the log level: the maximum of {TimedLogLevels.MaxSources} sources already have a temporary level. "
+                + $"Run \"log level {Configured}\" to reset them.");
         }
     }
 
     private static string SourceOf(string? text) =>
         text is null ? LogLevels.AllSources
         : Source().IsMatch(text) ? text
-        : throw new CommandFailedException($"-s is \"{text}\"; 1 to 200 letters, digits and . _ - + ` are wanted.");
+        : throw new CommandFailedException($"-s is \"{text}\"; it must be 1 to 200 letters, digits and the characters . _ - + `");
 
     private static Output Of(string source, LogLevelChange change)
     {

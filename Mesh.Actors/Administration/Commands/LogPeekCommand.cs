@@ -12,8 +12,8 @@ internal static class LogPeekCommand
 
     public static CommandDefinition Definition { get; } = new(
         "peek",
-        "The last lines that this node keeps in memory, the newest at the end.",
-        [ArgumentDefinition.Switch("count", "how many lines at most", "50", "-n"), .. LogFilterArguments.All],
+        "Shows the latest log lines that this node keeps in memory, oldest first.",
+        [ArgumentDefinition.Switch("count", "the maximum number of lines", "50", "-n"), .. LogFilterArguments.All],
         Run)
     { Role = PbmRole.Viewer };
 
@@ -31,5 +31,5 @@ internal static class LogPeekCommand
     private static int CountOf(string text) =>
         int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MaxCount
             ? count
-            : throw new CommandFailedException($"-n is \"{text}\"; a whole number from 1 to {MaxCount} is wanted.");
+            : throw new CommandFailedException($"-n is \"{text}\"; it must be a whole number from 1 to {MaxCount}.");
 }

@@ -10,7 +10,7 @@ internal static class LogTailCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "tail",
-        "What this node says from now on, until it is interrupted.",
+        "Prints this node's new log lines until you press Ctrl+C.",
         LogFilterArguments.All,
         context => Run(context, context.Cancellation))
     { Role = PbmRole.Viewer, Streams = true };

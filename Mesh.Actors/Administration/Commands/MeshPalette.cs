@@ -5,7 +5,7 @@ namespace Mesh.Administration;
 /// <summary>The <c>mesh</c> palette: where requests go from this node, and why.</summary>
 internal static class MeshPalette
 {
-    public static Palette Create() => new("mesh", "Where requests go from this node, and why.",
+    public static Palette Create() => new("mesh", "Inspects services and routing, sends requests, and manages nodes.",
     [
         ServicesCommand.Definition,
         TopicsCommand.Definition,

@@ -15,13 +15,13 @@ internal static class PlanCommand
 
     public static CommandDefinition Definition { get; } = new(
         "plan",
-        "What would move if a node came, went or had another weight; nothing is done.",
+        "Shows which keys would move if you added, removed or reweighted a node. Changes nothing.",
         [
             ArgumentDefinition.Positional("action", "add, remove or weight") with { Hints = Actions },
-            ArgumentDefinition.Positional("node", "the node's name"),
-            ArgumentDefinition.Positional("weight", "its weight then, 1 to 100; a node that is added has 1 without it")
+            ArgumentDefinition.Positional("node", "the name of the node"),
+            ArgumentDefinition.Positional("weight", "the new weight, from 1 to 100 (default 1 for an added node)")
                 with { Mandatory = false },
-            ArgumentDefinition.Switch("service", "the service whose ring is meant; all without it", null, "-s", "--service")
+            ArgumentDefinition.Switch("service", "plan only for this service's ring (default: all services)", null, "-s", "--service")
                 with { Kind = ValueKinds.Service },
         ],
         Run)
@@ -43,11 +43,11 @@ internal static class PlanCommand
             _ when !Actions.Contains(action) => throw new CommandFailedException(
                 $"ACTION is \"{action}\"; it must be one of {string.Join(", ", Actions)}."),
             _ when !NodeIdentity.IsName(node) => throw new CommandFailedException(
-                $"NODE is \"{node}\"; a node's name has 1 to 63 letters, digits, '-', '_' and '.'."),
+                $"NODE is \"{node}\"; a node name must be 1 to 63 letters, digits, '-', '_' and '.'."),
             ("remove", not null) => throw new CommandFailedException(
-                $"WEIGHT is \"{weight}\"; a node that is removed has none."),
+                $"WEIGHT is \"{weight}\", but \"remove\" takes no weight."),
             ("weight", null) => throw new CommandFailedException(
-                $"WEIGHT is missing: which weight would {node} have? 1 to {RingMember.MaxWeight} is wanted."),
+                $"WEIGHT is missing. Give the new weight of {node}, from 1 to {RingMember.MaxWeight}."),
             ("remove", null) => new(action, node, null),
             _ => new(action, node, WeightOf(weight ?? "1")),
         };
@@ -58,7 +58,7 @@ internal static class PlanCommand
         && weight is >= 1 and <= RingMember.MaxWeight
             ? weight
             : throw new CommandFailedException(
-                $"WEIGHT is \"{text}\"; a whole number from 1 to {RingMember.MaxWeight} is wanted.");
+                $"WEIGHT is \"{text}\"; it must be a whole number from 1 to {RingMember.MaxWeight}.");
 
     /// <summary>Returns the rings that the change affects; fails if one of them can't take it.</summary>
     private static IEnumerable<ImmutableArray<ServiceView>> RingsOf(IMeshState state, RingChange change, string? service)
@@ -68,8 +68,8 @@ internal static class PlanCommand
         {
             return all.FirstOrDefault(ring => change.IsOn(ring[0].Ring)) is { IsDefault: false } taken
                 ? throw new CommandFailedException(
-                    $"{change.Node} is on the ring of {RingChoice.NamesOf(taken)} already; "
-                    + "\"mesh plan weight\" says what another weight would move.")
+                    $"{change.Node} is already on the ring of {RingChoice.NamesOf(taken)}. "
+                    + "To plan a different weight, run \"mesh plan weight\".")
                 : all;
         }
 
@@ -79,13 +79,14 @@ internal static class PlanCommand
             var known = all.SelectMany(ring => ring[0].Ring.Members).Select(member => member.Name)
                 .Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
             throw new CommandFailedException(
-                $"{change.Node} is not on the ring of {string.Join(", ", all.Select(RingChoice.NamesOf))}; "
-                + $"there are: {string.Join(", ", known)}.");
+                $"{change.Node} is not on the ring of {string.Join(", ", all.Select(RingChoice.NamesOf))}. "
+                + $"Nodes on the ring: {string.Join(", ", known)}.");
         }
 
         return change.Weight is null && its.FirstOrDefault(ring => ring[0].Ring.Members.Length == 1) is { IsDefault: false } last
             ? throw new CommandFailedException(
-                $"{change.Node} is the only node that offers {RingChoice.NamesOf(last)}: without it nobody would own its keys.")
+                $"Cannot plan the removal: {change.Node} is the only node that offers {RingChoice.NamesOf(last)}, "
+                + "so no node would own the keys.")
             : its;
     }
 

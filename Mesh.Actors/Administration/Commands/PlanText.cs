@@ -26,9 +26,9 @@ internal static class PlanText
             .. LabelledText.Parts("Plan", WhatOf(plan)),
             .. LabelledText.Parts("Ring of", string.Join(", ", alike.Select(one => one.Service))),
             .. LabelledText.Parts("Digest", $"{plan.Digest}, then {plan.DigestAfter}"),
-            .. LabelledText.Parts("Moves", plan.Moved == 0 ? "nothing" : $"{Percent(plan.Moved)} of all keys get another owner"),
+            .. LabelledText.Parts("Moves", plan.Moved == 0 ? "nothing" : $"{Percent(plan.Moved)} of all keys get a new owner"),
             .. plan.HottestHeir is not { } heir ? [] : LabelledText.Parts(
-                "Heir", $"{heir.Name} takes over most: {Percent(heir.Share)}, and owns {Percent(ShareAfter(plan, heir.Name))} then"),
+                "Gains", $"{heir.Name} gains the most keys ({Percent(heir.Share)}), and then owns {Percent(ShareAfter(plan, heir.Name))}"),
             Output.LineOf(""),
             .. Output.Table(Nodes, plan.Members.Select(member => Row(member, plan.Node))),
             .. plan.Moves is [] ? [] : MovesOf(plan),
@@ -39,7 +39,7 @@ internal static class PlanText
     {
         "add" => $"add {plan.Node} with weight {plan.Weight}",
         "remove" => $"remove {plan.Node}",
-        _ => $"give {plan.Node} weight {plan.Weight}",
+        _ => $"change the weight of {plan.Node} to {plan.Weight}",
     };
 
     private static ImmutableArray<OutputSpan> Row(PlannedMemberDocument member, string changed)
@@ -65,7 +65,7 @@ internal static class PlanText
             .. Output.Table(Moves, plan.Moves.Take(MostMoves).Select(
                 move => ImmutableArray.Create<OutputSpan>(move.From, move.To, Percent(move.Share)))),
             .. rest is [] ? [] : LabelledText.Paragraph(
-                $"and {rest.Length} smaller ones, {Percent(rest.Sum(move => move.Share))} together (--json has them)"),
+                $"and {rest.Length} smaller moves, {Percent(rest.Sum(move => move.Share))} in total (use --json to list them)"),
         ];
     }
 

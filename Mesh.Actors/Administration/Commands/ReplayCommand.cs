@@ -9,12 +9,12 @@ internal static class ReplayCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "replay",
-        "Makes the decisions of a file again (\"mesh decisions --json\"): by the same rules, or with other settings.",
+        "Repeats the routing decisions in a file from \"mesh decisions --json\", with the same or different settings.",
         [
-            ArgumentDefinition.Positional("file", "what \"mesh decisions --json\" has printed") with { IsFile = true },
+            ArgumentDefinition.Positional("file", "a file with the output of \"mesh decisions --json\"") with { IsFile = true },
             ArgumentDefinition.Switch(
                 "with",
-                "settings in HOCON: a service's policies, or mesh.ring; for example \"mesh.ring.points-per-weight = 512\"",
+                "HOCON settings to try: a service's policies, or mesh.ring; for example \"mesh.ring.points-per-weight = 512\"",
                 null,
                 "--with"),
         ],
@@ -27,8 +27,8 @@ internal static class ReplayCommand
         var report = Report(context.TextOf("file"), context.Arguments.Required("file"), with, context);
         return with is null && report.Differ > 0
             ? throw new CommandFailedException(
-                $"{report.Differ} of {report.Replayed} decisions come out otherwise by the same rules: " +
-                "the file was changed, or this node is of another version than the one that decided.")
+                $"{report.Differ} of {report.Replayed} decisions have a different result with the same settings. "
+                + "Either the file was edited, or a different version of Mesh recorded it.")
             : Output.Only(ReplayText.Document(report), ReplayText.Parts(report, with));
     }
 
@@ -45,7 +45,7 @@ internal static class ReplayCommand
         }
         catch (FormatException fault)
         {
-            throw new CommandFailedException($"{file} is not what \"mesh decisions --json\" prints: {fault.Message}.");
+            throw new CommandFailedException($"{file} is not valid output of \"mesh decisions --json\": {fault.Message}.");
         }
     }
 }

@@ -15,29 +15,29 @@ internal static class ReplayText
         if (!report.Unused.IsEmpty)
         {
             yield return Output.LineOf(
-                $"Not used: {string.Join(", ", report.Unused)}. "
-                + "A replay reads mesh.ring.points-per-weight, and policy and keyless-policy of the services in the file.");
+                $"Ignored settings: {string.Join(", ", report.Unused)}. A replay uses only mesh.ring.points-per-weight, "
+                + "and the policy and keyless-policy of the services in the file.");
         }
 
         if (report.LeftOut > 0)
         {
             yield return Output.LineOf(Text(
-                $"{report.LeftOut:N0} are left out: a record holds neither who stands in for an owner, nor more than {CandidateSnapshot.MaxMembers} nodes."));
+                $"{report.LeftOut:N0} decisions were skipped. Records omit stand-ins, and hold at most {CandidateSnapshot.MaxMembers} nodes."));
         }
 
         if (report.Replayed == 0)
         {
-            yield return Output.LineOf($"No decision of {report.Node} was made again.");
+            yield return Output.LineOf($"No decisions of {report.Node} were replayed.");
         }
         else if (report.Differ == 0)
         {
             yield return Output.LineOf(new OutputSpan(
-                Text($"All {report.Replayed:N0} decisions of {report.Node} come out alike."), Tone.Good));
+                Text($"All {report.Replayed:N0} decisions of {report.Node} have the same result."), Tone.Good));
         }
         else
         {
             yield return Output.LineOf(Text(
-                $"{report.Differ:N0} of {report.Replayed:N0} decisions of {report.Node} ({Percent(report.Differ, report)}) go to another node."));
+                $"{report.Differ:N0} of {report.Replayed:N0} decisions of {report.Node} ({Percent(report.Differ, report)}) choose another node."));
         }
 
         if (with is null)

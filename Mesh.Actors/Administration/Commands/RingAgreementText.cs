@@ -23,9 +23,9 @@ internal sealed record RingAgreementText(
     /// <summary>Formats the agreement as labelled lines.</summary>
     public IEnumerable<OutputPart> Parts() =>
     [
-        .. LabelledText.Parts("Agreed by", Same is [] ? "nobody" : string.Join(", ", Same)),
+        .. LabelledText.Parts("Agreed by", Same is [] ? "no node" : string.Join(", ", Same)),
         .. Others.SelectMany(report =>
-            LabelledText.Parts("", $"{report.Node} goes by another ring: {report.Digest}", Tone.Bad)),
-        .. Silent is [] ? [] : LabelledText.Parts("", $"nothing heard of late from {string.Join(", ", Silent)}", Tone.Faint),
+            LabelledText.Parts("", $"{report.Node} uses a different ring: {report.Digest}", Tone.Bad)),
+        .. Silent is [] ? [] : LabelledText.Parts("", $"no recent report from {string.Join(", ", Silent)}", Tone.Faint),
     ];
 }

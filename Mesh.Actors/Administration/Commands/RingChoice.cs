@@ -14,7 +14,7 @@ internal static class RingChoice
         var services = state.View.Services;
         if (services.Count == 0)
         {
-            throw new CommandFailedException("No member offers any service, as far as this node knows: there is no ring.");
+            throw new CommandFailedException("There is no ring, because this node knows of no member that offers a service.");
         }
 
         if (service is not null)

@@ -11,9 +11,10 @@ internal static class RingCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "ring",
-        "Who owns how much of a service's ring, where, and how each node is.",
+        "Shows each node's share of a service's hash ring, its positions, and its health.",
         [
-            ArgumentDefinition.Positional("service", "the service's name; all rings without it") with { Mandatory = false, Kind = ValueKinds.Service },
+            ArgumentDefinition.Positional("service",
+                "the name of the service (default: all services)") with { Mandatory = false, Kind = ValueKinds.Service },
         ],
         Run)
     { Role = PbmRole.Viewer };

@@ -32,7 +32,7 @@ internal static class RingText
             .. LabelledText.Parts(
                 alike.Count == 1 ? "Service" : "Services", string.Join(", ", alike.Select(one => one.Service))),
             .. LabelledText.Parts("Ring", Text(
-                $"digest {alike[0].Digest}, version {alike[0].Version} here, {Count(members.Length)}, {ring.PointCount} points")),
+                $"digest {alike[0].Digest}, local version {alike[0].Version}, {Count(members.Length)}, {ring.PointCount} points")),
             .. AgreementOf(alike),
             .. LabelledText.Parts("Seen by", alike[0].Node),
             Output.LineOf(""),
@@ -74,7 +74,7 @@ internal static class RingText
     private static IEnumerable<OutputPart> Arcs(Ring ring, ImmutableArray<RingMemberDocument> members)
     {
         var cells = RingArcs.OwnersByCell(ring, CellBits);
-        yield return Output.LineOf(Text($"Once around, clockwise; each letter has most of {100.0 / cells.Length:F2} % of the ring:"));
+        yield return Output.LineOf(Text($"The ring, clockwise. Each letter is the main owner of {100.0 / cells.Length:F2} % of it:"));
         yield return Output.LineOf("");
         for (var row = 0; row < Rows; row++)
         {

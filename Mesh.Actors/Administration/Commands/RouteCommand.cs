@@ -15,20 +15,21 @@ internal static class RouteCommand
 
     public static CommandDefinition Definition { get; } = new(
         "route",
-        "Sends a request from this node, and says how it ended; fails unless it was replied to.",
+        "Sends a request from this node and shows the outcome. Fails unless the service replies.",
         [
-            ArgumentDefinition.Positional("service", "the service's name") with { Kind = ValueKinds.Service },
-            ArgumentDefinition.Positional("key", "what the request is about"),
-            ArgumentDefinition.Positional("payload", "what is sent, as UTF-8") with { IsPayload = true },
+            ArgumentDefinition.Positional("service", "the name of the service") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Positional("key", "the key of the request"),
+            ArgumentDefinition.Positional("payload", "the payload, which is sent as UTF-8") with { IsPayload = true },
             DeadlineArgument.Definition,
             ArgumentDefinition.Switch(
                 "idempotent",
-                "yes or no: whether it may run twice; the service's definition says without it",
+                "yes or no: whether the request may safely run twice (default: the service's setting)",
                 null,
                 "-i",
                 "--idempotent")
                 with { Hints = ["yes", "no"] },
-            ArgumentDefinition.Switch("request-id", "an id by which it runs only once, however often it is sent", null, "--request-id"),
+            ArgumentDefinition.Switch("request-id",
+                "a request id for deduplication, so that a repeated request runs only once", null, "--request-id"),
         ],
         Run);
 
@@ -49,7 +50,7 @@ internal static class RouteCommand
             JsonSerializer.SerializeToNode(document, StateJson.RelaxedEscaping.RequestDocument), [.. Parts(document, payload.Length)]);
         if (!result.IsReplied)
         {
-            throw new CommandFailedException($"The request was not replied to: {document.Outcome} ({document.Reason}).");
+            throw new CommandFailedException($"The request got no reply. Its outcome is {document.Outcome} ({document.Reason}).");
         }
     }
 
@@ -61,7 +62,7 @@ internal static class RouteCommand
             null => null,
             "yes" => true,
             "no" => false,
-            var other => throw new CommandFailedException($"--idempotent is \"{other}\"; yes or no is wanted."),
+            var other => throw new CommandFailedException($"--idempotent is \"{other}\"; it must be yes or no."),
         },
         RequestId = arguments.Value("request-id"),
     };
@@ -71,10 +72,10 @@ internal static class RouteCommand
         .. LabelledText.Parts("Request", $"{sent.Service} / {sent.Key}, {Bytes(payloadBytes)}"),
         .. LabelledText.Parts("Outcome", sent.Outcome, sent.Outcome == "replied" ? Tone.Good : Tone.Bad),
         .. sent.Detail is null ? [] : LabelledText.Parts("Because", $"{sent.Reason}: {sent.Detail}"),
-        .. LabelledText.Parts("Node", sent.Node ?? "none was tried"),
+        .. LabelledText.Parts("Node", sent.Node ?? "no node was tried"),
         .. LabelledText.Parts("Attempts", Text($"{sent.Attempts}")),
         .. LabelledText.Parts("Took", Text($"{sent.TookMs:F2} ms")),
-        .. sent.RetryAfterMs is { } pause ? LabelledText.Parts("Try again", Text($"in {pause:F0} ms")) : [],
+        .. sent.RetryAfterMs is { } pause ? LabelledText.Parts("Retry", Text($"after {pause:F0} ms")) : [],
         .. sent.Outcome == "replied" ? Reply(sent) : [],
     ];
 
@@ -89,10 +90,10 @@ internal static class RouteCommand
         var shown = all.Length <= MostShown ? all : all[..MostShown];
         return
         [
-            .. LabelledText.Parts("Reply", Bytes(sent.ReplyBytes) + (sent.Reply is null ? ", no text: in base64" : ", text")),
+            .. LabelledText.Parts("Reply", Bytes(sent.ReplyBytes) + (sent.Reply is null ? ", binary, shown as base64" : ", text")),
             Output.LineOf(""),
             .. shown.Split('\n').Select(line => Output.LineOf(line)),
-            .. all.Length == shown.Length ? [] : LabelledText.Paragraph("... (cut; --json has the whole reply)", Tone.Faint),
+            .. all.Length == shown.Length ? [] : LabelledText.Paragraph("... (truncated; use --json for the whole reply)", Tone.Faint),
         ];
     }
 

@@ -8,7 +8,7 @@ internal static class ServiceNames
     {
         var names = state.View.Services.Keys.Order(StringComparer.Ordinal).ToArray();
         return names is []
-            ? $"No member offers the service \"{service}\"; no member offers any."
-            : $"No member offers the service \"{service}\"; there are: {string.Join(", ", names)}.";
+            ? $"No member offers the service \"{service}\". The cluster has no services."
+            : $"No member offers the service \"{service}\". Available services: {string.Join(", ", names)}.";
     }
 }

@@ -15,7 +15,7 @@ internal static class ServicesCommand
 
     public static CommandDefinition Definition { get; } = new(
         "services",
-        "What the cluster offers: kind, affinity, policy, nodes, and who agrees on its ring.",
+        "Lists the services with their kind, affinity, policy and nodes, and shows whether the nodes agree on each ring.",
         [],
         Run)
     { Role = PbmRole.Viewer };
@@ -28,7 +28,7 @@ internal static class ServicesCommand
     }
 
     private static IEnumerable<OutputPart> Parts(ServicesDocument document) => document.Services is []
-        ? [Output.LineOf("No member offers any service, as far as this node knows.")]
+        ? [Output.LineOf("This node knows of no member that offers a service.")]
         :
         [
             .. Output.Table(Columns, document.Services.Select(Row)),
@@ -60,7 +60,7 @@ internal static class ServicesCommand
         [
             .. LabelledText.Paragraph(offer),
             .. services.SelectMany(service => AgreementOf(service).Others.SelectMany(report => LabelledText.Paragraph(
-                $"{report.Node} goes by another ring of {service.Name}: {report.Digest}", Tone.Bad))),
+                $"{report.Node} uses a different ring for {service.Name}: {report.Digest}", Tone.Bad))),
         ];
     }
 

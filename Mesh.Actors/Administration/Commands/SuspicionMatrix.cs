@@ -44,7 +44,7 @@ internal static class SuspicionMatrix
         var asked = answers.Count(one => one.Value is not null);
         var who = asked == 1 ? "1 node" : $"{asked} nodes";
         return doubts == 0
-            ? Output.LineOf(new OutputSpan($"Nobody is suspect to any of {who} that answered.", Tone.Good))
+            ? Output.LineOf(new OutputSpan($"No suspicions among {who} that answered.", Tone.Good))
             : Output.LineOf(new OutputSpan($"{doubts} {(doubts == 1 ? "suspicion" : "suspicions")} among {who} that answered.", Tone.Bad));
     }
 
@@ -60,7 +60,7 @@ internal static class SuspicionMatrix
 
     private static IEnumerable<OutputPart> Matrix(string[] observed, ImmutableArray<NodeAnswer<OpinionsAnswer>> answers) =>
     [
-        Output.LineOf("Phi by observer (rows) of each node (columns); \"!\" is suspect."),
+        Output.LineOf("Phi (suspicion level) of each column's node, as seen by each row. ! = suspect"),
         Output.LineOf(),
         .. Output.Table(
             [new("OBSERVER"), .. observed.Select(name => new OutputColumn(name, ToTheRight: true))],
@@ -98,10 +98,10 @@ internal static class SuspicionMatrix
             ])
             .ToArray();
         return pairs is []
-            ? [Output.LineOf("No phi is at 1 or above.")]
+            ? [Output.LineOf("No node has a phi (suspicion level) of 1 or higher.")]
             :
             [
-                Output.LineOf("The pairs with a suspicion, or a phi of 1 and more:"),
+                Output.LineOf("Pairs with a suspicion, or with a phi (suspicion level) of 1 or higher:"),
                 Output.LineOf(),
                 .. Output.Table([new("OBSERVER"), new("OBSERVED"), new("PHI", true), new("STATE")], pairs),
             ];
@@ -120,7 +120,7 @@ internal static class SuspicionMatrix
             .. from one in answers
                where one.Value is { Doubt: > 1 }
                select Output.LineOf(new OutputSpan(
-                   $"{one.Node} doubts itself: it is starved, and waits {one.Value!.Doubt} times as long.", Tone.Doubtful)),
+                   $"{one.Node} is starved of CPU, and has multiplied its detection timeouts by {one.Value!.Doubt}.", Tone.Doubtful)),
         ];
         return lines is [] ? [] : [Output.LineOf(), .. lines];
     }

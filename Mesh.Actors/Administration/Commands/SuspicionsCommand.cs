@@ -8,7 +8,7 @@ internal static class SuspicionsCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "doubt",
-        "Who suspects whom: what every node thinks of every other one. Asks all nodes.",
+        "Shows which nodes suspect which other nodes of having failed. Queries all nodes.",
         [],
         Run)
     { Role = PbmRole.Viewer };

@@ -13,11 +13,11 @@ internal static class TopCommand
 
     public static CommandDefinition Definition { get; } = new(
         "top",
-        "Live, for each node: its callers' requests/s, failures, retries, times and requests in flight; requests/s that its "
-            + "services run; and the highest phi that another node has of it. Ctrl+C ends it.",
+        "Shows live traffic for each node: requests sent, failures, retries, latency, requests in flight, requests run, "
+        + "and the highest phi (suspicion level) that another node reports for it. Press Ctrl+C to stop.",
         [
-            ArgumentDefinition.Switch("every", "seconds between two looks; 0.5 to 60", "2", "--every"),
-            ArgumentDefinition.Switch("count", "how many times; without end without it", null, "-n", "--count"),
+            ArgumentDefinition.Switch("every", "the seconds between updates, from 0.5 to 60", "2", "--every"),
+            ArgumentDefinition.Switch("count", "the number of updates (default: unlimited)", null, "-n", "--count"),
         ],
         Run)
     {
@@ -45,9 +45,9 @@ internal static class TopCommand
         double.TryParse(given, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
             && seconds is >= LeastSeconds and <= MostSeconds
             ? TimeSpan.FromSeconds(seconds)
-            : throw new CommandFailedException($"--every is \"{given}\"; a number of seconds from 0.5 to 60 is wanted.");
+            : throw new CommandFailedException($"--every is \"{given}\"; it must be a number of seconds from 0.5 to 60.");
 
     private static int? Count(string? given) => given is null ? null
         : int.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count is >= 1 and <= MaxSnapshots ? count
-        : throw new CommandFailedException($"-n is \"{given}\"; a whole number from 1 to {MaxSnapshots} is wanted.");
+        : throw new CommandFailedException($"-n is \"{given}\"; it must be a whole number from 1 to {MaxSnapshots}.");
 }

@@ -36,7 +36,7 @@ internal static class TopText
                         new("P99 MS", true), new("IN FLIGHT", true), new("RUN/S", true), new("PHI", true),
                     ],
                     now.Select(one => Row(one.Node, rates.FirstOrDefault(rate => rate.Node == one.Node), opinions.GetValueOrDefault(one.Node)))),
-                .. isNew.Select(node => Output.LineOf(new OutputSpan($"{node}: started just now.", Tone.Doubtful))),
+                .. isNew.Select(node => Output.LineOf(new OutputSpan($"{node}: just started, so it has no rates yet.", Tone.Doubtful))),
                 .. UnansweredNodes.Lines(now),
             ]);
     }

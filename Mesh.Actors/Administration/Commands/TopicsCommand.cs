@@ -16,7 +16,7 @@ internal static class TopicsCommand
 
     public static CommandDefinition Definition { get; } = new(
         "topics",
-        "Topics, the services that take their events, and this node's events and listeners.",
+        "Lists the topics, their subscribing services, and this node's event and listener counts.",
         [],
         Run)
     { Role = PbmRole.Viewer };
@@ -28,8 +28,8 @@ internal static class TopicsCommand
         return Output.Only(
             new JsonObject { ["node"] = node, ["topics"] = new JsonArray([.. topics.Select(DocumentOf)]) },
             topics.IsEmpty
-                ? [Output.LineOf($"No service takes events, and {node} has had none.")]
-                : [.. Output.Table(Columns, topics.Select(RowOf)), Output.LineOf(""), Output.LineOf($"The numbers are those of {node}.")]);
+                ? [Output.LineOf($"No service subscribes to events, and {node} has processed no events.")]
+                : [.. Output.Table(Columns, topics.Select(RowOf)), Output.LineOf(""), Output.LineOf($"The counts are for {node} only.")]);
     }
 
     private static JsonNode DocumentOf(TopicSnapshot topic) => new JsonObject

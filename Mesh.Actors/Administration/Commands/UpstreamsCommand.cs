@@ -10,9 +10,9 @@ internal static class UpstreamsCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "upstreams",
-        "The HTTP services that requests are forwarded to, or each instance of one.",
+        "Lists the upstreams (HTTP services that requests are forwarded to), or the instances of one upstream.",
         [
-            ArgumentDefinition.Positional("upstream", "its name; all of them without it")
+            ArgumentDefinition.Positional("upstream", "the name of the upstream (default: all upstreams)")
                 with { Mandatory = false, Kind = ValueKinds.Upstream },
         ],
         Run)
@@ -37,7 +37,8 @@ internal static class UpstreamsCommand
     {
         var names = registry.View.ByName.Keys.Order(StringComparer.Ordinal).ToArray();
         return names is []
-            ? $"There is no upstream \"{name}\"; there is none at all."
-            : $"There is no upstream \"{name}\"; there are: {string.Join(", ", names.Take(20))}{(names.Length > 20 ? ", …" : "")}.";
+            ? $"There is no upstream \"{name}\". No upstreams are registered."
+            : $"There is no upstream \"{name}\". Available upstreams: "
+                + $"{string.Join(", ", names.Take(20))}{(names.Length > 20 ? ", …" : "")}.";
     }
 }

@@ -19,12 +19,12 @@ internal static class UpstreamsText
 
     /// <summary>Formats all upstreams, and the conflicts between the nodes' configurations.</summary>
     public static IEnumerable<OutputPart> Parts(UpstreamsDocument document) => document.Upstreams is []
-        ? [Output.LineOf("There are no upstreams, as far as this node knows.")]
+        ? [Output.LineOf("This node knows of no upstreams.")]
         :
         [
             .. Output.Table(Upstreams, document.Upstreams.Select(Row)),
             Output.LineOf(""),
-            .. LabelledText.Paragraph($"As {document.Node} sees them; nodes that know the same have the digest {document.Digest}."),
+            .. LabelledText.Paragraph($"This is the view of {document.Node}. Nodes with the same view have the digest {document.Digest}."),
             .. document.Conflicts.SelectMany(conflict => LabelledText.Paragraph(conflict, Tone.Bad)),
         ];
 
@@ -38,7 +38,7 @@ internal static class UpstreamsText
         .. document.Dns.SelectMany(Names),
         Output.LineOf(""),
         .. document.Instances is []
-            ? [Output.LineOf("It has no instances.")]
+            ? [Output.LineOf("The upstream has no instances.")]
             : Output.Table(Instances, document.Instances.Select(Row)),
         .. document.Instances.Any(instance => instance.State != "healthy") ? [Output.LineOf("")] : Array.Empty<OutputPart>(),
         .. document.Instances.Where(instance => instance.State != "healthy").SelectMany(Reason),
@@ -64,14 +64,14 @@ internal static class UpstreamsText
 
     private static IEnumerable<OutputPart> Names(DnsNameDocument name) =>
     [
-        .. LabelledText.Parts("dns", name.Node is { } node ? $"{name.Name}, asked for by {node}" : $"{name.Name}, not asked for yet"),
+        .. LabelledText.Parts("dns", name.Node is { } node ? $"{name.Name}, resolved by {node}" : $"{name.Name}, not resolved yet"),
         .. name.Fault is { } fault ? LabelledText.Parts("", fault, Tone.Bad) : [],
     ];
 
     private static IEnumerable<OutputPart> Reason(InstanceDocument instance)
     {
-        var cause = instance.State == "suspect" ? $"suspect ({instance.Cause})" : "ejected for failing requests";
-        var probe = instance.LastProbe is { } found ? $"its last probe from here: {found}" : "not probed from here";
+        var cause = instance.State == "suspect" ? $"suspect ({instance.Cause})" : "ejected because its requests keep failing";
+        var probe = instance.LastProbe is { } found ? $"last health check from this node: {found}" : "this node has not checked its health";
         return LabelledText.Paragraph($"{instance.Id} is {cause}; {probe}");
     }
 }

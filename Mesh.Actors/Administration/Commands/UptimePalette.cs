@@ -12,9 +12,9 @@ namespace Mesh.Administration;
 /// <summary>The <c>uptime</c> palette: how long this node has been running.</summary>
 internal static class UptimePalette
 {
-    public static Palette Create() => new("uptime", "Since when this node is there.",
+    public static Palette Create() => new("uptime", "Shows how long this node has been running.",
     [
-        new("show", "How long the process and the member are up; version, incarnation and cluster.", [], Run) { Role = PbmRole.Viewer },
+        new("show", "Shows the uptime of the process and member, version, incarnation and cluster.", [], Run) { Role = PbmRole.Viewer },
     ])
     {
         Default = "show",

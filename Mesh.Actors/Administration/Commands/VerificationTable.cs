@@ -22,7 +22,8 @@ internal sealed record VerificationTable(
         string[] faults =
         [
             .. Services.Where(one => !one.Odd.IsEmpty).Select(one =>
-                $"{string.Join(", ", one.Odd)} {(one.Odd.Length == 1 ? "routes" : "route")} {one.Service} otherwise than the {(one.Alike == 1 ? "other" : "others")}."),
+                $"{string.Join(", ", one.Odd)} {(one.Odd.Length == 1 ? "routes" : "route")} {one.Service} differently from the other "
+                + $"{(one.Alike == 1 ? "node" : "nodes")}."),
             .. AllSilent is { Length: > 0 } silent
                 ? [$"{string.Join(", ", silent.Select(one => one.Node))} did not answer."]
                 : Array.Empty<string>(),
@@ -34,10 +35,10 @@ internal sealed record VerificationTable(
     public Output Output() => new(
         JsonSerializer.SerializeToNode(Document(), StateJson.RelaxedEscaping.VerificationDocument),
         [
-            Inspection.Output.LineOf(Text($"{Keys:N0} keys of each service, seed {Seed}; compared: the owner by each node's ring.")),
+            Inspection.Output.LineOf(Text($"Compared the owners of {Keys:N0} keys per service on each node (seed {Seed}).")),
             Inspection.Output.LineOf(),
             .. Services.IsEmpty
-                ? [Inspection.Output.LineOf("No node that answered knows a service.")]
+                ? [Inspection.Output.LineOf("None of the nodes that answered knows of a service.")]
                 : Inspection.Output.Table([new("SERVICE"), new("ALIKE", true), new("ROUTES")], Services.Select(Row)),
             .. Services.Where(one => one.Example is not null).SelectMany(Example),
             .. AllSilent.Length == 0 ? Array.Empty<OutputPart>() : [Inspection.Output.LineOf()],
@@ -48,7 +49,7 @@ internal sealed record VerificationTable(
     [
         service.Service,
         Text($"{service.Alike} of {service.Alike + service.Odd.Length}"),
-        service.Odd.IsEmpty ? new("alike", Tone.Good) : new($"otherwise: {string.Join(", ", service.Odd)}", Tone.Bad),
+        service.Odd.IsEmpty ? new("alike", Tone.Good) : new($"different: {string.Join(", ", service.Odd)}", Tone.Bad),
     ];
 
     private static IEnumerable<OutputPart> Example(Verification service) =>
@@ -57,7 +58,7 @@ internal sealed record VerificationTable(
         Inspection.Output.LineOf($"{service.Service} / {service.Example!.Key}"),
         .. service.Example.Owners
             .GroupBy(one => one.Owner, one => one.Node)
-            .Select(group => Inspection.Output.LineOf($"  {group.Key ?? "nobody"}, say {string.Join(", ", group)}")),
+            .Select(group => Inspection.Output.LineOf($"  owner {group.Key ?? "none"}, according to {string.Join(", ", group)}")),
     ];
 
     private VerificationDocument Document() => new(

@@ -11,12 +11,13 @@ internal static class VerifyCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "verify",
-        "Whether all nodes route random keys alike: compares each key's owner by each node's ring, whoever is suspect. Fails "
-            + "when two differ, or one does not answer.",
+        "Checks that all nodes compute the same owner for random keys, regardless of node health. "
+        + "Fails if two nodes differ or a node does not answer.",
         [
-            ArgumentDefinition.Switch("keys", "how many keys of each service; 1 to 1000000", "100000", "-n", "--keys"),
-            ArgumentDefinition.Switch("seed", "which keys: the same number, the same keys; others each time without it", null, "--seed"),
-            ArgumentDefinition.Switch("service", "only this service", null, "-s", "--service") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Switch("keys", "the number of keys per service, from 1 to 1000000", "100000", "-n", "--keys"),
+            ArgumentDefinition.Switch("seed",
+                "the random seed; the same seed selects the same keys (default: a new seed for each run)", null, "--seed"),
+            ArgumentDefinition.Switch("service", "check only this service", null, "-s", "--service") with { Kind = ValueKinds.Service },
         ],
         Run)
     { Role = PbmRole.Viewer };
@@ -29,7 +30,8 @@ internal static class VerifyCommand
         var queryClient = context.Services.GetRequiredService<INodeQueryClient>();
         if (context.Services.GetRequiredService<IMeshState>() is { ClusterId: null, View.Self: null } alone)
         {
-            throw new CommandFailedException($"{alone.NodeName} is in no cluster, and has no other node to compare with. \"cluster status\" says why.");
+            throw new CommandFailedException(
+                $"{alone.NodeName} is not in a cluster, so there are no nodes to compare. Run \"cluster status\" to see why.");
         }
 
         var known = await queryClient.AskAllAsync(NodeQueryKinds.Services, Nothing.Instance, context.Cancellation);
@@ -59,10 +61,10 @@ internal static class VerifyCommand
         null => null,
         var given when long.TryParse(given, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             && number >= least && number <= most => number,
-        var given => throw new CommandFailedException($"--{name} is {given}; it must be a whole number, {least} to {most}."),
+        var given => throw new CommandFailedException($"--{name} is {given}; it must be a whole number from {least} to {most}."),
     };
 
     private static string Unknown(string service, string[] all) => all is []
-        ? $"No node knows the service \"{service}\"; no node knows any."
-        : $"No node knows the service \"{service}\"; there are: {string.Join(", ", all)}.";
+        ? $"No node knows the service \"{service}\". The cluster has no services."
+        : $"No node knows the service \"{service}\". Available services: {string.Join(", ", all)}.";
 }

@@ -36,7 +36,8 @@ internal sealed class VoterChanger(VoterRegister register, Func<MeshView> view, 
         if (next == wanted && !wanted.HasMajorityIn(Agreed(promises)))
         {
             var isLost = promises.Any(vote => vote.Answer is null && voters.Addresses.Contains(vote.Voter));
-            return $"The voters would be {wanted}. {Why(promises)}{(isLost ? " Remove or replace a lost voter first." : string.Empty)}";
+            return $"Cannot change the voters to {wanted}. "
+                + $"{Why(promises)}{(isLost ? " Remove or replace a lost voter first." : string.Empty)}";
         }
 
         var answers = await AskAsync([.. voters.Addresses.Union(next.Addresses)], new(voters.Number, ballot, next), cancellation).ConfigureAwait(false);
@@ -54,13 +55,13 @@ internal sealed class VoterChanger(VoterRegister register, Func<MeshView> view, 
     private static ImmutableArray<HostPort> Agreed(IEnumerable<Vote> votes) =>
         [.. votes.Where(vote => vote.Answer?.Verdict == VoterVerdict.Agreed).Select(vote => vote.Voter)];
 
-    private static string Why(IEnumerable<Vote> votes) => "No majority of the voters agrees: "
+    private static string Why(IEnumerable<Vote> votes) => "A quorum (a majority of the voters) did not agree: "
         + string.Join("; ", votes.Where(vote => vote.Answer?.Verdict != VoterVerdict.Agreed).Select(vote => $"{vote.Name} {vote.Answer?.Verdict switch
         {
             null => "does not answer",
-            VoterVerdict.OtherList => "has another list",
-            VoterVerdict.TooSoon => "waits until leases by the former list have ended",
-            VoterVerdict.Outbid => "listens to another change",
+            VoterVerdict.OtherList => "has a different voter list",
+            VoterVerdict.TooSoon => "is waiting for the leases of the previous voter list to expire",
+            VoterVerdict.Outbid => "is taking part in another change",
             _ => vote.Answer.Fault ?? "refuses",
         }}"))
         + ".";

@@ -23,15 +23,15 @@ internal static class VotersCommand
 
     public static CommandDefinition Definition { get; } = new(
         "voters",
-        "The nodes whose majority decides; adds, removes or replaces one while the cluster runs.",
+        "Lists the voters (the nodes that form the quorum), or adds, removes or replaces a voter while the cluster runs.",
         [
-            ArgumentDefinition.Positional("change", "add NODE, remove NODE, replace NODE OTHER, or recover; without it, shows the voters")
+            ArgumentDefinition.Positional("change", "add NODE, remove NODE, replace NODE OTHER, or recover; omit it to list the voters")
                 with { Mandatory = false, Hints = [Add, Remove, Replace, Recover] },
-            ArgumentDefinition.Positional("node", "a node's name, or its address as host:port") with
+            ArgumentDefinition.Positional("node", "the name of a node, or its address as host:port") with
             {
                 Mandatory = false, AllowMultiple = true, Kind = ValueKinds.Node,
             },
-            ArgumentDefinition.FlagOf("yes", "with recover: do it; without this it says what is at risk", "-y", "--yes"),
+            ArgumentDefinition.FlagOf("yes", "confirm \"recover\"; without this flag, the command only explains the risk", "-y", "--yes"),
         ],
         Run)
     { Streams = true };
@@ -47,9 +47,11 @@ internal static class VotersCommand
             (Remove, [var removed]) => ChangeAsync(context, node, new(null, VoterOf(node, removed))),
             (Replace, [var former, var other]) => ChangeAsync(context, node, new(MemberOf(node, other), VoterOf(node, former))),
             (Recover, []) => RecoverAsync(node, context.Arguments.Has("yes")),
-            (Add or Remove, _) => throw new CommandFailedException($"\"{change}\" wants one NODE; there are {nodes.Length}."),
-            (Replace, _) => throw new CommandFailedException($"\"{Replace}\" wants two nodes, the voter and the one that takes its place; there are {nodes.Length}."),
-            (Recover, _) => throw new CommandFailedException($"\"{Recover}\" takes no node: it makes the node that pbm is connected to the only voter."),
+            (Add or Remove, _) => throw new CommandFailedException($"\"{change}\" requires exactly one NODE, but got {nodes.Length}."),
+            (Replace, _) => throw new CommandFailedException(
+                $"\"{Replace}\" requires two nodes, the current voter and its replacement, but got {nodes.Length}."),
+            (Recover, _) => throw new CommandFailedException(
+                $"\"{Recover}\" takes no node. It makes the node that pbm is connected to the only voter."),
             _ => throw new CommandFailedException(
                 $"CHANGE is \"{TerminalText.Escape(change ?? string.Empty)}\"; it must be {Add}, {Remove}, {Replace} or {Recover}."),
         };
@@ -68,7 +70,7 @@ internal static class VotersCommand
         {
             if (next.Addresses.IsEmpty)
             {
-                throw new CommandFailedException($"{change.Remove} is the only voter; add another one first.");
+                throw new CommandFailedException($"Cannot remove {change.Remove}, because it is the only voter. Add another voter first.");
             }
 
             var before = node.Voters.Voters;
@@ -83,7 +85,8 @@ internal static class VotersCommand
             }
             else if (clock.Monotonic() - triedSince >= MaxWait)
             {
-                throw new CommandFailedException(fault ?? "The voters did not change.");
+                throw new CommandFailedException(fault ?? "The voters did not change in time. Run \"mesh voters\" to check them, "
+                    + "and try again.");
             }
             else
             {
@@ -113,9 +116,11 @@ internal static class VotersCommand
         string[] old = [.. answers.Where(one => one.IsOfOtherVersion).Select(one => one.Node)];
         string[] forgetful = [.. answers.Where(one => one.Value?.Fault is not null && voters.Contains(one.Node)).Select(one => $"{one.Node}: {one.Value!.Fault}")];
         return old.Length > 0
-                ? $"{string.Join(", ", old)} {(old.Length == 1 ? "runs a version" : "run versions")} before 0.8.0, and would go on with the former voters. Upgrade first."
+                ? $"Cannot change the voters: {string.Join(", ", old)} {(old.Length == 1 ? "runs a version" : "run versions")} before "
+                    + "0.8.0, and would keep using the old voters. Upgrade first."
             : forgetful.Length > 0
-                ? $"Each voter must remember the change after a restart.\n{string.Join('\n', forgetful)}"
+                ? "Cannot change the voters: each voter must be able to store the change, so that it survives a restart.\n"
+                    + $"{string.Join('\n', forgetful)}"
             : null;
     }
 
@@ -128,27 +133,34 @@ internal static class VotersCommand
         // The only voter always has its lease, also while a change that needs a lost node holds up all others.
         if (leases.Own.Holds(now) && !(leases.Voters.Addresses.SequenceEqual([leases.Voters.Own]) && !begun.IsEmpty))
         {
-            throw new CommandFailedException($"A majority of the voters answers. Change them with {Add}, {Remove} or {Replace}.");
+            throw new CommandFailedException(
+                $"Recovery is not needed, because a majority of the voters answers. Change the voters with {Add}, {Remove} or {Replace}.");
         }
 
         var others = leases.Voters.Addresses.Union(begun).Where(voter => voter != leases.Voters.Own);
         if (!isConfirmed)
         {
             throw new CommandFailedException(
-                $"{leases.Voters.Own} would be the only voter, and go on without {string.Join(", ", others)}.\n"
-                + "If a majority of them still runs somewhere, or is started where it does not reach this node, there are two clusters: both serve every "
-                + "key, and what one of them changes is lost when they meet. Make sure that they are off. --yes does it.");
+                $"Recovery would make {leases.Voters.Own} the only voter, "
+                + $"and the cluster would continue without {string.Join(", ", others)}.\n"
+                + "If a majority of the old voters still runs, or starts later without reaching this node, "
+                + "there will be two clusters (split brain). Both clusters would serve every key, "
+                + "and the changes of one cluster would be lost when they reconnect. "
+                + "Make sure that the other voters are stopped, and then repeat the command with --yes.");
         }
 
         if (node.Voters.Recover() is { } fault)
         {
             throw new CommandFailedException(
-                $"This node can't store that: {fault} Without that, stop all nodes, and start them with another list in mesh.node.seeds.");
+                $"Recovery failed, because this node cannot store the new voter list: {fault} Alternatively, "
+                + "stop all nodes and start them with a new list in mesh.node.seeds.");
         }
 
-        yield return $"{leases.Voters.Own} is the only voter from its next start on. It ends now with exit code {ExitCode.Removed}, to be started again.";
-        yield return $"The other nodes find it if it is one of their voters or seeds. Then add voters: pbm mesh voters {Add} NODE";
-        MemberRemoval.BeginRestart(node, "it was made the only voter by an operator.");
+        yield return $"{leases.Voters.Own} will be the only voter after its next start. "
+            + $"The node now exits with code {ExitCode.Removed}, and must be restarted.";
+        yield return "The other nodes find this node if it is one of their voters or seeds. "
+            + $"Afterward, add voters with: pbm mesh voters {Add} NODE";
+        MemberRemoval.BeginRestart(node, "an operator made this node the only voter.");
     }
 
     private static HostPort MemberOf(ManagedNode node, string given)
@@ -157,7 +169,8 @@ internal static class VotersCommand
         return Array.Find(members, member => IsMeant(member, given)) is { } found
             ? Voters.AddressOf(found.Address)
             : throw new CommandFailedException(
-                $"NODE is {TerminalText.Escape(given)}; a member is wanted that is up: {string.Join(", ", members.Select(member => member.Name))}.");
+                $"NODE is {TerminalText.Escape(given)}; it must be a member that is up: "
+                + $"{string.Join(", ", members.Select(member => member.Name))}.");
     }
 
     private static HostPort VoterOf(ManagedNode node, string given)
@@ -165,7 +178,8 @@ internal static class VotersCommand
         var voters = node.Voters.Voters;
         var address = node.State.View.Members.FirstOrDefault(member => IsMeant(member, given)) is { } member ? Voters.AddressOf(member.Address) : null;
         return voters.Addresses.FirstOrDefault(voter => voter == address || HostName.AreSame(voter.ToString(), given))
-            ?? throw new CommandFailedException($"NODE is {TerminalText.Escape(given)}; a voter is wanted: {VotersText.Names(node, voters)}.");
+            ?? throw new CommandFailedException(
+                $"NODE is {TerminalText.Escape(given)}; it must be one of the voters: {VotersText.Names(node, voters)}.");
     }
 
     private static bool IsMeant(MeshMember member, string given) =>

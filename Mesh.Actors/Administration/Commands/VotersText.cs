@@ -33,7 +33,9 @@ internal static class VotersText
         return new(
             document,
             [
-                Output.LineOf(new OutputSpan($"{answering} of {rows.Length} voters answer; {majority} are needed.", answering >= majority ? Tone.Good : Tone.Bad)),
+                Output.LineOf(new OutputSpan(
+                    $"{answering} of {rows.Length} voters answer. A quorum requires {majority}.",
+                    answering >= majority ? Tone.Good : Tone.Bad)),
                 Output.LineOf(),
                 .. Output.Table(
                     [new("VOTER"), new("NODE"), new("STATE")],
@@ -56,8 +58,8 @@ internal static class VotersText
     private static IEnumerable<OutputPart> Lost(ManagedNode node) =>
     [
         Output.LineOf(),
-        .. node.State.WaitsFor is { } why ? LabelledText.Paragraph($"This node is in no cluster: {why}.") : [],
-        .. LabelledText.Paragraph("Start the voters that are silent. If a majority is lost for good: pbm mesh voters recover"),
+        .. node.State.WaitsFor is { } why ? LabelledText.Paragraph($"This node is not in a cluster: {why}.") : [],
+        .. LabelledText.Paragraph("Start the voters that do not answer. If a majority is permanently lost, run: pbm mesh voters recover"),
     ];
 
     private static string? NameOf(ManagedNode node, HostPort voter) =>

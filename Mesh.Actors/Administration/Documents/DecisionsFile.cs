@@ -74,7 +74,7 @@ internal static class DecisionsFile
                 && !document.Epochs.Contains(null!) && !document.Decisions.Contains(null!)
                 && document.Epochs.All(epoch => epoch is { Service: not null, Members.IsDefault: false } && !epoch.Members.Contains(null!))
                 ? document
-                : throw new FormatException("it has no node, epochs and decisions");
+                : throw new FormatException("the members node, epochs and decisions are missing or incomplete");
         }
         catch (JsonException fault)
         {
@@ -91,7 +91,7 @@ internal static class DecisionsFile
             var digest = Number(document.RingDigest);
             if (Ring.Build(members, document.PointsPerWeight).Digest != digest)
             {
-                throw new FormatException($"the members of epoch {document.Number} do not make the ring that it names");
+                throw new FormatException($"the members of epoch {document.Number} do not match its ring digest");
             }
 
             return new DecisionEpoch(
@@ -108,14 +108,14 @@ internal static class DecisionsFile
         }
         catch (ArgumentException fault)
         {
-            throw new FormatException($"epoch {document.Number} is none: {fault.Message}");
+            throw new FormatException($"epoch {document.Number} is invalid: {fault.Message}");
         }
     }
 
     private static Decision DecisionOf(DecisionDocument document, Dictionary<int, DecisionEpoch> epochs)
     {
         var epoch = epochs.GetValueOrDefault(document.Epoch)
-            ?? throw new FormatException($"a decision is of epoch {document.Epoch}, which is not there");
+            ?? throw new FormatException($"a decision refers to epoch {document.Epoch}, which is not in the file");
         return new Decision
         {
             At = document.At.Ticks,
@@ -130,7 +130,7 @@ internal static class DecisionsFile
             Rule = Enum.GetValues<RouteRule>() is var rules
                 && Array.FindIndex(rules, rule => EnumNames.Of(rule) == document.Rule) is >= 0 and var at
                 ? rules[at]
-                : throw new FormatException($"a rule is \"{document.Rule}\", which this node does not know"),
+                : throw new FormatException($"a decision has the unknown rule \"{document.Rule}\""),
             Flags = (document.Keyed ? DecisionFlags.Keyed : DecisionFlags.None)
                 | (document.Looked ? DecisionFlags.UsedPeerState : DecisionFlags.None),
         };
@@ -143,7 +143,8 @@ internal static class DecisionsFile
     private static ulong BitOf(string name, DecisionEpoch epoch) => IndexOf(name, epoch) is var member && member < CandidateSnapshot.MaxMembers
         ? CandidateSnapshot.Bit(true, member)
         : throw new FormatException(
-            $"a decision says what was seen of \"{name}\", which is member {member}; only the first {CandidateSnapshot.MaxMembers} can be seen");
+            $"a decision records the state of \"{name}\", which is member {member}, "
+            + $"but only the first {CandidateSnapshot.MaxMembers} members can be recorded");
 
     private static int IndexOf(string name, DecisionEpoch epoch)
     {
@@ -155,7 +156,7 @@ internal static class DecisionsFile
             }
         }
 
-        throw new FormatException($"a decision names \"{name}\", which is no member of epoch {epoch.Number}");
+        throw new FormatException($"a decision names \"{name}\", which is not a member of epoch {epoch.Number}");
     }
 
     private static string Known(string name, ImmutableArray<string> names) => names.Contains(name)
@@ -165,5 +166,5 @@ internal static class DecisionsFile
     private static ulong Number(string hex) =>
         ulong.TryParse(hex, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var number)
             ? number
-            : throw new FormatException($"\"{hex}\" stands where 16 hex digits are wanted");
+            : throw new FormatException($"\"{hex}\" is not a number of 16 hexadecimal digits");
 }

@@ -9,32 +9,35 @@ internal static class EventText
 {
     /// <summary>This node starts or stops suspecting a peer.</summary>
     public static ObservedEvent Of(SuspicionChanged changed) => changed.Suspicion.IsSuspect
-        ? new(NodeEventKind.Suspect, changed.Node, $"{changed.Node} is suspect: {CauseOf(changed.Suspicion)}. Requests go around it; no key moves for that.")
-        : new(NodeEventKind.Well, changed.Node, $"{changed.Node} answers again, and gets its requests.");
+        ? new(NodeEventKind.Suspect, changed.Node,
+            $"{changed.Node} is suspect: {CauseOf(changed.Suspicion)}. Requests avoid the node, but it still owns its keys.")
+        : new(NodeEventKind.Well, changed.Node, $"{changed.Node} is responding again and receives requests.");
 
     /// <summary>A node becomes starved.</summary>
     public static ObservedEvent Starved(string node, int doubt, TimeSpan starved) => new(
         NodeEventKind.Starved, node,
         string.Create(CultureInfo.InvariantCulture,
-            $"{node} is starved: its work was held up for {starved.TotalMilliseconds:0} ms. It doubts itself ×{doubt}, and is slower to suspect others."));
+            $"{node} is starved of CPU: its work was delayed by {starved.TotalMilliseconds:0} ms. "
+            + $"It has multiplied its detection timeouts by {doubt}, so it suspects other nodes later."));
 
     /// <summary>A node is not starved any more.</summary>
-    public static ObservedEvent Calm(string node) => new(NodeEventKind.Calm, node, $"{node} is not starved any more.");
+    public static ObservedEvent Calm(string node) => new(NodeEventKind.Calm, node, $"{node} has recovered from CPU starvation.");
 
     /// <summary>A node starts to drain.</summary>
     public static ObservedEvent Drains(string node, string underWay) => new(
-        NodeEventKind.Drain, node, $"{node} drains: it takes no new work, finishes what it has and leaves. Under way: {underWay}.");
+        NodeEventKind.Drain, node,
+            $"{node} is draining: it accepts no new work, finishes its current work, and then leaves. In progress: {underWay}.");
 
     /// <summary>A node has lost its lease, or holds it again.</summary>
     public static ObservedEvent Lease(string node, bool holds, in LeaseState lease, bool isVoter) => holds
-        ? new(NodeEventKind.LeaseHeld, node, $"{node} has its lease again, and starts strict work.")
+        ? new(NodeEventKind.LeaseHeld, node, $"{node} has its lease again. Requests to stateful services resume.")
         : new(NodeEventKind.LeaseLost, node, lease.Holds
-            ? $"{node} had no lease for a moment: too few voters answered in time. It started no strict work." // the lease is already back
-            : $"{node} has no lease: it hears {Voters(lease, isVoter)}. It starts no strict work.");
+            ? $"{node} briefly lost its lease, because too few voters answered in time. Requests to stateful services were suspended." // the lease is already back
+            : $"{node} has no lease: it can reach {Voters(lease, isVoter)}. Requests to stateful services are suspended.");
 
     /// <summary>An alarm is raised or cleared.</summary>
     public static ObservedEvent Of(Alarm alarm, bool isOver) => isOver
-        ? new(NodeEventKind.AlarmOver, alarm.Subject, $"Over: {alarm.Text}")
+        ? new(NodeEventKind.AlarmOver, alarm.Subject, $"Resolved: {alarm.Text}")
         : new(NodeEventKind.Alarm, alarm.Subject, alarm.Text);
 
     /// <summary>How many voters a node hears, not counting itself: <c>0 of 2 other voters</c>.</summary>
@@ -56,11 +59,11 @@ internal static class EventText
 
     private static string CauseOf(in Suspicion suspicion) => suspicion.Cause switch
     {
-        SuspicionCause.NeverConnected or SuspicionCause.ConnectionLost => "the connection to it was lost, or can't be made",
+        SuspicionCause.NeverConnected or SuspicionCause.ConnectionLost => "the connection was lost or cannot be established",
         SuspicionCause.PingUnanswered => "it did not answer a ping in time",
         SuspicionCause.PhiAboveThreshold => string.Create(
-            CultureInfo.InvariantCulture, $"it is silent for longer than it ever was (phi {suspicion.Phi:0.0})"),
-        SuspicionCause.Unreachable => "membership can't reach it, and there is no connection to judge it by",
-        _ => "it is not well",
+            CultureInfo.InvariantCulture, $"it has been silent for unusually long (phi {suspicion.Phi:0.0})"),
+        SuspicionCause.Unreachable => "the cluster reports it as unreachable, and there is no direct connection to it",
+        _ => "it appears to be unhealthy",
     };
 }

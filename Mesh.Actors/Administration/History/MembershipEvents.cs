@@ -45,16 +45,17 @@ internal sealed class MembershipEvents
             switch (now.Status)
             {
                 case MemberStatus.Up:
-                    yield return new(NodeEventKind.Up, name, $"{name} has joined, and takes its part of the rings.");
+                    yield return new(NodeEventKind.Up, name, $"{name} has joined the cluster and takes over its share of the keys.");
                     break;
                 case MemberStatus.Leaving:
                 case MemberStatus.Exiting when before?.Status != MemberStatus.Leaving:
-                    yield return new(NodeEventKind.Leaving, name, $"{name} leaves of its own will: its keys go to others.");
+                    yield return new(NodeEventKind.Leaving, name, $"{name} is leaving gracefully. Its keys move to other nodes.");
                     break;
                 case MemberStatus.Down:
                     yield return new(
                         NodeEventKind.Downed, name,
-                        $"{name} was taken for dead{SilenceOf(identity, moment)}: it will be removed, and then its keys go to others.");
+                        $"{name} was marked as down{SilenceOf(identity, moment)}. "
+                        + "The cluster will remove it, and its keys will then move to other nodes.");
                     break;
             }
         }
@@ -72,10 +73,10 @@ internal sealed class MembershipEvents
             _unreachable[identity] = now;
             return new(
                 NodeEventKind.Unreachable, member.Name,
-                $"Membership can't reach {member.Name}: it will be removed unless it comes back. No key moves before that.");
+                $"The cluster cannot reach {member.Name}, and will remove it unless it recovers. Its keys do not move until then.");
         }
 
-        var text = $"{member.Name} can be reached again{SilenceOf(identity, now)}.";
+        var text = $"{member.Name} is reachable again{SilenceOf(identity, now)}.";
         _unreachable.Remove(identity);
         return new(NodeEventKind.Reachable, member.Name, text);
     }
@@ -86,8 +87,9 @@ internal sealed class MembershipEvents
 
     private static string RemovedText(MeshMember gone, string silence) => gone.Status switch
     {
-        MemberStatus.Down => $"{gone.Name} was removed{silence}: the others had taken it for dead. A new start of it may join.",
+        MemberStatus.Down =>
+            $"{gone.Name} was removed{silence}, because the cluster marked it as down. The node can join again after a restart.",
         MemberStatus.Leaving or MemberStatus.Exiting => $"{gone.Name} has left the cluster.",
-        _ => $"{gone.Name} is no member any more{silence}.",
+        _ => $"{gone.Name} is no longer a member{silence}.",
     };
 }

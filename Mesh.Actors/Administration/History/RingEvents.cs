@@ -49,23 +49,23 @@ internal static class RingEvents
     {
         if (after.PointCount == 0)
         {
-            return "nobody offers it any more.";
+            return "no node offers the service anymore.";
         }
 
         if (before.PointCount == 0)
         {
-            return $"{Names(after.Members.Select(member => member.Name))} {Offers(after.Members.Length)} it now.";
+            return $"{Names(after.Members.Select(member => member.Name))} now {Offers(after.Members.Length)} the service.";
         }
 
         var moves = RingMoves.Between(before, after);
-        return $"{Members(before, after)} {Percent(moves.Sum(move => move.Share))} of all keys have another owner: {Moves(moves)}.";
+        return $"{Members(before, after)} {Percent(moves.Sum(move => move.Share))} of all keys have a new owner: {Moves(moves)}.";
     }
 
     private static string Members(Ring before, Ring after)
     {
         var (then, now) = (before.Members.Select(member => member.Name).ToArray(), after.Members.Select(member => member.Name).ToArray());
-        string[] parts = [.. Part(now.Except(then), "joined it"), .. Part(then.Except(now), "left it")];
-        return parts is [] ? "a weight is another." : $"{string.Join(", ", parts)}.";
+        string[] parts = [.. Part(now.Except(then), "joined the ring"), .. Part(then.Except(now), "left the ring")];
+        return parts is [] ? "a node's weight changed." : $"{string.Join(", ", parts)}.";
     }
 
     private static IEnumerable<string> Part(IEnumerable<string> names, string what) =>
@@ -74,7 +74,8 @@ internal static class RingEvents
     private static string Moves(IReadOnlyCollection<RingMove> moves)
     {
         var listed = moves.Take(MaxMoves).Select(move => $"{Percent(move.Share)} from {move.From} to {move.To}");
-        return moves.Count <= MaxMoves ? string.Join(", ", listed) : $"{string.Join(", ", listed)}, and the rest in {moves.Count - MaxMoves} smaller parts";
+        return moves.Count <= MaxMoves ? string.Join(", ", listed) : $"{string.Join(", ", listed)}, and the rest in "
+            + $"{moves.Count - MaxMoves} smaller moves";
     }
 
     private static string Offers(int count) => count == 1 ? "offers" : "offer";

@@ -83,7 +83,7 @@ internal sealed record Sample(
         {
             if (i + 1 == latencies.Length || latencies[i] is < 0 or >= LatencyBuckets.Count || latencies[i + 1] < 0)
             {
-                throw new JsonException("Latencies are no pairs of a bucket and a count.");
+                throw new JsonException("Latencies must be pairs of a bucket and a count.");
             }
         }
 

@@ -3,11 +3,11 @@ using OpenTelemetry.Trace;
 
 namespace Mesh;
 
-/// <summary>Adds what a node measures and traces to a program's OpenTelemetry.</summary>
+/// <summary>Provides extension methods that add Mesh's metrics and traces to OpenTelemetry.</summary>
 public static class MeshInstrumentation
 {
-    /// <summary>Adds all of Mesh's meters: see <see cref="MeshMeters"/>.</summary>
-    /// <param name="metrics">What <c>WithMetrics</c> configures.</param>
+    /// <summary>Adds all of Mesh's meters. See <see cref="MeshMeters"/>.</summary>
+    /// <param name="metrics">The builder that <c>WithMetrics</c> provides.</param>
     public static MeterProviderBuilder AddMeshInstrumentation(this MeterProviderBuilder metrics)
     {
         ArgumentNullException.ThrowIfNull(metrics);
@@ -15,8 +15,8 @@ public static class MeshInstrumentation
         return metrics.AddMeter(MeshMeters.All);
     }
 
-    /// <summary>Adds the spans of requests: see <see cref="MeshTraces"/>.</summary>
-    /// <param name="traces">What <c>WithTracing</c> configures.</param>
+    /// <summary>Adds the trace spans of Mesh requests. See <see cref="MeshTraces"/>.</summary>
+    /// <param name="traces">The builder that <c>WithTracing</c> provides.</param>
     public static TracerProviderBuilder AddMeshInstrumentation(this TracerProviderBuilder traces)
     {
         ArgumentNullException.ThrowIfNull(traces);

@@ -15,7 +15,7 @@ internal sealed class FiniteNumberConverter : JsonConverter<double>
     public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         reader.TokenType == JsonTokenType.Number && reader.GetDouble() is var amount && Math.Abs(amount) <= Most
             ? amount
-            : throw new JsonException($"A number is none from {-Most} to {Most}.");
+            : throw new JsonException($"A number must be between {-Most} and {Most}.");
 
     /// <inheritdoc/>
     public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options) => writer.WriteNumberValue(value);

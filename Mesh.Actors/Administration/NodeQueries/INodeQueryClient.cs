@@ -52,7 +52,8 @@ internal static class NodeQueryClientExtensions
             case NodeQueryStatus.NoAnswer:
                 return new(answer.Node, null, FormattableString.Invariant($"no answer within {kind.Timeout.TotalSeconds:0.#} s."));
             case NodeQueryStatus.UnknownKind:
-                return new(answer.Node, null, "not known to this node, which is of another version.") { IsOfOtherVersion = true };
+                return new(answer.Node, null,
+                    "the node runs a different version of Mesh and does not support this query.") { IsOfOtherVersion = true };
             case NodeQueryStatus.Failed:
                 return new(answer.Node, null, Encoding.UTF8.GetString(answer.Body.Span));
         }
@@ -61,11 +62,11 @@ internal static class NodeQueryClientExtensions
         {
             return JsonSerializer.Deserialize(answer.Body.Span, NodeQueryJson.Of<TAnswer>()) is { } reply
                 ? new(answer.Node, reply, null)
-                : new(answer.Node, null, "its answer is empty.");
+                : new(answer.Node, null, "the node sent an empty answer.");
         }
         catch (JsonException)
         {
-            return new(answer.Node, null, "its answer can't be read.");
+            return new(answer.Node, null, "the node's answer cannot be parsed.");
         }
     }
 }

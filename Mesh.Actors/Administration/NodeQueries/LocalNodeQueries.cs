@@ -41,11 +41,11 @@ internal static class LocalNodeQueries
             var (action, fault) = audit.Begin(new AuditCaller("node", null, null, question.Client), "mesh drain");
             if (action is null)
             {
-                throw new CommandFailedException($"it can't be audited there: {fault}");
+                throw new CommandFailedException($"the node cannot audit the command: {fault}");
             }
 
             node.Leave();
-            action.End("done", "the drain has begun");
+            action.End("done", "the drain has started");
         }
 
         return new(node.Drain.RemainingWork, node.Drain.IsDone);

@@ -34,7 +34,7 @@ internal sealed class NodeQueryActor : ReceiveActor
     {
         if (_inFlight == MaxInFlight)
         {
-            Sender.Tell(NodeQueryHandler.Failed($"it answers {MaxInFlight} inquiries already; ask again."));
+            Sender.Tell(NodeQueryHandler.Failed($"the node is already answering {MaxInFlight} queries. Try again."));
             return;
         }
 
@@ -56,7 +56,7 @@ internal sealed class NodeQueryActor : ReceiveActor
         catch (Exception fault)
         {
             _log.Of(query.Kind).InquiryFailed(fault, query.Kind);
-            return NodeQueryHandler.Failed($"it failed with {fault.GetType().Name}; its log says more.");
+            return NodeQueryHandler.Failed($"the query failed with {fault.GetType().Name}. See that node's log for details.");
         }
     }
 

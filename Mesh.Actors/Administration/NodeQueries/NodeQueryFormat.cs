@@ -41,7 +41,7 @@ internal static class NodeQueryFormat
 
         var length = reader.BaseStream.Length;
         return length > MaxBytes
-            ? throw new FormatException($"it has {length} bytes; at most {MaxBytes} are wanted")
+            ? throw new FormatException($"the message has {length} bytes, and the maximum is {MaxBytes}")
             : manifest == QueryManifest
                 ? new NodeQuery(ReadKind(reader), new TimeSpan(reader.ReadInt64()), ReadBody(reader))
                 : new NodeQueryAnswer(ReadEnd(reader), ReadBody(reader));
@@ -49,11 +49,11 @@ internal static class NodeQueryFormat
 
     private static string ReadKind(BinaryReader reader) => reader.ReadString() is var kind && kind.Length <= MaxKindChars
         ? kind
-        : throw new FormatException($"its kind has more than {MaxKindChars} characters");
+        : throw new FormatException($"the query kind has more than {MaxKindChars} characters");
 
     private static NodeQueryStatus ReadEnd(BinaryReader reader) => (NodeQueryStatus)reader.ReadByte() is var end && Enum.IsDefined(end)
         ? end
-        : throw new FormatException($"its end is {(byte)end}, which is none");
+        : throw new FormatException($"the answer has the unknown status {(byte)end}");
 
     private static byte[] ReadBody(BinaryReader reader) =>
         reader.ReadBytes((int)(reader.BaseStream.Length - reader.BaseStream.Position));

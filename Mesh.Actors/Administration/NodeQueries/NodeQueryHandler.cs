@@ -37,7 +37,7 @@ internal sealed class NodeQueryHandler
             var body = handler.Answer(query.Body, both.Token);
             return body.Length <= NodeQueryFormat.MaxBodyBytes
                 ? new(NodeQueryStatus.Answered, body)
-                : Failed($"its answer has {body.Length} bytes; at most {NodeQueryFormat.MaxBodyBytes} are sent.");
+                : Failed($"the answer has {body.Length} bytes, and the maximum is {NodeQueryFormat.MaxBodyBytes}.");
         }
         catch (CommandFailedException fault)
         {
@@ -45,7 +45,7 @@ internal sealed class NodeQueryHandler
         }
         catch (JsonException)
         {
-            return Failed("it could not read the question.");
+            return Failed("the node could not parse the query.");
         }
     }
 

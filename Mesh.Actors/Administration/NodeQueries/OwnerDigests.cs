@@ -36,7 +36,7 @@ internal static class OwnerDigests
     {
         if (question.Count is < 1 or > MaxKeys)
         {
-            throw new CommandFailedException($"it was asked for {question.Count} keys; 1 to {MaxKeys} are wanted.");
+            throw new CommandFailedException($"the query asks for {question.Count} keys; the number must be from 1 to {MaxKeys}.");
         }
 
         if (ring is null || ring.Members.IsEmpty)

@@ -24,7 +24,7 @@ internal sealed class CommandAuthorization(Audit audit, PbmPeer peer, PbmVerdict
         var text = AuditText.Of(request, command.Arguments);
         if (verdict.Role < command.Role)
         {
-            var why = $"it wants the role {command.Role.Word()}, and this session has the role {verdict.Role.Word()}";
+            var why = $"the command requires the role {command.Role.Word()}, but this session has the role {verdict.Role.Word()}";
             audit.RecordRefusal(peer.ToAuditCaller(verdict), text, why);
             throw new CommandFailedException($"\"{request.Palette} {request.Command}\" was not run: {why}.");
         }
@@ -32,7 +32,8 @@ internal sealed class CommandAuthorization(Audit audit, PbmPeer peer, PbmVerdict
         (_action, var fault) = audit.Begin(peer.ToAuditCaller(verdict), text);
         if (fault is not null)
         {
-            throw new CommandFailedException($"\"{request.Palette} {request.Command}\" was not run, because it can't be audited: {fault}.");
+            throw new CommandFailedException(
+                $"\"{request.Palette} {request.Command}\" was not run, because it cannot be audited: {fault}.");
         }
     }
 
@@ -41,7 +42,8 @@ internal sealed class CommandAuthorization(Audit audit, PbmPeer peer, PbmVerdict
     public void Complete(string? failure) => End(failure is null ? "done" : "failed", failure);
 
     /// <summary>Records that the command was abandoned before its end. Does nothing after <see cref="Complete"/>.</summary>
-    public void Abandon() => End("unfinished", "the client, the node or its right to be here was gone before the end");
+    public void Abandon() => End("unfinished",
+        "the client disconnected, the node stopped, or access was revoked before the command finished");
 
     private void End(string outcome, string? detail)
     {

@@ -32,7 +32,7 @@ internal sealed class CommandRun(
         await command;
         if (interrupted && await channel.ReceiveAsync(stop) is not (null or Cancel))
         {
-            throw new ProtocolException("a request came while a command was running; one at a time is wanted");
+            throw new ProtocolException("the client sent a request while a command was still running");
         }
     }
 

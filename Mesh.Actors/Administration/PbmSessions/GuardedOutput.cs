@@ -27,7 +27,7 @@ internal sealed class GuardedOutput(
         }
         catch (OperationCanceledException) when (cancellation.IsCancellationRequested)
         {
-            throw new CommandFailedException($"\"{command}\" was cancelled.");
+            throw new CommandFailedException($"\"{command}\" was canceled.");
         }
         catch (Exception fault)
         {

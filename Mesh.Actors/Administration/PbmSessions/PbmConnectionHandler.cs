@@ -14,11 +14,11 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.Inspection;
 
 /// <summary>
-/// Serves <c>pbm</c> clients on a Kestrel endpoint: <c>listen.UseConnectionHandler&lt;PbmConnectionHandler&gt;()</c>.
+/// Serves <c>pbm</c> clients on a Kestrel endpoint. Register it with <c>listen.UseConnectionHandler&lt;PbmConnectionHandler&gt;()</c>.
 /// </summary>
 /// <remarks>
-/// One instance serves all endpoints of a node, so that they share the limit on sessions. Where other machines can connect, it
-/// accepts only TLS, which it applies to the connection itself. Thread-safe.
+/// One instance serves all endpoints of a node, so the endpoints share the session limit. If other machines can connect, the handler
+/// accepts only TLS, and performs the TLS handshake itself. This class is thread-safe.
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
@@ -34,7 +34,7 @@ public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
     private readonly bool _isExposed;
     private int _sessions;
 
-    /// <summary>Called by dependency injection: see <see cref="InspectionServices"/>.</summary>
+    /// <summary>Creates the handler. Dependency injection calls this constructor (see <see cref="InspectionServices"/>).</summary>
     public PbmConnectionHandler(
         PaletteRegistry palettes, IServiceProvider services, TimeProvider clock, ILogger<PbmConnectionHandler> logger)
     {
@@ -87,7 +87,8 @@ public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
 
     private async Task ServeSecuredAsync(ConnectionContext connection, ConnectionLimiter.Pass pass)
     {
-        var (secured, fault) = _handshake is null ? (null, "there is no mesh.tls") : await _handshake.AcceptAsync(connection);
+        var (secured, fault) = _handshake is null ? (null,
+            "remote pbm connections require TLS, but mesh.tls is not configured") : await _handshake.AcceptAsync(connection);
         if (secured is null)
         {
             Refuse(connection, fault!);
@@ -128,7 +129,7 @@ public sealed class PbmConnectionHandler : ConnectionHandler, IRefusingPort
             if (Interlocked.Increment(ref _sessions) > _limits.Sessions)
             {
                 Interlocked.Decrement(ref _sessions);
-                return $"{_limits.Sessions} sessions are open, which is this node's limit; close one first";
+                return $"the limit of {_limits.Sessions} open pbm sessions is reached. Close a session first";
             }
 
             isAdmitted = true;

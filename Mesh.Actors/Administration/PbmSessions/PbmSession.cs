@@ -33,15 +33,15 @@ internal sealed class PbmSession(
         catch (ProtocolException breach)
         {
             logger.ClientBrokeProtocol(breach);
-            await SendFinalAsync($"{breach.Message}; the node closes the connection");
+            await SendFinalAsync($"Protocol error: {breach.Message}. The node closed the connection.");
         }
         catch (TimeoutException)
         {
-            await SendFinalAsync("the session was silent for too long; the node closes the connection");
+            await SendFinalAsync("The session was idle for too long. The node closed the connection.");
         }
         catch (OperationCanceledException)
         {
-            await SendFinalAsync(stop.IsCancellationRequested ? "the node is stopping" : WithdrawalReason());
+            await SendFinalAsync(stop.IsCancellationRequested ? "The node is stopping." : WithdrawalReason());
         }
         catch (IOException gone)
         {
@@ -69,8 +69,8 @@ internal sealed class PbmSession(
         if (ProtocolVersion.Common(hello.MinVersion, hello.MaxVersion) is not { } version)
         {
             return new HelloRefused(
-                $"the client speaks versions {hello.MinVersion} to {hello.MaxVersion} of the protocol, " +
-                $"this node {ProtocolVersion.Min} to {ProtocolVersion.Max}");
+                $"the client supports protocol versions {hello.MinVersion} to {hello.MaxVersion}, "
+                + $"but this node supports {ProtocolVersion.Min} to {ProtocolVersion.Max}");
         }
 
         peer.SetToken(hello.Token);
@@ -124,9 +124,9 @@ internal sealed class PbmSession(
     private string WithdrawalReason()
     {
         var verdict = peer.Judge();
-        var why = verdict.Refusal ?? $"its token is now good for the role {verdict.Role.Word()} alone; connect again";
+        var why = verdict.Refusal ?? $"the token now grants only the role {verdict.Role.Word()}. Connect again";
         _audit.RecordRefusal(peer.ToAuditCaller(verdict), null, why);
-        return $"the node ends this session: {why}";
+        return $"The node ended this session: {why}";
     }
 
     private async Task ServeAsync(CancellationToken stop)

@@ -69,7 +69,7 @@ internal sealed class SessionChannel(IDuplexPipe transport, PbmLimits limits, Ti
         }
         catch (TimeoutException)
         {
-            throw new IOException($"The client took nothing for {limit}.");
+            throw new IOException($"The client read no output for {limit}.");
         }
     }
 }

@@ -40,7 +40,8 @@ internal sealed class UploadedFiles
             ArgumentDefinition.IsFileReference(given.Value) && arguments.Any(one => one.AcceptsFile && one.Name == given.Name);
 
         string TextOf(ArgumentValue given) => files.GetValueOrDefault(given.Name) ?? throw new CommandFailedException(
-            $"{given.Value} did not come along: this pbm is older than the node, and does not send files for {given.Name}.");
+            $"The node did not receive {given.Value}. This pbm is older than the node and does not send files for {given.Name}. "
+            + "Upgrade pbm.");
     }
 
     /// <summary>Returns all files by argument, and removes them.</summary>

@@ -40,7 +40,7 @@ internal sealed class DepartedMembers
     /// <summary>Describes how a member left, and when.</summary>
     public static string TextOf(MeshMember gone, TimeSpan ago)
     {
-        var how = gone.Status is MemberStatus.Leaving or MemberStatus.Exiting ? "It left." : "It was taken for dead.";
-        return FormattableString.Invariant($"{how} That was {ago.TotalSeconds:0} s ago.");
+        var how = gone.Status is MemberStatus.Leaving or MemberStatus.Exiting ? "The node left the cluster" : "The node was marked as down";
+        return FormattableString.Invariant($"{how} {ago.TotalSeconds:0} s ago.");
     }
 }

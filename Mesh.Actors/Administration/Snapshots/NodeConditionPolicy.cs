@@ -21,8 +21,8 @@ internal static class NodeConditionPolicy
             NodeCondition.Suspect => [.. CutOff(facts), .. Suspicions(facts), .. Silence(facts), .. Starved(facts)],
             NodeCondition.NoLease => [NoLeaseText(facts)],
             NodeCondition.Starved => [.. Starved(facts), .. Suspicions(facts)],
-            NodeCondition.Draining => ["It takes no new work: it finishes what it has, and leaves."],
-            NodeCondition.Joining => ["It is on its way into the cluster."],
+            NodeCondition.Draining => ["The node accepts no new work, and leaves when its current work is finished."],
+            NodeCondition.Joining => ["The node is joining the cluster."],
             _ => [.. Suspicions(facts), .. Silence(facts)],
         };
         return (state, string.Join(' ', why));
@@ -42,30 +42,31 @@ internal static class NodeConditionPolicy
     }
 
     private static string UnreachableText(NodeEvidence facts) => facts.Member.Status == MemberStatus.Down
-        ? "It was taken for dead, and will be removed."
-        : "Membership can't reach it: it will be removed unless it comes back.";
+        ? "The node was marked as down and will be removed."
+        : "The cluster cannot reach the node, and will remove it unless it recovers.";
 
     private static string NoLeaseText(NodeEvidence facts)
     {
-        var hears = facts.Self?.Lease is { } lease ? $"it hears {EventText.Voters(lease, facts.Member.Voter)}" : "it says so";
+        var hears = facts.Self?.Lease is { } lease ? "it can reach "
+            + $"{EventText.Voters(lease, facts.Member.Voter)}" : "it reported this itself";
         return facts.CutOff is null
-            ? $"It has no lease: {hears}. It runs no strict work."
-            : $"It is on the side without a majority, and has no lease: {hears}. It runs no strict work.";
+            ? $"The node has no lease: {hears}. Requests to stateful services are suspended."
+            : $"The node is on the side without a quorum, and has no lease: {hears}. Requests to stateful services are suspended.";
     }
 
     private static IEnumerable<string> CutOff(NodeEvidence facts) => facts.CutOff is { } text ? [text] : [];
 
     private static IEnumerable<string> Silence(NodeEvidence facts) =>
-        facts.SilentFor >= Noteworthy ? [$"It has told nothing for {Seconds(facts.SilentFor)}."] : [];
+        facts.SilentFor >= Noteworthy ? [$"The node has not reported for {Seconds(facts.SilentFor)}."] : [];
 
     private static IEnumerable<string> Starved(NodeEvidence facts)
     {
         if (facts.Doubt > 1)
         {
             var held = facts.Self is { Starved: var starved } && starved > TimeSpan.Zero
-                ? string.Create(CultureInfo.InvariantCulture, $"its work was held up for {starved.TotalMilliseconds:0} ms")
-                : "it gets too little processor time";
-            yield return $"It doubts itself ×{facts.Doubt}: {held}.";
+                ? string.Create(CultureInfo.InvariantCulture, $"its work was delayed by {starved.TotalMilliseconds:0} ms")
+                : "it gets too little CPU time";
+            yield return $"The node has multiplied its detection timeouts by {facts.Doubt}: {held}.";
         }
     }
 
@@ -91,7 +92,7 @@ internal static class NodeConditionPolicy
             "connection-lost" => $"{names} lost {(who.Length == 1 ? "its connection" : "their connections")} to it",
             "ping-unanswered" => $"{names} got no answer to a ping in time",
             "phi-above-threshold" => $"{names} heard nothing from it for too long",
-            "unreachable" => $"{names} learned that it can't be reached",
+            "unreachable" => $"{names} learned that it is unreachable",
             _ => $"{names} began to suspect it",
         };
     }

@@ -51,7 +51,7 @@ internal sealed class SuspicionReports
     {
         var accusers = Of(node);
         return [.. accusers.Select(accuser => accuser.By == cutOff
-            ? accuser with { But = "hears no majority of voters, so rather it is cut off itself", IsCutOff = true }
+            ? accuser with { But = "cannot reach a quorum, and is probably disconnected itself", IsCutOff = true }
             : accuser with { But = Objection(accuser, accusers.Count, selfOf(accuser.By), isSilent) })];
     }
 
@@ -60,9 +60,10 @@ internal sealed class SuspicionReports
     /// node that still reports in time.
     /// </summary>
     private string? Objection(Accuser accuser, int accusers, SelfReport? self, bool isSilent) =>
-        self is { Lease: { Holds: false } } ? "has no lease, and rather is cut off itself"
-        : self is { Doubt: > 1 } && accusers == 1 && !isSilent && accuser.Cause != Lost ? $"is starved itself and doubts itself ×{self.Doubt}"
-        : Of(accuser.By).Count > accusers ? $"is suspect itself, to {Of(accuser.By).Count} nodes"
+        self is { Lease: { Holds: false } } ? "has no lease, and is probably disconnected itself"
+        : self is { Doubt: > 1 } && accusers == 1 && !isSilent && accuser.Cause != Lost ? "is starved of CPU itself (detection timeouts "
+            + $"×{self.Doubt})"
+        : Of(accuser.By).Count > accusers ? $"is itself suspected by {Of(accuser.By).Count} nodes"
         : null;
 
     private void Add(string by, string of, double phi, bool isSuspect, string cause, TimeSpan since)

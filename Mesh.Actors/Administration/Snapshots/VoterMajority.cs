@@ -27,7 +27,8 @@ internal static class VoterMajority
         var lost = voters.Count(voter => silent.Contains(voter.Name));
         var heard = voters.Length - lost + (self.Voter ? 1 : 0);
         return lost > 0 && heard < Voters.Majority(lease.Voters)
-            ? $"It hears {voters.Length - lost} of {lease.Voters - (self.Voter ? 1 : 0)} {(self.Voter ? "other voters" : "voters")}, so it is on the side without a majority."
+            ? $"The node can reach {voters.Length - lost} of {lease.Voters - (self.Voter ? 1 : 0)} "
+                + $"{(self.Voter ? "other voters" : "voters")}, so it is on the side without a quorum."
             : null;
     }
 
@@ -35,8 +36,9 @@ internal static class VoterMajority
     public static Alarm AlarmOf(SnapshotFacts facts, string missing)
     {
         string[] silent = [.. SilentOf(facts).Order(StringComparer.Ordinal)];
-        var rest = silent.Length == 0 ? string.Empty : $" {EventText.Names(silent, MaxNames)} may well be well: rather {facts.Node} is cut off.";
-        return new(AlarmKind, facts.Node, [facts.Node], $"This picture is {facts.Node}'s alone. {missing}{rest}");
+        var rest = silent.Length == 0 ? string.Empty : $" {EventText.Names(silent, MaxNames)} may be healthy, "
+            + $"because {facts.Node} is probably the disconnected node.";
+        return new(AlarmKind, facts.Node, [facts.Node], $"This snapshot shows only the view of {facts.Node}. {missing}{rest}");
     }
 
     /// <summary>The peers suspected for longer than an answer may be late on a busy machine; without a lease, all suspects.</summary>

@@ -110,15 +110,15 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         if (!facts.OthersDoBetter)
         {
             _worseSince = null; // its keys would be no better off elsewhere
-            Publish(new($"the store of typed services takes no writes: {reason}. Requests that change state fail.", OthersDoBetter: false));
+            Publish(new($"the state store is not accepting writes: {reason}. Requests that change state fail.", OthersDoBetter: false));
             return;
         }
 
         // The first failure alone proves nothing: this node may have been frozen while it asked.
         var step = StoreLossPolicy.Judge(facts with { WorseFor = _worseSince is { } before ? _node.Clock.Monotonic() - before : TimeSpan.Zero });
         _worseSince ??= since;
-        var why = $"this node can't write to the store of typed services, and others can: {reason}."
-            + (step == StoreLossStep.Stay ? " It stays, because the cluster would lose its majority of voters." : "");
+        var why = $"this node cannot write to the state store, but other nodes can: {reason}."
+            + (step == StoreLossStep.Stay ? " The node stays in the cluster, because the cluster would otherwise lose its quorum." : "");
         Publish(new(why, OthersDoBetter: true));
         if (step == StoreLossStep.Leave)
         {

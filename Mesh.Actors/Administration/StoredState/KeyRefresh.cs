@@ -23,7 +23,7 @@ internal static class KeyRefresh
         {
             if (stale.Count >= MostFailures)
             {
-                stale.Enqueue((key, "it was not asked."));
+                stale.Enqueue((key, "the owner was not asked, because too many other keys had failed."));
                 return;
             }
 

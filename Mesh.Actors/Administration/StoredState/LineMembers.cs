@@ -13,14 +13,14 @@ internal sealed class LineMembers
     {
         if (line.ValueKind != JsonValueKind.Object)
         {
-            throw new FormatException("is no JSON object.");
+            throw new FormatException("is not a JSON object.");
         }
 
         foreach (var member in line.EnumerateObject())
         {
             if (!_left.TryAdd(member.Name, member.Value))
             {
-                throw new FormatException($"has \"{member.Name}\" twice.");
+                throw new FormatException($"has the member \"{member.Name}\" twice.");
             }
         }
     }
@@ -28,7 +28,7 @@ internal sealed class LineMembers
     public bool Has(string name) => _left.ContainsKey(name);
 
     public string Text(string name) =>
-        Take(name) is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw Fault(name, "a text");
+        Take(name) is { ValueKind: JsonValueKind.String } text ? text.GetString()! : throw Fault(name, "a string");
 
     /// <summary>Takes a number; 0 if it is missing.</summary>
     public long Number(string name, long most = long.MaxValue) => Take(name) is not { } found ? 0
@@ -55,11 +55,12 @@ internal sealed class LineMembers
     {
         if (_left.Count > 0)
         {
-            throw new FormatException($"has a member \"{_left.Keys.First()}\", which does not belong there, or is from a later version of Mesh.");
+            throw new FormatException(
+                $"has the unknown member \"{_left.Keys.First()}\". The member is misplaced, or a later version of Mesh wrote it.");
         }
     }
 
-    private static FormatException Fault(string name, string wanted) => new($"has no \"{name}\" as it is wanted: {wanted}.");
+    private static FormatException Fault(string name, string wanted) => new($"has a missing or invalid \"{name}\"; it must be {wanted}.");
 
     private JsonElement? Take(string name) => _left.Remove(name, out var value) && value.ValueKind != JsonValueKind.Null ? value : null;
 }

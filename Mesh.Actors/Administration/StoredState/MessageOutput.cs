@@ -36,8 +36,8 @@ internal static class MessageOutput
             CallOf(message.Message.Method, StoredJson.OneLine(message.Message.Body)),
             message.Message.Tried.All.ToString(CultureInfo.InvariantCulture),
             message.IsParked ? new OutputSpan("parked", Tone.Bad)
-                : message.Due is { } due ? new($"again at {StoredKeyOutput.TimeOf(due)}", Tone.Doubtful)
-                : new("waits"),
+                : message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}", Tone.Doubtful)
+                : new("waiting"),
         ]));
 
     /// <summary>Shows a call as far as there is room.</summary>

@@ -9,11 +9,13 @@ internal static class StateDropCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "drop",
-        "Deletes a parked message, so that what it was to do will not happen, or the state of a key; its reminders and messages stay.",
+        "Deletes a parked message, which then never runs, or deletes the state of a key. The key's reminders and messages are kept.",
         [
-            ArgumentDefinition.Positional("what", "the message's number: see \"state parked\"; or, with KEY, a service's name") with { Kind = ValueKinds.Service },
-            ArgumentDefinition.Positional("key", "the key whose state is deleted") with { Mandatory = false },
-            ArgumentDefinition.FlagOf("yes", "do it; without this it says what would be lost", "-y", "--yes"),
+            ArgumentDefinition.Positional("what",
+                "a message number from \"state parked\", or a service name if KEY is given") with { Kind = ValueKinds.Service },
+            ArgumentDefinition.Positional("key", "the key whose state to delete") with { Mandatory = false },
+            ArgumentDefinition.FlagOf("yes",
+                "confirm the deletion; without this flag, the command only shows what would be lost", "-y", "--yes"),
         ],
         Run);
 
@@ -22,7 +24,7 @@ internal static class StateDropCommand
         var what = context.Arguments.Required("what");
         yield return context.Arguments.Value("key") is { } key ? await DropStateAsync(context, new(what, key))
             : StateRetryCommand.NumberOf(what) is { } number ? await DropMessageAsync(context, number)
-            : throw new CommandFailedException($"WHAT is \"{what}\"; the number of a message is wanted, or a service and a KEY.");
+            : throw new CommandFailedException($"WHAT is \"{what}\"; it must be a message number, or a service name followed by a KEY.");
     }
 
     private static async Task<Output> DropMessageAsync(CommandContext context, long number)
@@ -35,8 +37,8 @@ internal static class StateDropCommand
 
         Confirm(context, $"{message.Message.Method} {StoredJson.OneLine(message.Message.Body)}, to {message.Key}");
         return await context.AskStoreAsync(store => store.DropAsync(number))
-            ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} is deleted.")])
-            : throw new CommandFailedException($"Message {number} is not parked any more.");
+            ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])
+            : throw new CommandFailedException($"Message {number} was not deleted, because it is no longer parked.");
     }
 
     private static async Task<Output> DropStateAsync(CommandContext context, DurableKey key)
@@ -55,21 +57,22 @@ internal static class StateDropCommand
         Confirm(context, $"the state of {key}, {StoredJson.OneLine(state)}");
         if (!await context.AskStoreAsync(store => store.ClearAsync(key)))
         {
-            throw new CommandFailedException($"{key} has no state any more.");
+            throw new CommandFailedException($"{key} no longer has any state.");
         }
 
         var stale = await KeyRefresh.RunAsync(context.Services.GetRequiredService<MeshClient>(), [key]);
         return stale.Count == 0
-            ? new(StoredKeyOutput.Of(key, row.Stored, [], hasMore: false).Document, [Output.LineOf($"The state of {key} is deleted.")])
+            ? new(StoredKeyOutput.Of(key, row.Stored, [], hasMore: false).Document, [Output.LineOf($"The state of {key} was deleted.")])
             : throw new CommandFailedException(
-                $"The state of {key} is deleted, but its owner did not say that it has loaded it again, and may answer from before until it changes it: {stale.First().Why}");
+                $"The state of {key} was deleted, but the key's owner did not confirm that it reloaded the key. "
+                + $"The owner may return the old state until the key's next change. Cause: {stale.First().Why}");
     }
 
     private static void Confirm(CommandContext context, string lost)
     {
         if (!context.Arguments.Has("yes"))
         {
-            throw new CommandFailedException($"This would be lost for good: {lost}. --yes deletes it.")
+            throw new CommandFailedException($"This command would permanently delete {lost}. Repeat it with --yes to confirm.")
             { Audited = "not confirmed" }; // the text has data of the service's users
         }
     }

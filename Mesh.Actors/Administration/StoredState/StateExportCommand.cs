@@ -9,10 +9,11 @@ internal static class StateExportCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "export",
-        "Prints a key, a service or everything as lines of JSON for \"state import\", as it is at one moment: redirect it to a file.",
+        "Prints a consistent snapshot of a key, a service or the whole store as JSON lines. "
+        + "Redirect the output to a file for \"state import\".",
         [
-            StoreAccess.Service("only this one's") with { Mandatory = false },
-            ArgumentDefinition.Positional("key", "only this key") with { Mandatory = false },
+            StoreAccess.Service("export only this service") with { Mandatory = false },
+            ArgumentDefinition.Positional("key", "export only this key") with { Mandatory = false },
         ],
         Run)
     { Streams = true };
@@ -32,7 +33,8 @@ internal static class StateExportCommand
             && context.Services.GetRequiredService<IMeshState>().View.Services is var offered && !offered.ContainsKey(service))
         {
             throw new CommandFailedException(
-                $"Nothing is stored of that, and no member offers \"{TerminalText.Escape(service)}\"; there are: {string.Join(", ", offered.Keys.Order(StringComparer.Ordinal))}.");
+                $"Nothing was exported: no data is stored for \"{TerminalText.Escape(service)}\", and no member offers that service. "
+                + $"Available services: {string.Join(", ", offered.Keys.Order(StringComparer.Ordinal))}.");
         }
 
         yield return LineOf(StateLine.End(keys, messages));

@@ -11,12 +11,12 @@ internal static class StateImportCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "import",
-        "Stores the keys and messages of a file that \"state export\" has made, while the nodes run.",
+        "Imports the keys and messages of a file from \"state export\" while the nodes are running.",
         [
-            ArgumentDefinition.Positional("file", "the file") with { IsFile = true, IsLines = true },
+            ArgumentDefinition.Positional("file", "the file to import") with { IsFile = true, IsLines = true },
             ArgumentDefinition.FlagOf(
                 "replace",
-                "replace what is stored of these keys, and delete their messages that are not in the file; without this, none of them may be there",
+                "overwrite existing keys, and delete their messages that are not in the file; without this flag, the keys must not exist",
                 "--replace"),
         ],
         Run)
@@ -33,13 +33,14 @@ internal static class StateImportCommand
         var stale = await KeyRefresh.RunAsync(context.Services.GetRequiredService<MeshClient>(), known);
         yield return new(
             new JsonObject { ["keys"] = keys, ["messages"] = messages },
-            [Output.LineOf(string.Create(CultureInfo.InvariantCulture, $"Stored: {keys} keys, {messages} messages."))]);
+            [Output.LineOf(string.Create(CultureInfo.InvariantCulture, $"Imported {keys} keys and {messages} messages."))]);
         if (stale.Count > 0)
         {
             var (first, why) = stale.First();
             throw new CommandFailedException(
-                $"These keys are stored, but the owners of {stale.Count} keys did not say that they have loaded them again, and may answer from before until "
-                + $"they change them. The first is {first}: {why} Import them again, or restart these nodes.");
+                $"The keys were imported, but the owners of {stale.Count} keys did not confirm that they reloaded them. "
+                + "Those owners may return the old state until each key's next change. "
+                + $"The first such key is {first}: {why} Import the keys again, or restart those nodes.");
         }
     }
 

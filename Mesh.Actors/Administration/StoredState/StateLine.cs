@@ -77,11 +77,11 @@ internal static class StateLine
         }
         catch (JsonException fault)
         {
-            throw new FormatException($"is no JSON: {fault.Message.Split(" LineNumber:")[0]}", fault);
+            throw new FormatException($"is not valid JSON: {fault.Message.Split(" LineNumber:")[0]}", fault);
         }
         catch (InvalidOperationException fault)
         {
-            throw new FormatException("has a text with half a surrogate pair.", fault);
+            throw new FormatException("has a string with an unpaired surrogate character.", fault);
         }
     }
 
@@ -90,13 +90,13 @@ internal static class StateLine
         var key = new DurableKey(members.Text("service"), members.Text("key"));
         if (key.Fault() is { } fault)
         {
-            throw new FormatException($"has a key that can't be stored: {fault}");
+            throw new FormatException($"has a key that cannot be stored: {fault}");
         }
 
         if (!NameRules.IsService(key.Service))
         {
             throw new FormatException(
-                "has an invalid \"service\". A service name has 1 to 63 lower-case letters, digits and hyphens, and begins with a letter.");
+                "has an invalid \"service\". A service name has 1 to 63 lowercase letters, digits and hyphens, and begins with a letter.");
         }
 
         if (RequestKey.FaultOf(key.Key) is { } error)
@@ -137,7 +137,7 @@ internal static class StateLine
         }
         catch (JsonException fault)
         {
-            throw new FormatException($"has reminders that nobody could run: {fault.Message}", fault);
+            throw new FormatException($"has invalid reminders: {fault.Message}", fault);
         }
     }
 

@@ -6,7 +6,7 @@ namespace Mesh.Administration;
 /// <remarks>For operators, also where nothing is changed: it is data of the services' users, which viewers don't see.</remarks>
 internal static class StatePalette
 {
-    public static Palette Create() => new("state", "What the store of typed services holds: states, reminders, messages.",
+    public static Palette Create() => new("state", "Inspects and manages stored state, reminders and messages.",
     [
         StateShowCommand.Definition,
         StateParkedCommand.Definition,

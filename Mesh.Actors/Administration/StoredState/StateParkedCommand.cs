@@ -10,10 +10,11 @@ internal static class StateParkedCommand
 
     public static CommandDefinition Definition { get; } = new(
         "parked",
-        "Messages that failed too often, and wait for you: repair the cause, then \"state retry\", or \"state drop\".",
+        "Lists parked messages (dead letters), which failed too often. "
+        + "Fix the cause and run \"state retry\", or delete them with \"state drop\".",
         [
-            StoreAccess.Service("only this one's") with { Mandatory = false },
-            ArgumentDefinition.Switch("count", $"how many, the first ones; 1 to {MostMessages}", "50", "-n", "--count"),
+            StoreAccess.Service("show only messages to this service") with { Mandatory = false },
+            ArgumentDefinition.Switch("count", $"the maximum number of messages to show, from 1 to {MostMessages}", "50", "-n", "--count"),
         ],
         Run);
 
@@ -38,7 +39,7 @@ internal static class StateParkedCommand
             yield return new(null, [.. shown is [] ? [] : MessageOutput.Table(shown, hasKey: true)]);
             if (page.Count > shown.Length)
             {
-                yield return new(null, [Output.LineOf("There are more: -n shows them.")]);
+                yield return new(null, [Output.LineOf("There are more messages. Use -n to show them.")]);
                 yield break;
             }
 

@@ -17,7 +17,7 @@ internal sealed class StateReader(TextReader lines)
     public long Messages { get; private set; }
 
     /// <summary>What is wrong with the last line, which counts what there should be; null if it is right.</summary>
-    public string? Incomplete { get; private set; } = "it has no last line with counts";
+    public string? Incomplete { get; private set; } = "its last line, which has the counts, is missing";
 
     /// <summary>Returns the items, each when it has been read.</summary>
     /// <exception cref="FormatException">A line is none of an export; the message names it.</exception>
@@ -54,7 +54,7 @@ internal sealed class StateReader(TextReader lines)
             switch (item)
             {
                 case KeyItem { Stored: var stored } when BytesOf(stored) is var bytes && bytes > MaxStateBytes:
-                    throw new FormatException($"has {bytes} bytes of state and reminders; {MaxStateBytes} is the most.");
+                    throw new FormatException($"has {bytes} bytes of state and reminders; the maximum is {MaxStateBytes}.");
                 case KeyItem:
                     Keys++;
                     break;
@@ -63,7 +63,8 @@ internal sealed class StateReader(TextReader lines)
                     break;
                 default:
                     Incomplete = (keys, messages) == (Keys, Messages) ? null : string.Create(
-                        CultureInfo.InvariantCulture, $"it has {Keys} keys and {Messages} messages, and had {keys} and {messages} when it was made");
+                        CultureInfo.InvariantCulture,
+                            $"it has {Keys} keys and {Messages} messages, but {keys} keys and {messages} messages were exported");
                     break;
             }
 

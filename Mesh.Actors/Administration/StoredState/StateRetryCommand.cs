@@ -9,8 +9,8 @@ internal static class StateRetryCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "retry",
-        "Has parked messages tried again, as often as new ones: one, or all of a service.",
-        [ArgumentDefinition.Positional("what", "a message's number, or a service's name") with { Kind = ValueKinds.Service }],
+        "Retries one parked message, or all parked messages of a service. Each message gets as many attempts as a new message.",
+        [ArgumentDefinition.Positional("what", "a message number or a service name") with { Kind = ValueKinds.Service }],
         Run);
 
     private static async IAsyncEnumerable<Output> Run(CommandContext context)
@@ -21,7 +21,8 @@ internal static class StateRetryCommand
         yield return count > 0
             ? new(
                 new JsonObject { ["retried"] = count },
-                [Output.LineOf(string.Create(CultureInfo.InvariantCulture, $"{count:N0} {(count == 1 ? "message is" : "messages are")} tried again within seconds."))])
+                [Output.LineOf(string.Create(CultureInfo.InvariantCulture,
+                    $"{count:N0} {(count == 1 ? "message" : "messages")} will be retried within seconds."))])
             : throw new CommandFailedException(number is null ? $"No message to {what} is parked." : $"There is no parked message {what}.");
     }
 

@@ -8,7 +8,7 @@ internal static class StateSchemaCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "schema",
-        "The SQL that makes or updates Mesh's tables in PostgreSQL, for databases in which nodes may not do so themselves.",
+        "Prints the SQL that creates or updates Mesh's tables in PostgreSQL. Use it if nodes lack the permission to change the schema.",
         [],
         _ => Output.Lines(PostgresSchema.Script().TrimEnd().Split('\n')))
     { Role = PbmRole.Viewer };

@@ -10,11 +10,11 @@ internal static class StateShowCommand
 
     public static CommandDefinition Definition { get; } = new(
         "show",
-        "What is stored of a key: its state, its reminders, and messages to it that have not taken effect.",
+        "Shows the stored state, reminders and unprocessed messages of a key.",
         [
-            StoreAccess.Service("the service's name"),
-            ArgumentDefinition.Positional("key", "the key"),
-            ArgumentDefinition.Switch("count", $"how many messages, the first ones; 1 to {MostMessages}", "20", "-n", "--count"),
+            StoreAccess.Service("the name of the service"),
+            ArgumentDefinition.Positional("key", "the key to show"),
+            ArgumentDefinition.Switch("count", $"the maximum number of messages to show, from 1 to {MostMessages}", "20", "-n", "--count"),
         ],
         Run);
 
@@ -36,7 +36,7 @@ internal static class StateShowCommand
         }
 
         yield return stored is null && messages.Count == 0
-            ? throw new CommandFailedException($"Nothing is stored of {key}.")
+            ? throw new CommandFailedException($"Nothing is stored for {key}.")
             : StoredKeyOutput.Of(key, stored ?? StoredState.None, [.. messages.Take(count)], hasMore: messages.Count > count);
     }
 }

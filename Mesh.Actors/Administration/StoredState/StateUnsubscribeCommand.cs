@@ -14,11 +14,12 @@ internal static class StateUnsubscribeCommand
 
     public static CommandDefinition Definition { get; } = new(
         "unsubscribe",
-        "Stores no more events of a topic for a service that no node offers, until one does again.",
+        "Stops storing a topic's events for a service that no node offers. The subscription resumes if a node offers the service again.",
         [
-            ArgumentDefinition.Positional("topic", "the topic's name"),
-            StoreAccess.Service("the service's name"),
-            ArgumentDefinition.FlagOf("yes", "do it; without this it says what would be lost", "-y", "--yes"),
+            ArgumentDefinition.Positional("topic", "the name of the topic"),
+            StoreAccess.Service("the name of the service"),
+            ArgumentDefinition.FlagOf("yes",
+                "confirm the change; without this flag, the command only shows what would be lost", "-y", "--yes"),
         ],
         Run);
 
@@ -27,19 +28,23 @@ internal static class StateUnsubscribeCommand
         var gone = new Subscription(context.Arguments.Required("topic"), context.Arguments.Required("service"));
         if (new[] { gone.Topic, gone.Service }.FirstOrDefault(name => !NameRules.IsService(name)) is { } invalid)
         {
-            throw new CommandFailedException($"\"{invalid}\" is no name; 1 to 63 lower-case letters, digits and hyphens are wanted.");
+            throw new CommandFailedException(
+                $"\"{invalid}\" is not a valid name; it must be 1 to 63 lowercase letters, digits and hyphens.");
         }
 
         StoreAccess.StoreOf(context);
         if (Subscription.Of(context.Services.GetRequiredService<IMeshState>().View).Any(one => one with { ByRequest = false } == gone))
         {
             throw new CommandFailedException(
-                $"A node offers '{gone.Service}' with a method for '{gone.Topic}'; deploy a version without it, or stop its nodes.");
+                $"Cannot unsubscribe: a node still offers '{gone.Service}' with a method for '{gone.Topic}'. "
+                + "Deploy a version without that method, or stop those nodes.");
         }
 
         if (!context.Arguments.Has("yes"))
         {
-            throw new CommandFailedException($"'{gone.Service}' would never get the events of '{gone.Topic}' from now on. --yes does it.");
+            throw new CommandFailedException(
+                $"'{gone.Service}' would never receive the events of '{gone.Topic}' that are published from now on. "
+                + "Repeat the command with --yes to confirm.");
         }
 
         var store = context.Services.GetRequiredService<NodeStore>();
@@ -50,11 +55,11 @@ internal static class StateUnsubscribeCommand
         }
         catch (StoreUnavailableException fault)
         {
-            throw new CommandFailedException($"The store did not do it: {fault.Message}");
+            throw new CommandFailedException($"The store could not run the command: {fault.Message}");
         }
 
         yield return new(
             new JsonObject { ["topic"] = gone.Topic, ["service"] = gone.Service },
-            [Output.LineOf($"Within some seconds no node stores events of '{gone.Topic}' for '{gone.Service}' any more.")]);
+            [Output.LineOf($"Within a few seconds, all nodes stop storing events of '{gone.Topic}' for '{gone.Service}'.")]);
     }
 }

@@ -50,7 +50,7 @@ internal static class StoreAccess
     public static int CountOf(this CommandArguments arguments, int most) =>
         int.TryParse(arguments.Required("count"), NumberStyles.None, CultureInfo.InvariantCulture, out var count) && count >= 1 && count <= most
             ? count
-            : throw new CommandFailedException($"-n is \"{arguments.Required("count")}\"; a whole number from 1 to {most} is wanted.");
+            : throw new CommandFailedException($"-n is \"{arguments.Required("count")}\"; it must be a whole number from 1 to {most}.");
 
     private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<StoredItem> items)
     {
@@ -68,7 +68,7 @@ internal static class StoreAccess
     {
         DatabaseException { Fault: DatabaseFault.InDoubt } =>
             new($"The store did not confirm the command, which may have taken effect: {fault.Message}"),
-        DatabaseException => new($"The store did not do it: {fault.Message}"),
+        DatabaseException => new($"The store could not run the command: {fault.Message}"),
         StoreRefusedException => new(fault.Message),
         _ => null,
     };
@@ -78,11 +78,12 @@ internal static class StoreAccess
         var state = context.Services.GetRequiredService<IMeshState>();
         if (context.Services.GetService<NodeStore>()?.Connection.WaitReason is { } why)
         {
-            return $"{state.NodeName} waits for its store: {why}.";
+            return $"{state.NodeName} is waiting for its store: {why}.";
         }
 
         string[] others = [.. state.View.Members.Where(member => member.Services.Any(member.StoresStateOf)).Select(member => member.Name).Distinct()];
         return $"{state.NodeName} has no store: "
-            + (others.Length == 0 ? "no node keeps the state of typed services in one (mesh.state)." : $"ask {string.Join(" or ", others.Take(5))}.");
+            + (others.Length == 0 ? "no node is configured to store the state of typed services (mesh.state)." : "run the command on "
+                + $"{string.Join(" or ", others.Take(5))}.");
     }
 }

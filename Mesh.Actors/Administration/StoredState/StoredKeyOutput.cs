@@ -37,7 +37,7 @@ internal static class StoredKeyOutput
                 .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders),
                 .. Describe(metadata),
                 .. messages.IsEmpty ? [] : MessageOutput.Table(messages, hasKey: false).Prepend(Output.LineOf("")),
-                .. hasMore ? [Output.LineOf("There are more messages: -n shows them.")] : Enumerable.Empty<OutputPart>(),
+                .. hasMore ? [Output.LineOf("There are more messages. Use -n to show them.")] : Enumerable.Empty<OutputPart>(),
             ]);
     }
 

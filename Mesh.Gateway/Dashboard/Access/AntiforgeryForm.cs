@@ -20,7 +20,7 @@ internal static class AntiforgeryForm
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
             await context.Response.WriteAsync(
-                "The form is too old, or not from a page of this node: load the page again.", context.RequestAborted);
+                "The form has expired, or it did not come from this node. Reload the page and try again.", context.RequestAborted);
             return null;
         }
 

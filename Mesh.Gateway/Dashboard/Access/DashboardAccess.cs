@@ -39,13 +39,14 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
     {
         if (tokens.Find(token) is not { } caller)
         {
-            return (null, "This token is nobody's here.");
+            return (null, "The token is unknown or was revoked.");
         }
 
         if (!ViewerOf(caller).MayLook)
         {
-            return (null, $"The token of {caller.Name} has neither of the scopes {AccessScope.Read} and {AccessScope.Operator}, "
-                + $"which the dashboard needs.");
+            return (null,
+                $"The dashboard requires the scope {AccessScope.Read} or {AccessScope.Operator}, "
+                + $"and the token of {caller.Name} has neither.");
         }
 
         var until = (clock.GetUtcNow() + SessionLifetime).ToUnixTimeSeconds();

@@ -22,12 +22,12 @@ internal static class DrainPages
 
         if (!context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User).MayDrain)
         {
-            GatewayAudit.Refused(context, "it has no scope mesh.operator");
+            GatewayAudit.Refused(context, "the caller does not have the scope mesh.operator");
             await ShowAsync(
                 context,
                 StatusCodes.Status403Forbidden,
                 "",
-                "The node is not drained: that needs a token with the scope mesh.operator.",
+                "The node was not drained. Draining requires a token with the scope mesh.operator.",
                 false);
             return;
         }
@@ -39,7 +39,7 @@ internal static class DrainPages
                 context,
                 StatusCodes.Status404NotFound,
                 node,
-                $"There is no node \"{node}\" that this one could ask; another page may know more.",
+                $"This node does not know a node \"{node}\". Try the dashboard of another node.",
                 false);
             return;
         }
@@ -55,28 +55,29 @@ internal static class DrainPages
         if (action is null)
         {
             await ShowAsync(
-                context, StatusCodes.Status503ServiceUnavailable, node, $"{node} is not drained: it can't be audited: {fault}", false);
+                context, StatusCodes.Status503ServiceUnavailable, node,
+                    $"{node} was not drained, because the action cannot be audited: {fault}", false);
             return;
         }
 
         var own = context.RequestServices.GetRequiredService<IMeshState>().NodeName;
-        var client = $"{CallerIdentity.Of(context)?.Caller.Name} at {context.Connection.RemoteIpAddress}, by the dashboard of {own}";
+        var client = $"{CallerIdentity.Of(context)?.Caller.Name} at {context.Connection.RemoteIpAddress}, through the dashboard of {own}";
         var answer = await queryClient.AskAsync(node, NodeQueryKinds.Drain, new DrainQuery(true, client), context.RequestAborted);
         if (answer.Value is { } said)
         {
-            action.End("done", "the drain has begun");
+            action.End("done", "the drain has started");
             await ShowAsync(
                 context,
                 StatusCodes.Status200OK,
                 node,
-                $"{node} drains; under way there: {said.UnderWay}. It leaves the cluster when that is done.",
+                $"{node} is draining. In progress: {said.UnderWay}. The node leaves the cluster when that work is finished.",
                 false);
             return;
         }
 
         action.End("unfinished", answer.Fault);
         await ShowAsync(
-            context, StatusCodes.Status502BadGateway, node, $"{node} does not drain, as far as this node knows: {answer.Fault}", false);
+            context, StatusCodes.Status502BadGateway, node, $"{node} did not confirm that it is draining: {answer.Fault}", false);
     }
 
     private static Task ShowAsync(HttpContext context, int status, string node, string? said, bool asks) =>

@@ -50,7 +50,7 @@ internal static class SignInPages
         if (!context.RequestServices.GetRequiredService<SignInLimits>().TryAcquire(context.Connection.RemoteIpAddress))
         {
             context.Response.Headers.RetryAfter = SignInLimits.Window.TotalSeconds.ToString(CultureInfo.InvariantCulture);
-            await AnswerAsync(context, StatusCodes.Status429TooManyRequests, "Too many attempts; try again in a minute.", form[To]);
+            await AnswerAsync(context, StatusCodes.Status429TooManyRequests, "Too many sign-in attempts. Try again in a minute.", form[To]);
             return;
         }
 

@@ -35,9 +35,9 @@
     }
     const shown = picture();
     const node = shown ? shown.dataset.node : "this node";
-    const since = shown ? ` What you see is as it was at ${shown.textContent}.` : "";
-    const how = lost ? `The connection to ${node} is lost.` : `No news from ${node}.`;
-    const text = `${how}${since} Trying again.`;
+    const since = shown ? ` The page shows the state at ${shown.textContent}.` : "";
+    const how = lost ? `The connection to ${node} is lost.` : `No updates from ${node}.`;
+    const text = `${how}${since} Reconnecting.`;
     if (notice.dataset.text !== text) {
       notice.dataset.text = text;
       notice.textContent = text;

@@ -15,10 +15,11 @@ internal sealed class CircuitGate(GatewayOptions gateway)
 
     internal Task PassAsync(HttpContext context, RequestDelegate next) =>
         !context.Request.Path.StartsWithSegments(Path, StringComparison.Ordinal) ? next(context)
-        : !IsOurs(context.Request) ? RefuseAsync(context, StatusCodes.Status403Forbidden, "The page is somebody else's.")
+        : !IsOurs(context.Request) ? RefuseAsync(context, StatusCodes.Status403Forbidden,
+            "The dashboard does not accept connections from pages of other origins.")
         : context.Request.Path != Path ? BeginAsync(context, next)
         : IsWebSocket(context) ? CountAsync(context, next)
-        : RefuseAsync(context, StatusCodes.Status400BadRequest, "A WebSocket is wanted.");
+        : RefuseAsync(context, StatusCodes.Status400BadRequest, "This endpoint requires a WebSocket connection.");
 
     /// <summary>
     /// Handles the request before a connection. It is refused while there is no room for one, so that the page knows at once.
@@ -42,7 +43,8 @@ internal sealed class CircuitGate(GatewayOptions gateway)
     private Task RefuseAsync(HttpContext context) => RefuseAsync(
         context,
         StatusCodes.Status503ServiceUnavailable,
-        $"As many pages are open at this node as may be (mesh.gateway.limits.dashboards = {gateway.Limits.Dashboards}).");
+        $"This node has reached its limit of open dashboard pages (mesh.gateway.limits.dashboards = {gateway.Limits.Dashboards}). "
+        + "Close a page, or use another node.");
 
     private static Task RefuseAsync(HttpContext context, int status, string why)
     {

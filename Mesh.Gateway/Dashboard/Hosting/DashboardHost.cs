@@ -20,7 +20,7 @@ internal sealed class DashboardHost(IServiceProvider node) : IAsyncDisposable
         if (Built() is not { } built)
         {
             await ProblemResponse.WriteAsync(context, new GatewayFault(
-                StatusCodes.Status503ServiceUnavailable, "stopping", "This node stops; another one draws the same picture."));
+                StatusCodes.Status503ServiceUnavailable, "stopping", "This node is stopping. Open the dashboard of another node."));
             return;
         }
 

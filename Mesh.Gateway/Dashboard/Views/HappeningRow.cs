@@ -31,27 +31,27 @@ public sealed record HappeningRow(
             tone,
             one.Subject,
             one.Text,
-            one.By.Length is 0 ? "" : $"told by {Figures.Names([.. one.By])}");
+            one.By.Length is 0 ? "" : $"reported by {Figures.Names([.. one.By])}");
     }
 
     private static (string Word, Tone Tone) InWords(NodeEventKind kind) => kind switch
     {
         NodeEventKind.Suspect => ("suspect", Tone.Doubtful),
-        NodeEventKind.Well => ("well again", Tone.Well),
+        NodeEventKind.Well => ("healthy again", Tone.Well),
         NodeEventKind.Unreachable => ("unreachable", Tone.Bad),
         NodeEventKind.Reachable => ("reachable again", Tone.Well),
         NodeEventKind.Up => ("up", Tone.Well),
         NodeEventKind.Leaving => ("leaving", Tone.Passing),
-        NodeEventKind.Downed => ("taken for dead", Tone.Bad),
+        NodeEventKind.Downed => ("marked down", Tone.Bad),
         NodeEventKind.Removed => ("removed", Tone.Passing),
         NodeEventKind.RingChanged => ("ring changed", Tone.Passing),
-        NodeEventKind.Drain => ("drains", Tone.Passing),
+        NodeEventKind.Drain => ("draining", Tone.Passing),
         NodeEventKind.Starved => ("starved", Tone.Doubtful),
-        NodeEventKind.Calm => ("calm again", Tone.Well),
+        NodeEventKind.Calm => ("recovered", Tone.Well),
         NodeEventKind.LeaseLost => ("lease lost", Tone.Bad),
-        NodeEventKind.LeaseHeld => ("lease held", Tone.Well),
+        NodeEventKind.LeaseHeld => ("lease restored", Tone.Well),
         NodeEventKind.Alarm => ("alarm", Tone.Bad),
-        NodeEventKind.AlarmOver => ("alarm over", Tone.Well),
-        _ => ("news", Tone.Passing),
+        NodeEventKind.AlarmOver => ("alarm resolved", Tone.Well),
+        _ => ("event", Tone.Passing),
     };
 }

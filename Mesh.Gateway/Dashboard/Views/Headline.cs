@@ -21,7 +21,7 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
         {
             return new(
                 Tone.Bad,
-                $"{snapshot.Node}, which draws this page, is cut off, or most of the others are down.",
+                $"This node ({snapshot.Node}) is disconnected, or most other nodes are down.",
                 [.. alarms, .. NotReady(snapshot)]);
         }
 
@@ -29,7 +29,7 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
         {
             return snapshot.IsReady
                 ? new(snapshot.Alarms.IsEmpty ? Tone.Well : Tone.Doubtful, AllWell(snapshot.Nodes.Length), [.. alarms])
-                : new(Tone.Bad, $"{snapshot.Node}, which draws this page, takes no requests.", [.. snapshot.NotReady, .. alarms]);
+                : new(Tone.Bad, $"This node ({snapshot.Node}) is not accepting requests.", [.. snapshot.NotReady, .. alarms]);
         }
 
         var tone = ill.Max(node => NodeLook.Of(node.State).Tone);
@@ -51,28 +51,28 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
 
     private static string AllWell(int nodes) => nodes switch
     {
-        0 => "This node is in no cluster yet.",
-        1 => "The only node is well.",
-        2 => "Both nodes are well.",
-        _ => $"All {nodes} nodes are well.",
+        0 => "This node is not in a cluster yet.",
+        1 => "The only node is healthy.",
+        2 => "Both nodes are healthy.",
+        _ => $"All {nodes} nodes are healthy.",
     };
 
     private static string Summary(ImmutableArray<NodeSnapshot> ill, int all)
     {
         var parts = ill.GroupBy(node => NodeLook.Of(node.State).Word)
             .Select(group => $"{Figures.Names([.. group.Select(node => node.Name)])} {(group.Count() == 1 ? "is" : "are")} {group.Key}");
-        return $"{ill.Length} of {all} nodes are not well: {string.Join(", ", parts)}.";
+        return $"{ill.Length} of {all} nodes are not healthy: {string.Join(", ", parts)}.";
     }
 
     private static IEnumerable<string> Sentences(ImmutableArray<NodeSnapshot> ill)
     {
         var sentences = ill.Take(MaxSentences).Select(Sentence);
         return ill.Length > MaxSentences
-            ? sentences.Append($"The table below says it of {Figures.Count(ill.Length - MaxSentences, "more node")}.")
+            ? sentences.Append($"See the Members table for {Figures.Count(ill.Length - MaxSentences, "more node")}.")
             : sentences;
     }
 
     private static IEnumerable<string> NotReady(ClusterSnapshot snapshot) => snapshot.IsReady
         ? []
-        : snapshot.NotReady.Select(why => $"{snapshot.Node}, which draws this page, takes no requests: {why}");
+        : snapshot.NotReady.Select(why => $"This node ({snapshot.Node}) is not accepting requests: {why}");
 }

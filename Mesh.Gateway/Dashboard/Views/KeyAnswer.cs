@@ -45,9 +45,9 @@ public sealed record KeyAnswer(
         if (state.Explain(service, key) is not { } route || !state.View.Services.TryGetValue(service, out var view))
         {
             var known = state.View.Services.Count == 0
-                ? "none is offered now"
-                : $"wanted one of: {string.Join(", ", state.View.Services.Keys.Order(StringComparer.Ordinal))}";
-            return Refused(service, key, $"No member offers a service \"{service}\"; {known}.");
+                ? "The cluster currently has no services"
+                : $"Available services: {string.Join(", ", state.View.Services.Keys.Order(StringComparer.Ordinal))}";
+            return Refused(service, key, $"No member offers a service \"{service}\". {known}.");
         }
 
         return new(
@@ -70,7 +70,7 @@ public sealed record KeyAnswer(
 
     private static string ElseTo(RouteExplanation route) => route.Next is { } next
         ? string.Join(", then ", [next, .. route.Then])
-        : route.Affinity == "strict" ? "nobody: a strict key waits for its owner" : "nobody: there is no other candidate";
+        : route.Affinity == "strict" ? "none: requests for a strict key wait for its owner" : "none: there is no other candidate";
 }
 
 /// <summary>One node of a preference list.</summary>
@@ -88,10 +88,10 @@ public sealed record KeyCandidate(string Place, string Node, bool IsChosen, stri
         candidate.Node,
         candidate.Node == chosen,
         candidate.Suspicion.IsSuspect ? $"suspect: {EnumNames.Of(candidate.Suspicion.Cause)}"
-            : candidate.Ejected ? "ejected: it keeps failing"
+            : candidate.Ejected ? "ejected: keeps failing"
             : candidate.Draining ? "draining"
-            : candidate.KeyShare < 1 ? $"new: gets {Figures.Percent(candidate.KeyShare)} of its keys yet"
-            : candidate.Suspicion.State == FailureDetection.SuspicionState.Unlinked ? "not linked yet" : "well",
+            : candidate.KeyShare < 1 ? $"warming up: {Figures.Percent(candidate.KeyShare)} of its keys"
+            : candidate.Suspicion.State == FailureDetection.SuspicionState.Unlinked ? "not linked yet" : "healthy",
         candidate.Suspicion.IsSuspect || candidate.Ejected ? Tone.Doubtful
             : candidate.Draining || candidate.KeyShare < 1 ? Tone.Passing : Tone.Well,
         candidate.InFlight,

@@ -11,7 +11,7 @@ public sealed record NodeLook(Tone Tone, string Word, string Sign, string Patter
 {
     internal static NodeLook Of(NodeCondition condition) => condition switch
     {
-        NodeCondition.Healthy => new(Tone.Well, "well", "●", "plain"),
+        NodeCondition.Healthy => new(Tone.Well, "healthy", "●", "plain"),
         NodeCondition.Joining => new(Tone.Passing, "joining", "◌", "dots"),
         NodeCondition.Draining => new(Tone.Passing, "draining", "◑", "dots"),
         NodeCondition.Starved => new(Tone.Doubtful, "starved", "◆", "waves"),

@@ -48,7 +48,7 @@ public sealed record PlanAnswer(
         var weight = 1;
         if (action != "remove" && !TryWeight(weightText, out weight))
         {
-            return Refused($"The weight is \"{weightText}\"; a whole number from 1 to {RingMember.MaxWeight} is wanted.");
+            return Refused($"The weight is \"{weightText}\"; it must be a whole number from 1 to {RingMember.MaxWeight}.");
         }
 
         var rest = ring.Members.Where(member => member.Name != node);
@@ -58,11 +58,11 @@ public sealed record PlanAnswer(
             action switch
             {
                 "remove" => $"Without {node}",
-                "add" => $"With {node} of weight {weight}",
+                "add" => $"With {node} at weight {weight}",
                 _ => $"With weight {weight} for {node}",
             },
-            plan.Moves is [] ? "nothing moves" : $"{Figures.Percent(plan.Moved)} of all keys get another owner",
-            plan.HottestHeir is { } heir ? $"{heir.Node} takes over most: {Figures.Percent(heir.Share)} of all keys" : "",
+            plan.Moves is [] ? "no keys move" : $"{Figures.Percent(plan.Moved)} of all keys get a new owner",
+            plan.HottestHeir is { } heir ? $"{heir.Node} gains the most: {Figures.Percent(heir.Share)} of all keys" : "",
             [.. plan.Members.Select(PlanRow.Of)],
             [.. plan.Moves.Take(MaxMoves).Select(move => new PlanMove(move.From, move.To, Figures.Percent(move.Share)))],
             Math.Max(0, plan.Moves.Length - MaxMoves),
@@ -72,10 +72,10 @@ public sealed record PlanAnswer(
     private static string? FaultOf(string service, Ring ring, string action, string node, bool isOn) => action switch
     {
         _ when !Actions.Contains(action) => $"The change is \"{action}\"; it must be one of {string.Join(", ", Actions)}.",
-        _ when !NodeIdentity.IsName(node) => $"The node is \"{node}\"; a node's name has 1 to 63 letters, digits, '-', '_' and '.'.",
-        "add" when isOn => $"{node} is on the ring of {service} already; ask for another weight instead.",
+        _ when !NodeIdentity.IsName(node) => $"The node is \"{node}\"; a node name must be 1 to 63 letters, digits, '-', '_' and '.'.",
+        "add" when isOn => $"{node} is already on the ring of {service}. Choose \"change a weight\" instead.",
         "remove" or "weight" when !isOn => $"{node} is not on the ring of {service}.",
-        "remove" when ring.Members.Length == 1 => $"{node} is the only node that offers {service}: without it nobody would own its keys.",
+        "remove" when ring.Members.Length == 1 => $"{node} is the only node that offers {service}. Without it, no node would own the keys.",
         _ => null,
     };
 

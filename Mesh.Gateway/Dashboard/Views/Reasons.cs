@@ -15,8 +15,8 @@ internal static class Reasons
     {
         (NodeCondition.Healthy, _) => "",
         (NodeCondition.Suspect, { Length: > 0 } accused) => accused,
-        (NodeCondition.Unreachable, { Length: > 0 } accused) => $"{accused}. It will be removed unless it comes back",
-        (NodeCondition.Starved, _) => "it gets too little processor time, and doubts itself",
+        (NodeCondition.Unreachable, { Length: > 0 } accused) => $"{accused}. The cluster will remove it unless it recovers",
+        (NodeCondition.Starved, _) => "it gets too little CPU time",
         (NodeCondition.NoLease, _) => FirstSentence(node.Why[(node.Why.IndexOf(": ", StringComparison.Ordinal) + 1)..]).TrimStart(),
         _ => Within(FirstSentence(node.Why)),
     };
@@ -36,9 +36,9 @@ internal static class Reasons
                 isOne ? $"{who} lost its connection to it" : $"{who} lost their connections to it",
             _ when cause == Word(SuspicionCause.PingUnanswered) => $"{who} got no answer from it in time",
             _ when cause == Word(SuspicionCause.PhiAboveThreshold) =>
-                isOne ? $"{who} hears it later than it should" : $"{who} hear it later than they should",
+                isOne ? $"{who} has not heard from it for too long" : $"{who} have not heard from it for too long",
             _ when cause == Word(SuspicionCause.NeverConnected) => $"{who} could not connect to it yet",
-            _ when cause == Word(SuspicionCause.Unreachable) => $"{who} can't reach it",
+            _ when cause == Word(SuspicionCause.Unreachable) => $"{who} cannot reach it",
             _ => isOne ? $"{who} suspects it ({cause})" : $"{who} suspect it ({cause})",
         };
     }
@@ -49,7 +49,7 @@ internal static class Reasons
 
     /// <summary>Changes a sentence so that it continues another. Any other first word is kept, because it may be a name.</summary>
     private static string Within(string why) =>
-        why.StartsWith("It ", StringComparison.Ordinal) || why.StartsWith("Membership ", StringComparison.Ordinal)
+        why.StartsWith("The ", StringComparison.Ordinal)
             ? $"{char.ToLowerInvariant(why[0])}{why[1..]}"
             : why;
 }

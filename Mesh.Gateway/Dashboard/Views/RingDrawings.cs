@@ -85,7 +85,8 @@ internal static class RingDrawings
         RingGeometry.ThinArc + ((RingGeometry.ThickArc - RingGeometry.ThinArc) * Math.Clamp(load, 0, 1));
 
     private static string TitleOf(Part part, NodeSnapshot? node) => node?.Load is { } load
-        ? $"{part.Name}: {part.Look.Word}, owns {Figures.Percent(part.Share)} of the keys, runs {Figures.Rate(load.Run)} requests a second"
+        ? $"{part.Name}: {part.Look.Word}, owns {Figures.Percent(part.Share)} of the keys, "
+            + $"runs {Figures.Rate(load.Run)} requests per second"
         : $"{part.Name}: {part.Look.Word}, owns {Figures.Percent(part.Share)} of the keys";
 
     private static string SummaryOf(string service, Ring ring, ImmutableArray<Part> parts)
@@ -93,10 +94,10 @@ internal static class RingDrawings
         var (least, most) = (parts.MinBy(part => part.Share)!, parts.MaxBy(part => part.Share)!);
         var ill = parts.Where(part => part.Look.Tone != Tone.Well).Select(part => $"{part.Name} is {part.Look.Word}").ToArray();
         return $"The ring of {service} has {Figures.Count(ring.Members.Length, "node")}. "
-            + $"The largest share is {most.Name}'s, {Figures.Percent(most.Share)}; the smallest {least.Name}'s, "
-            + $"{Figures.Percent(least.Share)}. "
-            + (ill is [] ? "All of them are well. " : $"{Figures.Names(ill)}. ")
-            + "The table of members has the same in numbers.";
+            + $"{most.Name} has the largest share, {Figures.Percent(most.Share)}. "
+            + $"{least.Name} has the smallest share, {Figures.Percent(least.Share)}. "
+            + (ill is [] ? "All nodes are healthy. " : $"{Figures.Names(ill)}. ")
+            + "The Members table shows the same data as numbers.";
     }
 
     private sealed record Part(string Name, double Share, double From, NodeLook Look)

@@ -23,7 +23,7 @@ public sealed record ServiceRow(
         service.Affinity,
         service.KeylessPolicy is { } keyless && keyless != service.Policy ? $"{service.Policy}; {keyless} without a key" : service.Policy,
         service.Ring.Members.Length,
-        service.Dissenters.IsEmpty ? "one ring on all nodes" : $"another ring on {Figures.Names([.. service.Dissenters])}",
+        service.Dissenters.IsEmpty ? "same on all nodes" : $"differs on {Figures.Names([.. service.Dissenters])}",
         service.Dissenters.IsEmpty,
         Figures.Rate(service.Run));
 }

@@ -31,7 +31,7 @@ internal static class TrafficCharts
             lower = upper;
         }
 
-        return new("Requests a second", SummaryOf(points), series.ToImmutable(), scale.Marks(Figures.Rate), scale.Times(), [
+        return new("Requests per second", SummaryOf(points), series.ToImmutable(), scale.Marks(Figures.Rate), scale.Times(), [
             ["", .. Order.Select(InWords)],
             .. Rows(points, part => Order.Select(outcome => Figures.Rate(part.Average(point => Of(point, outcome))))),
         ]);
@@ -46,10 +46,11 @@ internal static class TrafficCharts
         var scale = ChartScale.Of(p50.Concat(p99).OfType<double>().Append(0.1).Max(), Seconds);
         var (last50, last99) = (points is [.., var last] ? last.P50 : null, points is [.., var end] ? end.P99 : null);
         return new(
-            "Time to the reply",
+            "Latency",
             last99 is null
-                ? "No request was measured in the last second."
-                : $"Half of the requests of the last second took at most {Figures.Time(last50)}, 99 of 100 at most {Figures.Time(last99)}.",
+                ? "No requests were measured in the last second."
+                : $"In the last second, 50% of the requests took at most {Figures.Time(last50)}, "
+                    + $"and 99% took at most {Figures.Time(last99)}.",
             [
                 new("p99", "p99", scale.Line(p99), false, Figures.Time(last99)),
                 new("p50", "p50", scale.Line(p50), false, Figures.Time(last50)),
@@ -74,15 +75,15 @@ internal static class TrafficCharts
     {
         if (points is [])
         {
-            return "Nothing was measured yet.";
+            return "No requests have been measured yet.";
         }
 
         var (all, well) = (points[^1].Outcomes.Sum(), Of(points[^1], Outcome.Replied));
         var failed = points.Sum(point => point.Outcomes.Sum() - Of(point, Outcome.Replied) - Of(point, Outcome.Refused));
-        return $"{Figures.Rate(all)} requests a second now, {Figures.Rate(well)} of them with a reply; "
+        return $"Currently {Figures.Rate(all)} requests per second, of which {Figures.Rate(well)} get a reply. "
             + (failed < 0.5
-                ? "none failed in the time shown."
-                : $"{Figures.Count((int)Math.Round(failed), "request")} failed in the time shown.");
+                ? "No requests failed in the period shown."
+                : $"{Figures.Count((int)Math.Round(failed), "request")} failed in the period shown.");
     }
 
     private static IEnumerable<ImmutableArray<string>> Rows(

@@ -43,7 +43,7 @@ internal sealed record Envelope
         Cancel it => new() { Cancel = it },
         ValuesRequest it => new() { ValuesRequest = it },
         Values it => new() { Values = it },
-        _ => throw new ArgumentException($"{message.GetType().Name} has no place in the envelope.", nameof(message)),
+        _ => throw new ArgumentException($"{message.GetType().Name} is not a message type of the pbm protocol.", nameof(message)),
     };
 
     /// <summary>The messages inside; a valid envelope has exactly one.</summary>

@@ -5,19 +5,22 @@ using System.Text.Json;
 
 namespace Mesh.Inspection.Protocol;
 
-/// <summary>A frame: its length as an unsigned 32-bit little-endian number, followed by that many bytes of UTF-8 JSON.</summary>
+/// <summary>
+/// Reads and writes frames of the <c>pbm</c> protocol. A frame is an unsigned 32-bit little-endian length, followed by that many bytes of
+/// UTF-8 JSON.
+/// </summary>
 public static class Frame
 {
-    /// <summary>Maximum size of the JSON in bytes: 64 KiB.</summary>
+    /// <summary>The maximum size of a frame's JSON, in bytes (64 KiB).</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>Maximum nesting depth of the JSON.</summary>
+    /// <summary>The maximum nesting depth of a frame's JSON.</summary>
     public const int MaxDepth = 16;
 
-    /// <summary>The fault when the other side speaks TLS.</summary>
+    /// <summary>The error message that indicates that the other side uses TLS.</summary>
     public const string SpeaksTls = "the other side speaks TLS";
 
-    /// <summary>Size of the length prefix in bytes.</summary>
+    /// <summary>The size of the length prefix, in bytes.</summary>
     public const int HeaderBytes = sizeof(uint);
 
     // "HTTP" read as a length: the other side is a web server.
@@ -28,9 +31,9 @@ public static class Frame
     private const uint TlsAlert = 0x0315;
     private const uint TlsHandshake = 0x0316;
 
-    /// <summary>Writes a frame.</summary>
-    /// <returns>The size of its JSON in bytes.</returns>
-    /// <exception cref="ProtocolException">The message needs more than <see cref="MaxBytes"/>.</exception>
+    /// <summary>Writes a message as a frame.</summary>
+    /// <returns>The size of the frame's JSON, in bytes.</returns>
+    /// <exception cref="ProtocolException">The message is larger than <see cref="MaxBytes"/>.</exception>
     public static int Write(InspectionMessage message, IBufferWriter<byte> output)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(Envelope.Around(message), EnvelopeContext.Default.Envelope);
@@ -38,7 +41,7 @@ public static class Frame
         {
             throw new ProtocolException(string.Create(
                 CultureInfo.InvariantCulture,
-                $"a {message.GetType().Name} takes {json.Length:N0} bytes; a frame holds at most {MaxBytes:N0}"));
+                $"a {message.GetType().Name} message has {json.Length:N0} bytes, and the maximum is {MaxBytes:N0}"));
         }
 
         BinaryPrimitives.WriteUInt32LittleEndian(output.GetSpan(HeaderBytes), (uint)json.Length);
@@ -47,9 +50,9 @@ public static class Frame
         return json.Length;
     }
 
-    /// <summary>Removes the first frame from a buffer.</summary>
-    /// <returns>The message; null while the frame is incomplete.</returns>
-    /// <exception cref="ProtocolException">The data is no frame of this protocol.</exception>
+    /// <summary>Reads the first frame and removes it from the buffer.</summary>
+    /// <returns>The message, or null if the frame is incomplete.</returns>
+    /// <exception cref="ProtocolException">The data is not a valid frame.</exception>
     public static InspectionMessage? TryRead(ref ReadOnlySequence<byte> buffer)
     {
         if (buffer.Length < HeaderBytes)
@@ -75,10 +78,10 @@ public static class Frame
         return BinaryPrimitives.ReadUInt32LittleEndian(header) switch
         {
             Http => throw new ProtocolException("the other side speaks HTTP"),
-            0 => throw new ProtocolException("a frame claims to be empty"),
+            0 => throw new ProtocolException("a frame has a length of 0"),
             > MaxBytes and var tls when (tls & TlsMask) is TlsAlert or TlsHandshake => throw new ProtocolException(SpeaksTls),
             > MaxBytes and var length => throw new ProtocolException(string.Create(
-                CultureInfo.InvariantCulture, $"a frame claims {length:N0} bytes; at most {MaxBytes:N0} are allowed")),
+                CultureInfo.InvariantCulture, $"a frame declares {length:N0} bytes, and the maximum is {MaxBytes:N0}")),
             var length => (int)length,
         };
     }
@@ -88,9 +91,9 @@ public static class Frame
         var messages = Deserialize(json).Messages();
         return messages switch
         {
-            [{ HasNullElement: true } it] => throw new ProtocolException($"a {it.GetType().Name} has a null in a list"),
+            [{ HasNullElement: true } it] => throw new ProtocolException($"a {it.GetType().Name} message has a null in a list"),
             [var message] => message,
-            _ => throw new ProtocolException($"a frame holds {messages.Count} known messages; exactly one is wanted"),
+            _ => throw new ProtocolException($"a frame contains {messages.Count} known messages; it must contain exactly one"),
         };
     }
 
@@ -101,13 +104,13 @@ public static class Frame
             var reader = new Utf8JsonReader(json, new JsonReaderOptions { MaxDepth = MaxDepth });
             var envelope = JsonSerializer.Deserialize(ref reader, EnvelopeContext.Default.Envelope);
             return envelope is null || reader.Read()
-                ? throw new ProtocolException("a frame holds no single JSON object")
+                ? throw new ProtocolException("a frame does not contain exactly one JSON object")
                 : envelope;
         }
         catch (Exception notJson) when (notJson is JsonException or InvalidOperationException)
         {
             // The parser's message may quote the input, which does not belong in this one.
-            throw new ProtocolException("a frame holds something that is not a message of this protocol", notJson);
+            throw new ProtocolException("a frame does not contain a valid pbm message", notJson);
         }
     }
 }

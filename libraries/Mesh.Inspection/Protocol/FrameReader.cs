@@ -2,12 +2,12 @@ using System.IO.Pipelines;
 
 namespace Mesh.Inspection.Protocol;
 
-/// <summary>Reads messages from a connection, in order. One caller at a time.</summary>
-/// <remarks>Buffers at most one frame: a length beyond the limit is rejected before its bytes arrive.</remarks>
+/// <summary>Reads messages from a connection, in order. This class is not thread-safe.</summary>
+/// <remarks>The reader buffers at most one frame. It rejects a length above the limit before the frame's data arrives.</remarks>
 public sealed class FrameReader(PipeReader input)
 {
-    /// <summary>The next message; null when the other side closed the connection between two frames.</summary>
-    /// <exception cref="ProtocolException">The data is no frame, or the connection ended inside one.</exception>
+    /// <summary>Reads the next message. Returns null if the other side closed the connection between two frames.</summary>
+    /// <exception cref="ProtocolException">The data is not a valid frame, or the connection closed in the middle of a frame.</exception>
     public async Task<InspectionMessage?> ReadAsync(CancellationToken cancellation)
     {
         while (true)
@@ -23,7 +23,7 @@ public sealed class FrameReader(PipeReader input)
 
             if (result.IsCompleted)
             {
-                return rest.IsEmpty ? null : throw new ProtocolException("the connection ended inside a frame");
+                return rest.IsEmpty ? null : throw new ProtocolException("the connection closed in the middle of a frame");
             }
 
             input.AdvanceTo(rest.Start, rest.End);

@@ -3,11 +3,11 @@ using System.Text;
 
 namespace Mesh.Inspection.Protocol;
 
-/// <summary>A message between a client and a node, sent as one frame.</summary>
+/// <summary>Represents a message between a <c>pbm</c> client and a node. Each message is sent as one frame.</summary>
 /// <remarks>
-/// The client begins with <see cref="Hello"/>, and the node answers with <see cref="HelloAccepted"/> or
-/// <see cref="HelloRefused"/>. Any number of requests follow, one at a time. A command is answered by zero or more
-/// <see cref="CommandResponse"/> that are not final, followed by a final one or by <see cref="CommandFailed"/>.
+/// The client sends <see cref="Hello"/> first, and the node answers with <see cref="HelloAccepted"/> or <see cref="HelloRefused"/>. The
+/// client can then send any number of requests, one at a time. The node answers a command with zero or more <see cref="CommandResponse"/>
+/// messages that are not final, followed by a final response or by <see cref="CommandFailed"/>.
 /// </remarks>
 public abstract record InspectionMessage
 {
@@ -19,11 +19,11 @@ public abstract record InspectionMessage
     internal virtual bool HasNullElement => false;
 }
 
-/// <summary>Opens a session; the client's first message.</summary>
+/// <summary>Opens a session. The client sends this message first.</summary>
 /// <param name="MinVersion">The lowest protocol version that the client supports.</param>
-/// <param name="MaxVersion">The highest one.</param>
+/// <param name="MaxVersion">The highest protocol version that the client supports.</param>
 /// <param name="Client">The client's name and version, for the node's log.</param>
-/// <param name="Token">The user's token; null for none. <c>ToString</c> leaves it out.</param>
+/// <param name="Token">The user's token, or null. <c>ToString</c> omits the token.</param>
 public sealed record Hello(int MinVersion, int MaxVersion, string Client, string? Token = null) : InspectionMessage
 {
     /// <inheritdoc/>
@@ -36,26 +36,27 @@ public sealed record Hello(int MinVersion, int MaxVersion, string Client, string
     }
 }
 
-/// <summary>The node accepts the session.</summary>
+/// <summary>Indicates that the node accepts the session.</summary>
 /// <param name="Version">The protocol version of the session.</param>
-/// <param name="NodeName">The node's stable name.</param>
+/// <param name="NodeName">The name of the node.</param>
 public sealed record HelloAccepted(int Version, string NodeName) : InspectionMessage;
 
-/// <summary>The node rejects the session and closes the connection.</summary>
-/// <param name="Reason">The reason, for people.</param>
+/// <summary>Indicates that the node rejects the session and closes the connection.</summary>
+/// <param name="Reason">The reason to show to the user.</param>
 public sealed record HelloRefused(string Reason) : InspectionMessage;
 
-/// <summary>Requests the palettes.</summary>
+/// <summary>Requests the node's palettes.</summary>
 public sealed record PalettesRequest : InspectionMessage
 {
     /// <summary>
-    /// The one palette that the client needs; null for all. A node that has no such palette sends all, as do nodes up to 0.11.0.
+    /// Gets the name of the only palette that the client needs, or null for all palettes. A node sends all palettes if it has no palette
+    /// with that name, or if its version is 0.11.0 or earlier.
     /// </summary>
     public string? Palette { get; init; }
 }
 
-/// <summary>Some or all of the palettes.</summary>
-/// <param name="Items">The palettes of this frame.</param>
+/// <summary>Contains some or all of the node's palettes.</summary>
+/// <param name="Items">The palettes in this frame.</param>
 /// <param name="Final">Whether this is the last message with palettes.</param>
 public sealed record Palettes(ImmutableArray<PaletteDescription> Items, bool Final) : InspectionMessage
 {
@@ -65,11 +66,11 @@ public sealed record Palettes(ImmutableArray<PaletteDescription> Items, bool Fin
                 || argument.Switches.Concat(argument.Hints).Any(word => word is null))));
 }
 
-/// <summary>Runs a command.</summary>
-/// <param name="Palette">The palette's name.</param>
-/// <param name="Command">The command's name.</param>
-/// <param name="Arguments">The values from the user; the node adds the defaults.</param>
-/// <param name="Json">Whether to answer in JSON.</param>
+/// <summary>Requests that the node run a command.</summary>
+/// <param name="Palette">The name of the palette.</param>
+/// <param name="Command">The name of the command.</param>
+/// <param name="Arguments">The values that the user entered. The node adds the defaults.</param>
+/// <param name="Json">Whether the node returns JSON output.</param>
 public sealed record CommandRequest(
     string Palette, string Command, ImmutableArray<ArgumentValue> Arguments, bool Json) : InspectionMessage
 {
@@ -77,50 +78,54 @@ public sealed record CommandRequest(
 }
 
 /// <summary>
-/// A piece of the text of a file that the next <see cref="CommandRequest"/> names. Pieces are sent in order before the request,
-/// and are not answered.
+/// Contains a piece of a file that the next <see cref="CommandRequest"/> refers to. The client sends the pieces in order before the
+/// request. The node does not answer them.
 /// </summary>
-/// <param name="Argument">The argument whose value is the file's name.</param>
-/// <param name="Text">The next piece.</param>
+/// <param name="Argument">The name of the argument whose value is the file name.</param>
+/// <param name="Text">The next piece of the file's text.</param>
 public sealed record FileText(string Argument, string Text) : InspectionMessage
 {
-    /// <summary>Maximum total length of a command's files in characters: 16 Mi.</summary>
+    /// <summary>The maximum total length of a command's files, in characters (16,777,216).</summary>
     public const int MaxChars = 16 << 20;
 
-    /// <summary>Maximum length of a piece in characters; it fits into a frame however its JSON is escaped.</summary>
+    /// <summary>
+    /// The maximum length of a piece, in characters. A piece of this length fits into a frame even if JSON escapes every character.
+    /// </summary>
     public const int MaxPiece = 8_000;
 }
 
-/// <summary>Some or all of a command's output.</summary>
-/// <param name="Parts">The output in order; only JSON documents if JSON was requested.</param>
+/// <summary>Contains some or all of a command's output.</summary>
+/// <param name="Parts">The output, in order. If the client requested JSON, the parts contain only JSON documents.</param>
 /// <param name="Final">Whether the command has finished.</param>
 public sealed record CommandResponse(ImmutableArray<OutputPart> Parts, bool Final) : InspectionMessage
 {
     internal override bool HasNullElement => Parts.Any(part => part is null or { HasNullElement: true });
 }
 
-/// <summary>The command failed. Final.</summary>
-/// <param name="Text">For people: what was wrong, and what was expected.</param>
+/// <summary>Indicates that the command failed. This is the command's final message.</summary>
+/// <param name="Text">The error message to show to the user.</param>
 public sealed record CommandFailed(string Text) : InspectionMessage;
 
 /// <summary>
-/// Requests the values of a kind, between commands. It is sent only to a node that has marked an argument with the kind: older
-/// nodes do not know this message.
+/// Requests the possible values of an argument for tab completion. The client sends this message between commands, and only if the node has
+/// marked an argument with that kind. Older nodes do not support this message.
 /// </summary>
 /// <param name="Kind">The kind that the argument is marked with.</param>
-/// <param name="Prefix">The prefix of the wanted values.</param>
+/// <param name="Prefix">The prefix that the returned values must have.</param>
 public sealed record ValuesRequest(string Kind, string Prefix) : InspectionMessage
 {
-    /// <summary>The service that the command line names before; null for none.</summary>
+    /// <summary>Gets the service that appears earlier on the command line, or null if there is none.</summary>
     public string? Service { get; init; }
 }
 
-/// <summary>Values of the requested kind, limited to a useful number.</summary>
-/// <param name="Items">Sorted; all start with the prefix.</param>
+/// <summary>Contains a limited number of values of the requested kind.</summary>
+/// <param name="Items">The sorted values, which all start with the prefix.</param>
 public sealed record Values(ImmutableArray<string> Items) : InspectionMessage
 {
     internal override bool HasNullElement => Items.Any(item => item is null);
 }
 
-/// <summary>Cancels the running command, which still ends with its own final message. Has no effect when no command runs.</summary>
+/// <summary>
+/// Cancels the running command. The command still sends its own final message. This message has no effect if no command is running.
+/// </summary>
 public sealed record Cancel : InspectionMessage;

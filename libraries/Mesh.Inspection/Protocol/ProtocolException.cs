@@ -1,5 +1,5 @@
 namespace Mesh.Inspection.Protocol;
 
-/// <summary>Thrown when the other side breaks the protocol, or when a message to send would break it.</summary>
-/// <remarks>The message is part of a sentence, in lower case and without a full stop.</remarks>
+/// <summary>The exception that is thrown when a received or outgoing message violates the <c>pbm</c> protocol.</summary>
+/// <remarks>The message is a sentence fragment. It starts in lowercase and has no final period.</remarks>
 public sealed class ProtocolException(string message, Exception? inner = null) : Exception(message, inner);

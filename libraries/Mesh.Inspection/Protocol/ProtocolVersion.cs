@@ -1,6 +1,6 @@
 namespace Mesh.Inspection.Protocol;
 
-/// <summary>The protocol versions that this build supports, and how two sides agree on one.</summary>
+/// <summary>Defines the supported versions of the <c>pbm</c> protocol, and negotiates a common version.</summary>
 public static class ProtocolVersion
 {
     /// <summary>The lowest supported version.</summary>
@@ -9,7 +9,7 @@ public static class ProtocolVersion
     /// <summary>The highest supported version.</summary>
     public const int Max = 1;
 
-    /// <summary>The highest version that both ranges contain; null if there is none.</summary>
+    /// <summary>Returns the highest supported version within the specified range, or null if there is none.</summary>
     public static int? Common(int min, int max)
     {
         var highest = Math.Min(max, Max);

@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging.Console;
 namespace Mesh.Node.Startup;
 
 /// <summary>
-/// The log for people: time (UTC), level, node, source and message on one line; line breaks inside a message become spaces.
+/// The log for people: time (UTC), level, node, source, event id and message on one line; line breaks become spaces.
 /// </summary>
 internal sealed class NodeLogFormatter(NodePlan plan, TimeProvider clock) : ConsoleFormatter(FormatterName)
 {
@@ -16,7 +16,7 @@ internal sealed class NodeLogFormatter(NodePlan plan, TimeProvider clock) : Cons
     public override void Write<TState>(in LogEntry<TState> entry, IExternalScopeProvider? scopeProvider, TextWriter textWriter)
     {
         var message = RequestLogScope.AppendTo(entry.Formatter(entry.State, entry.Exception), scopeProvider);
-        if (_lines.Of(entry.LogLevel, entry.Category, message, entry.Exception) is { } line)
+        if (_lines.Of(entry.LogLevel, entry.Category, message, entry.Exception, entry.EventId) is { } line)
         {
             textWriter.WriteLine(line.Of(plan.Name));
         }

@@ -26,6 +26,13 @@ public sealed class NodeLogTests
     public void AnEntryIsOneLineWithItsNode(string category, string message, string line) =>
         Assert.Equal($"{line}\n", Write(category, message, null)[13..]);
 
+    [Theory]
+    [InlineData("Mesh", 1400, "info  here Mesh[1400]: text\n")]
+    [InlineData("Shop.Orders", 7, "info  here Shop.Orders[7]: text\n")]
+    [InlineData("Mesh", 0, "info  here Mesh: text\n")]
+    public void TheEventIdFollowsTheSourceIfThereIsOne(string category, int id, string line) =>
+        Assert.Equal(line, Write(category, "text", null, id)[13..]);
+
     [Fact]
     public void AnExceptionStandsOnTheSameLine() => Assert.EndsWith(
         "Mesh: It failed System.InvalidOperationException: why\n",
@@ -132,10 +139,10 @@ public sealed class NodeLogTests
         }
     }
 
-    private string Write(string category, string message, Exception? exception)
+    private string Write(string category, string message, Exception? exception, int id = 0)
     {
         var text = new StringWriter();
-        var entry = new LogEntry<string>(LogLevel.Information, category, default, message, exception, (state, _) => state);
+        var entry = new LogEntry<string>(LogLevel.Information, category, new EventId(id), message, exception, (state, _) => state);
         _formatter.Write(in entry, null, text);
         return text.ToString();
     }

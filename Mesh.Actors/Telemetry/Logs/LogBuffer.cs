@@ -135,7 +135,7 @@ internal sealed class LogBuffer : ILoggerProvider, ISupportExternalScope
             Func<TState, Exception?, string> formatter)
         {
             var message = RequestLogScope.AppendTo(formatter(state, exception), memory._scopes);
-            if (memory._lines.Of(logLevel, category, message, exception) is { } line)
+            if (memory._lines.Of(logLevel, category, message, exception, eventId) is { } line)
             {
                 memory.Add(line);
             }

@@ -11,6 +11,9 @@ namespace Mesh.Telemetry;
 /// <param name="Exception">The exception with its stack trace; null for none. Akka puts its own into the message.</param>
 internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Source, string Message, string? Exception)
 {
+    /// <summary>The id of the event; 0 for none.</summary>
+    public int EventId { get; init; }
+
     /// <summary>The level in five characters.</summary>
     public string ShortLevel => Level switch
     {
@@ -21,10 +24,12 @@ internal sealed record LogLine(DateTimeOffset Time, LogLevel Level, string Sourc
         _ => "debug",
     };
 
-    /// <summary>Source, message and exception on one line; line breaks become spaces.</summary>
+    /// <summary>Source, event id, message and exception on one line; line breaks become spaces.</summary>
     /// <remarks>This also prevents a message that contains user input from forging lines.</remarks>
-    public string Said => $"{Source}: " + string.Join(' ', $"{Message} {Exception}".Split(
+    public string Said => $"{SourceAndId}: " + string.Join(' ', $"{Message} {Exception}".Split(
         ['\r', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+
+    private string SourceAndId => EventId == 0 ? Source : string.Create(CultureInfo.InvariantCulture, $"{Source}[{EventId}]");
 
     /// <summary>Formats the whole line.</summary>
     public string Of(string node) => $"{UtcText.Clock(Time)} {ShortLevel} {node} {Said}";

@@ -25,12 +25,15 @@ internal sealed partial class LogLineFactory(TimeProvider clock)
     private readonly RepeatFilter _akkaRepeats = new(clock, AkkaPause, MaxAkkaWarnings);
 
     /// <summary>Returns the line of an event; null if the event is suppressed.</summary>
-    public LogLine? Of(LogLevel level, string category, string message, Exception? exception)
+    public LogLine? Of(LogLevel level, string category, string message, Exception? exception, EventId id = default)
     {
         message = Redaction.Of(message);
         if (category != AkkaCategory)
         {
-            return new(clock.GetUtcNow(), level, category, message, exception is null ? null : Redaction.Of(exception.ToString()));
+            return new(clock.GetUtcNow(), level, category, message, exception is null ? null : Redaction.Of(exception.ToString()))
+            {
+                EventId = id.Id,
+            };
         }
 
         if (level == LogLevel.Warning && IsAbsentNode(message) && clock.GetElapsedTime(_began) < OthersStartWithin)
@@ -43,7 +46,7 @@ internal sealed partial class LogLineFactory(TimeProvider clock)
         var omitted = 0;
         return IsLostAssociation(exception) || (level >= LogLevel.Warning && !_akkaRepeats.Allows((int)level, text, out omitted))
             ? null
-            : new(clock.GetUtcNow(), level, Akka, SuppressedEvents.Text(text, omitted), null);
+            : new(clock.GetUtcNow(), level, Akka, SuppressedEvents.Text(text, omitted), null) { EventId = id.Id };
     }
 
     /// <summary>Akka has the exception only in its text. Other causes, such as a certificate, don't pass by themselves.</summary>

@@ -62,6 +62,20 @@ public sealed class LogCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TheEventIdIsInTheTextAndNotInTheJson()
+    {
+        Memory.CreateLogger("Mesh").Log(LogLevel.Warning, new EventId(1400), "{Message}", "node2 is suspect");
+
+        var text = await ClientRun.Of($"{_node.Address} log peek -n 1");
+        var json = await ClientRun.Of($"{_node.Address} log peek -n 1 --json");
+
+        Assert.Equal("22:21:55.123 warn  node1 Mesh[1400]: node2 is suspect\n", text.Output);
+        Assert.Equal(
+            """{"time":"2026-11-23T22:21:55.123Z","level":"warning","source":"Mesh","message":"node2 is suspect","exception":null}""",
+            json.Lines[0]);
+    }
+
+    [Fact]
     public Task ABadFilterFailsAndIsNamed() => Golden.TableAsync(
         "log-refused.txt",
         [

@@ -14,7 +14,7 @@ public sealed class NodeLogAndUptimeTests
 
         var log = await ClientRun.Of($"127.0.0.1:{port} log peek -s mesh -g forms");
         Assert.Equal((0, ""), (log.ExitCode, log.Error));
-        Assert.Contains(" info  node1 Mesh: Forms cluster ", log.Output, StringComparison.Ordinal);
+        Assert.Contains(" info  node1 Mesh[1101]: Forms cluster ", log.Output, StringComparison.Ordinal);
 
         await Eventually.Async(
             async () => (await ClientRun.Of($"127.0.0.1:{port} uptime")).Output.Contains("Member   up ", StringComparison.Ordinal),

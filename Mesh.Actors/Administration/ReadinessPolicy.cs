@@ -32,10 +32,11 @@ internal static class ReadinessPolicy
         new("member", view.Self is { Status: MemberStatus.Up }
             ? hasRoutes ? null : "this node is Up, but its routes are not built yet."
             : $"this node is {view.Self?.Status.ToString() ?? "not in a cluster"}; its status must be Up."),
-        new("lease", lease.Holds ? null : $"no lease: only {lease.Answering} of {lease.Voters} voters answer, "
-            + "and a quorum (a majority) is required."
-            + (silentVoters.Length == 0 ? string.Empty : " Start these voters at their addresses, or repair the network to them: "
-                + $"{silentVoters}.")),
+        new("lease", lease.Holds ? null
+            : $"no lease: only {lease.Answering} of {lease.Voters} voters answer, and a quorum (a majority) is required."
+            + (silentVoters.Length == 0
+                ? string.Empty
+                : $" Start these voters at their addresses, or repair the network to them: {silentVoters}.")),
         CheckLinks(view, peers, hasBeenReady),
     ]);
 

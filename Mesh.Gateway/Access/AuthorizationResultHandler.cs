@@ -25,7 +25,8 @@ internal sealed class AuthorizationResultHandler : IAuthorizationMiddlewareResul
 
     private static Task RefuseChangeAsync(HttpContext context, AuthorizationPolicy policy, PolicyAuthorizationResult result)
     {
-        GatewayAudit.Refused(context, result.Forbidden ? "the caller does not have the scope mesh.admin" : "the caller is not authenticated");
+        GatewayAudit.Refused(
+            context, result.Forbidden ? "the caller does not have the scope mesh.admin" : "the caller is not authenticated");
         return result.Forbidden ? ForbidAsync(context, policy) : ChallengeAsync(context);
     }
 

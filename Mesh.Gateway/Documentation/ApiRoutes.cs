@@ -52,8 +52,10 @@ internal static class ApiRoutes
     private static readonly ImmutableArray<(int, string)> NoSuchService = [(404, "No service or upstream has that name.")];
 
     private static readonly ImmutableArray<(int, string)> ChangeProblems =
-        [(400,
-            "The change is invalid, and no part of it was applied. The member faults lists every error."), (503, "The change could not be stored.")];
+        [
+            (400, "The change is invalid, and no part of it was applied. The member faults lists every error."),
+            (503, "The change could not be stored."),
+        ];
 
     /// <summary>The events of any topic. Those that a node knows are described in the same words.</summary>
     internal static ApiRoute Topic { get; } = new("GET", TopicEndpoint.Path,

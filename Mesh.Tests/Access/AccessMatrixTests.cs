@@ -74,7 +74,7 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
         var problem = await GatewayHost.JsonAsync(response);
         Assert.Equal(HttpStatusCode.Forbidden, response.StatusCode);
         Assert.Equal("forbidden", problem.GetProperty("reason").GetString());
-        Assert.Contains($"has no scope {needed},", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Contains($"does not have the scope {needed},", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Contains($"scope=\"{needed}\"", response.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
     }
 
@@ -89,7 +89,7 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
 
             Assert.Equal(HttpStatusCode.Unauthorized, response.StatusCode);
             Assert.Equal("unauthenticated", problem.GetProperty("reason").GetString());
-            Assert.Contains("wanted a header Authorization of the scheme \"Bearer\"", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+            Assert.Contains("Send an Authorization header with the scheme \"Bearer\"", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
             Assert.StartsWith("Bearer realm=\"mesh\"", response.Headers.WwwAuthenticate.ToString(), StringComparison.Ordinal);
             Assert.Equal("nosniff", Assert.Single(response.Headers.GetValues("X-Content-Type-Options")));
         }

@@ -59,7 +59,7 @@ public sealed class AuditTests : IDisposable
         var (action, fault) = Of(path).Begin(Anna, "mesh drain");
 
         Assert.Null(action);
-        Assert.StartsWith($"mesh.audit.file is {path}, and can't be written: ", fault, StringComparison.Ordinal);
+        Assert.StartsWith($"the audit file {path} (mesh.audit.file) cannot be written: ", fault, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class AuditTests : IDisposable
         action.End("done");
         audit.RecordRefusal(Anna, null, "it wants a token");
 
-        Mentions.Each(lines.All, ["anna", "mesh drain", "done"], ["is lost"], ["anna", "refused", "it wants a token"], ["is lost"]);
+        Mentions.Each(lines.All, ["anna", "mesh drain", "done"], ["Audit entry lost"], ["anna", "refused", "it wants a token"], ["Audit entry lost"]);
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class AuditTests : IDisposable
         _clock.Advance(TimeSpan.FromSeconds(1));
         audit.RecordRefusal(Anna, null, "it wants a token");
         Assert.Equal(1_000 - Audit.MostRefusals, Entries()[^1].GetProperty("omitted").GetInt32());
-        Assert.EndsWith($"({1_000 - Audit.ShownRefusals} more were refused before)", lines.All[^1], StringComparison.Ordinal);
+        Assert.EndsWith($"({1_000 - Audit.ShownRefusals} earlier refusals were not logged)", lines.All[^1], StringComparison.Ordinal);
     }
 
     [Fact]

@@ -10,9 +10,9 @@ public sealed class GatewayStartTests
     private static readonly string Tokens = $"mesh.access.tokens.ci {{ hashes = [\"{AccessToken.HashOf("x")}\"], scopes = [mesh.read] }}";
 
     [Theory]
-    [InlineData("mesh.gateway.host = 0.0.0.0", "mesh.gateway.host is 0.0.0.0", "others reach", "nobody is asked")]
-    [InlineData("mesh.gateway.host = \"::\"", "mesh.gateway.host is ::,", "others reach")]
-    [InlineData("mesh.gateway.anonymous = off", "mesh.gateway.anonymous is off", "nobody has a token")]
+    [InlineData("mesh.gateway.host = 0.0.0.0", "mesh.gateway.host is 0.0.0.0", "other machines can reach", "no authentication")]
+    [InlineData("mesh.gateway.host = \"::\"", "mesh.gateway.host is ::,", "other machines can reach")]
+    [InlineData("mesh.gateway.anonymous = off", "mesh.gateway.anonymous is off", "no tokens are configured")]
     [InlineData("mesh.gateway.anonymous = maybe", "mesh.gateway.anonymous is maybe", "auto or on or off")]
     [InlineData("mesh.gateway { http2-port = 8081, tls { certificate = a, key = b } }", "mesh.gateway.http2-port is 8081", "must be 0")]
     [InlineData("mesh.gateway.tls.key = /k", "mesh.gateway.tls.certificate is empty;")]

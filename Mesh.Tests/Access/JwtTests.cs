@@ -33,7 +33,7 @@ public sealed class JwtTests : IAsyncLifetime
     {
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", _provider.Sign(MayRead));
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", _provider.Sign(["mesh.invoke:x", "mesh.read"]));
-        await AnswersAsync(HttpStatusCode.Forbidden, "/v1/members", _provider.Sign(["mesh.invoke:* mesh.admin"]), "The caller app has no scope mesh.read");
+        await AnswersAsync(HttpStatusCode.Forbidden, "/v1/members", _provider.Sign(["mesh.invoke:* mesh.admin"]), "The caller app does not have the scope mesh.read");
         await AnswersAsync(HttpStatusCode.Forbidden, "/http/orders", _provider.Sign(["mesh.forward:prices"]), "mesh.forward:orders");
         await AnswersAsync(HttpStatusCode.Forbidden, "/v1/events/orders/k", _provider.Sign(["mesh.listen:prices"]), "mesh.listen:orders");
         await AnswersAsync(HttpStatusCode.BadRequest, "/v1/events/orders/k?after=x", _provider.Sign(["mesh.listen:orders"]), "after is");
@@ -55,14 +55,14 @@ public sealed class JwtTests : IAsyncLifetime
 
         await AnswersAsync(HttpStatusCode.Unauthorized, "/v1/members", null, "has no token");
         await RefusedAsync(_provider.Sign(MayRead, endsIn: TimeSpan.FromHours(-1)), "has expired");
-        await RefusedAsync(_provider.Sign(MayRead, issuer: "https://elsewhere"), "issued by somebody else");
-        await RefusedAsync(_provider.Sign(MayRead, audience: "another"), "issued for somebody else");
-        await RefusedAsync(_provider.Sign(MayRead, key: another), "not signed by its issuer");
-        await RefusedAsync(good[..^8] + "AAAAAAAA", "not signed by its issuer");
-        await RefusedAsync(unsigned, "not signed by its issuer");
-        await RefusedAsync(symmetric, "not signed by its issuer");
-        await RefusedAsync("a.b.c", "can't be read");
-        await RefusedAsync(AccessToken.New(), "The token is nobody's here");
+        await RefusedAsync(_provider.Sign(MayRead, issuer: "https://elsewhere"), "wrong issuer");
+        await RefusedAsync(_provider.Sign(MayRead, audience: "another"), "wrong audience");
+        await RefusedAsync(_provider.Sign(MayRead, key: another), "invalid signature");
+        await RefusedAsync(good[..^8] + "AAAAAAAA", "invalid signature");
+        await RefusedAsync(unsigned, "invalid signature");
+        await RefusedAsync(symmetric, "invalid signature");
+        await RefusedAsync("a.b.c", "is malformed");
+        await RefusedAsync(AccessToken.New(), "The token is unknown");
     }
 
     [Fact]
@@ -72,7 +72,7 @@ public sealed class JwtTests : IAsyncLifetime
         await _provider.StopAsync();
         await using var host = await StartAsync($"authority = \"{_provider.Address}\", audience = mesh");
 
-        await AnswersAsync(HttpStatusCode.ServiceUnavailable, "/v1/members", token, "does not say its keys", host);
+        await AnswersAsync(HttpStatusCode.ServiceUnavailable, "/v1/members", token, "signing keys are unavailable", host);
         await AnswersAsync(HttpStatusCode.OK, "/health/ready", token, null, host);
     }
 
@@ -86,13 +86,13 @@ public sealed class JwtTests : IAsyncLifetime
             $"mesh.access.tokens.ci {{ hashes = [\"{AccessToken.HashOf(own)}\"], scopes = [mesh.read] }}");
 
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", _provider.Sign(MayRead, claim: "scp", issuer: "here"), null, host);
-        await AnswersAsync(HttpStatusCode.Unauthorized, "/v1/members", _provider.Sign(MayRead, claim: "scp"), "issued by somebody else", host);
+        await AnswersAsync(HttpStatusCode.Unauthorized, "/v1/members", _provider.Sign(MayRead, claim: "scp"), "wrong issuer", host);
         await AnswersAsync(HttpStatusCode.OK, "/v1/members", own, null, host);
     }
 
     [Theory]
-    [InlineData("audience = mesh", "mesh.gateway.jwt has 0 of authority, metadata-address and keys")]
-    [InlineData("authority = \"https://a\", keys = \"/k\"", "mesh.gateway.jwt has 2 of", "jwt.audience is empty;", "jwt.issuer is empty;", "jwt.keys is /k;")]
+    [InlineData("audience = mesh", "mesh.gateway.jwt sets 0 of authority, metadata-address and keys")]
+    [InlineData("authority = \"https://a\", keys = \"/k\"", "mesh.gateway.jwt sets 2 of", "jwt.audience is empty;", "jwt.issuer is empty;", "jwt.keys is /k;")]
     [InlineData("authority = \"http://a\", audience = mesh", "mesh.gateway.jwt.authority is http://a;", "https:// URL")]
     [InlineData("authority = a, audience = mesh, scope-claim = \"\"", "jwt.authority is a;", "jwt.scope-claim is empty;")]
     [InlineData("keys = \"/etc/hostname\", issuer = i, audience = mesh", "mesh.gateway.jwt.keys is /etc/hostname;", "JWKS file")]

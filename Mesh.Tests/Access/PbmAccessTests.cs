@@ -46,20 +46,20 @@ public sealed class PbmAccessTests
     {
         Mentions.All(
             PbmAccess.Judge(true, true, false, null, null).Refusal,
-            "none came",
+            "pbm sent none",
             "--token-file FILE",
             "PBM_TOKEN_FILE",
             "PBM_TOKEN",
             "mesh.access.tokens",
             "older");
-        Mentions.All(PbmAccess.Judge(true, true, true, null, null).Refusal, "no such token", "--token-file FILE");
+        Mentions.All(PbmAccess.Judge(true, true, true, null, null).Refusal, "token is unknown", "--token-file FILE");
         Mentions.All(
             PbmAccess.Judge(true, true, true, Bearer("mesh.read"), null).Refusal, "token of ci", "neither", "mesh.viewer", "mesh.operator");
         Mentions.All(
             PbmAccess.Judge(false, true, true, Bearer("mesh.operator"), new("anna", ["cook"])).Refusal,
             "certificate of anna (cook)",
             "none",
-            "node, operator and viewer");
+            "node, operator or viewer");
         Assert.Equal(new(PbmRole.Viewer, "ci", null), PbmAccess.Judge(true, true, true, Bearer("mesh.viewer"), null));
     }
 

@@ -75,11 +75,11 @@ public sealed class TokenStoreTests
     [InlineData("ci {}", "ci.hashes is empty; it must be one hash", "ci.scopes is empty; it must be a list of mesh.invoke:SERVICE")]
     [InlineData("ci = mesh_abc", "ci is a value; it must be a section.")]
     [InlineData("ci { scopes = [mesh.read], hashes = [a, b, c] }", "ci.hashes is a list of 3;", "ci.hashes[2] is 1 characters;")]
-    [InlineData("ci { scopes = [mesh.read], hashes = [mesh_abc] }", "ci.hashes[0] is a token itself; it must be the SHA-256")]
+    [InlineData("ci { scopes = [mesh.read], hashes = [mesh_abc] }", "ci.hashes[0] is a token instead of its hash; it must be the SHA-256")]
     [InlineData("ci { scopes = [mesh.root, \"mesh.invoke\", \"mesh.read:x\"], hashes = [@] }", "ci.scopes[0] is mesh.root;", "ci.scopes[2] is mesh.read:x;")]
     [InlineData("ci { scopes = [mesh.read], hashes = [@], hash = 1 }", "ci.hash is unknown;")]
     [InlineData("\"a b\" { scopes = [mesh.read], hashes = [@] }", "\"a b\" is not a valid caller's name;")]
-    [InlineData("a { scopes = [mesh.read], hashes = [@, @] }", " has one hash 2 times, for a;")]
+    [InlineData("a { scopes = [mesh.read], hashes = [@, @] }", " contains the same hash 2 times, for a.")]
     public void AFaultSaysWhatWasFoundAndWanted(string token, params string[] faults)
     {
         var found = string.Join('\n', TestDeployment.Faults($"{Section}.{token.Replace("@", AccessToken.HashOf(Old), StringComparison.Ordinal)}"));

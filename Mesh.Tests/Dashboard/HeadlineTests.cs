@@ -10,10 +10,10 @@ public sealed class HeadlineTests
     private static readonly ClusterSnapshot Three = SampleSnapshots.Of(3);
 
     [Theory]
-    [InlineData(1, "The only node is well.")]
-    [InlineData(2, "Both nodes are well.")]
-    [InlineData(3, "All 3 nodes are well.")]
-    [InlineData(200, "All 200 nodes are well.")]
+    [InlineData(1, "The only node is healthy.")]
+    [InlineData(2, "Both nodes are healthy.")]
+    [InlineData(3, "All 3 nodes are healthy.")]
+    [InlineData(200, "All 200 nodes are healthy.")]
     public void WithoutAFaultItSaysThatAllAreWell(int nodes, string said) =>
         Assert.Equal((Tone.Well, said), Of(SampleSnapshots.Of(nodes)));
 
@@ -36,7 +36,7 @@ public sealed class HeadlineTests
         var (tone, text) = Of(Three.Starved("node2"));
 
         Assert.Equal(Tone.Doubtful, tone);
-        Mentions.All(text, "node2 is starved", "processor time", "doubts itself");
+        Mentions.All(text, "node2 is starved", "too little", "CPU time");
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(Three.CutOff("node3"));
 
-        Mentions.All(headline.Text, "node3", "this page", "cut off");
+        Mentions.All(headline.Text, "node3", "This node", "disconnected");
         Assert.Equal(Tone.Bad, headline.Tone);
         Assert.Contains(headline.More, more => more.Contains("it has no lease", StringComparison.Ordinal));
     }
@@ -57,10 +57,10 @@ public sealed class HeadlineTests
     public void WhatIsReadAloudDoesNotChangeEachSecond()
     {
         var killed = Three.Killed("node3").With(node => node with { State = node.Accusers.IsEmpty ? node.State : NodeCondition.Unreachable });
-        var later = killed.With(node => node with { Why = $"Membership can't reach it. {node.Why.Replace("2.1", "3.1", StringComparison.Ordinal)}" });
+        var later = killed.With(node => node with { Why = $"The cluster cannot reach the node. {node.Why.Replace("2.1", "3.1", StringComparison.Ordinal)}" });
 
         Assert.Equal(Of(killed), Of(later));
-        Mentions.All(Of(killed).Text, "node1 and node2", "lost their connections", "will be removed");
+        Mentions.All(Of(killed).Text, "node1 and node2", "lost their connections", "will remove it");
     }
 
     [Fact]
@@ -86,8 +86,8 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(SampleSnapshots.Of(200).With(node => node with { State = NodeCondition.Draining }));
 
-        Assert.Contains("200 of 200 nodes are not well", headline.Text, StringComparison.Ordinal);
-        Assert.Equal("The table below says it of 195 more nodes.", headline.More[^1]);
+        Assert.Contains("200 of 200 nodes are not healthy", headline.Text, StringComparison.Ordinal);
+        Assert.Equal("See the Members table for 195 more nodes.", headline.More[^1]);
         Assert.Equal(6, headline.More.Length);
     }
 
@@ -104,7 +104,7 @@ public sealed class HeadlineTests
 
     [Fact]
     public void ANodeThatTakesNoRequestsSaysSo() => Assert.Equal(
-        (Tone.Bad, "node1, which draws this page, takes no requests."),
+        (Tone.Bad, "This node (node1) is not accepting requests."),
         Of(Three with { IsReady = false, NotReady = ["it has no lease."] }));
 
     private static (Tone Tone, string Text) Of(ClusterSnapshot picture) => (Headline.Of(picture).Tone, Headline.Of(picture).Text);

@@ -17,7 +17,7 @@ public sealed partial class PageHeadersTests
         var html = await page.Content.ReadAsStringAsync();
 
         Assert.Equal(HttpStatusCode.OK, page.StatusCode);
-        Assert.Contains("All 3 nodes are well.", html, StringComparison.Ordinal);
+        Assert.Contains("All 3 nodes are healthy.", html, StringComparison.Ordinal);
         Assert.Contains("goes to", html, StringComparison.Ordinal);
         Assert.Equal(
             "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; "

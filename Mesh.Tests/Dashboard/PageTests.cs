@@ -37,7 +37,7 @@ public sealed class PageTests : BunitContext
 
         Assert.Equal(3, page.FindAll(".ring a.arc").Count);
         Assert.Equal(["34.8 %", "33.4 %", "31.7 %"], page.FindAll(".ring .label-share").Select(share => share.TextContent));
-        Assert.Contains("The largest share is node1's, 34.8 %", page.Find(".ring desc").TextContent, StringComparison.Ordinal);
+        Assert.Contains("node1 has the largest share, 34.8 %", page.Find(".ring desc").TextContent, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class PageTests : BunitContext
     {
         var page = At("/?service=echo&plan=remove&target=node3");
 
-        Assert.Contains("Without node3, 31.7 % of all keys get another owner", page.Find(".plan .answer").TextContent, StringComparison.Ordinal);
+        Assert.Contains("Without node3, 31.7 % of all keys get a new owner", page.Find(".plan .answer").TextContent, StringComparison.Ordinal);
         Assert.Equal(2, page.FindAll(".plan .ring .arc").Count);
     }
 

@@ -25,7 +25,7 @@ public sealed class SignInTests
         Assert.Equal(HttpStatusCode.SeeOther, entered.StatusCode);
         Assert.Equal("/?service=echo&key=k", entered.Headers.Location!.ToString());
         var html = await page.Content.ReadAsStringAsync();
-        Assert.Contains("All 3 nodes are well.", html, StringComparison.Ordinal);
+        Assert.Contains("All 3 nodes are healthy.", html, StringComparison.Ordinal);
         Assert.Contains("<span class=\"who\">reader</span>", html, StringComparison.Ordinal);
         Assert.DoesNotContain("action=\"drain\"", html, StringComparison.Ordinal);
     }
@@ -65,8 +65,8 @@ public sealed class SignInTests
     }
 
     [Theory]
-    [InlineData("nonsense", "nobody&#x27;s here")]
-    [InlineData("", "nobody&#x27;s here")]
+    [InlineData("nonsense", "token is unknown")]
+    [InlineData("", "token is unknown")]
     public async Task ATokenThatIsNobodysOpensNothing(string token, string said)
     {
         await using var gateway = await DashboardGateway.StartAsync(DashboardGateway.Tokens);
@@ -84,7 +84,7 @@ public sealed class SignInTests
         using var refused = await gateway.SignInAsync(DashboardGateway.Invoker);
 
         Assert.Equal(HttpStatusCode.Forbidden, refused.StatusCode);
-        Assert.Contains("neither of the scopes mesh.read and mesh.operator", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("requires the scope mesh.read or mesh.operator", await refused.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -182,10 +182,10 @@ public sealed class SignInTests
         using var done = await gateway.PostAsync(
             "/drain", ("__RequestVerificationToken", DashboardGateway.TokenIn(question)), ("node", "node2"), ("confirmed", "yes"));
 
-        Assert.Contains("node2 drains; under way there: 2 requests.", await done.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("node2 is draining. In progress: 2 requests.", await done.Content.ReadAsStringAsync(), StringComparison.Ordinal);
         var (node, kind, said) = Assert.Single(gateway.Asked.Questions);
         Assert.Equal(("node2", "drain-1"), (node, kind));
-        Assert.Contains("ops at 127.0.0.1, by the dashboard of node1", said, StringComparison.Ordinal);
+        Assert.Contains("ops at 127.0.0.1, through the dashboard of node1", said, StringComparison.Ordinal);
     }
 
     [Fact]

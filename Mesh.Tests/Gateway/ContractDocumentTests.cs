@@ -33,7 +33,7 @@ public sealed class ContractDocumentTests
     [InlineData("name", """{"type":"string"}""")]
     [InlineData("address", """{"oneOf":[{"$ref":"#/components/schemas/Address"},{"type":"null"}]}""")]
     // flags without a name for 0 have a number there
-    [InlineData("rights", """{"type":["number","string"],"description":"Any of these, with commas between them: Read, Write"}""")]
+    [InlineData("rights", """{"type":["number","string"],"description":"A comma-separated list of any of these values: Read, Write"}""")]
     [InlineData("number", """{"type":"string","format":"int64"}""")]
     [InlineData("rate", """{"oneOf":[{"type":"number","format":"double"},{"enum":["NaN","Infinity","-Infinity"],"type":"string"}]}""")]
     [InlineData("nick", """{"type":["null","string"]}""")]

@@ -40,13 +40,13 @@ public sealed class EmbeddedAccessTests
     [Theory]
     [InlineData("Development", "http://localhost:5000", "", true, "Local callers have full access at http://localhost:5000/mesh,")]
     [InlineData("Development", "", "", true, "Local callers have full access at http://localhost/mesh,")]
-    [InlineData("Development", "http://*:80", "", false, "Nobody may use http://0.0.0.0/mesh:")]
-    [InlineData("Production", "http://localhost:5000", "", false, "Nobody may use http://localhost:5000/mesh:")]
-    [InlineData("Development", "http://localhost:5000", "mesh.gateway.anonymous = off", false, "Nobody may use http://localhost:5000/mesh:")]
+    [InlineData("Development", "http://*:80", "", false, "The gateway rejects all callers at http://0.0.0.0/mesh,")]
+    [InlineData("Production", "http://localhost:5000", "", false, "The gateway rejects all callers at http://localhost:5000/mesh,")]
+    [InlineData("Development", "http://localhost:5000", "mesh.gateway.anonymous = off", false, "The gateway rejects all callers at http://localhost:5000/mesh,")]
     [InlineData("Production", "http://localhost:5000", Everybody, true, null)]
-    [InlineData("Production", "http://*:80", Everybody, true, "Whoever reaches http://0.0.0.0/mesh may do everything")]
+    [InlineData("Production", "http://*:80", Everybody, true, "Anonymous access is enabled: anyone who can reach http://0.0.0.0/mesh has full access")]
     [InlineData("Production", "http://localhost:5000", "tokens", false, null)]
-    [InlineData("Production", "https://*:443;http://*:80", "tokens", false, "Tokens come to http://0.0.0.0/mesh unencrypted")]
+    [InlineData("Production", "https://*:443;http://*:80", "tokens", false, "Tokens are sent unencrypted to http://0.0.0.0/mesh,")]
     [InlineData("Production", "https://*:443;http://unix:/run/shop.sock", "tokens", false, null)]
     public void ItsLogSaysWhoMayUseIt(string environment, string addresses, string hocon, bool isOpen, string? line)
     {

@@ -28,10 +28,10 @@ public sealed class KeySegmentTests
     [InlineData("a%2", "'%' at character 2")]
     [InlineData("a%zz", "'%' at character 2")]
     [InlineData("a%+1b", "'%' at character 2")]
-    [InlineData("%ff", "not UTF-8")]
-    [InlineData("%C3", "not UTF-8")]
-    [InlineData("%ED%A0%80", "not UTF-8")]
-    [InlineData("%C0%AF", "not UTF-8")]
+    [InlineData("%ff", "not valid UTF-8")]
+    [InlineData("%C3", "not valid UTF-8")]
+    [InlineData("%ED%A0%80", "not valid UTF-8")]
+    [InlineData("%C0%AF", "not valid UTF-8")]
     [InlineData("é", "U+00E9 at character 1")]
     [InlineData("a b", "U+0020 at character 2")]
     public void AnythingElseIsRefusedNamingTheFault(string segment, string detail)
@@ -51,7 +51,7 @@ public sealed class KeySegmentTests
 
         Assert.Equal(taken, KeySegment.TryDecode(segment, out _, out var fault));
 
-        var wanted = taken ? null : $"The key has {bytes} bytes; wanted 1 to 1024 bytes of UTF-8.";
+        var wanted = taken ? null : $"The key has {bytes} bytes; it must be 1 to 1024 bytes of UTF-8.";
         Assert.Equal(wanted, fault?.Detail);
     }
 

@@ -39,7 +39,7 @@ public sealed class MapMeshTests
 
         var (status, problem) = await host.GetAsync("/mesh/nothing");
         Assert.Equal(HttpStatusCode.NotFound, status);
-        Assert.Contains("There is nothing at GET /mesh/nothing;", problem, StringComparison.Ordinal);
+        Assert.Contains("No route matches GET /mesh/nothing.", problem, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class MapMeshTests
         Assert.Equal("/ops/mesh/?service=echo", entered.Headers.Location!.ToString());
 
         var page = (await host.GetAsync("/ops/mesh/?service=echo", Browser)).Body;
-        Assert.Contains("All 3 nodes are well.", page, StringComparison.Ordinal);
+        Assert.Contains("All 3 nodes are healthy.", page, StringComparison.Ordinal);
         Assert.DoesNotMatch("(href|src|action)=\"/(?!ops/mesh/)", page);
         Assert.Equal(HttpStatusCode.OK, (await host.GetAsync("/ops/mesh/dashboard/dashboard.js")).Status);
     }

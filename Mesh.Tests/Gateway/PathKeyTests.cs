@@ -124,6 +124,6 @@ public sealed class PathKeyTests
     {
         Assert.Equal(wanted is not null, PathKey.TryDecode(value, target, out var key, out var fault));
         Assert.Equal(wanted, key);
-        Assert.Equal(wanted is null, fault?.Detail.Contains("may mean two things", StringComparison.Ordinal) == true);
+        Assert.Equal(wanted is null, fault?.Detail.Contains("is ambiguous", StringComparison.Ordinal) == true);
     }
 }

@@ -37,7 +37,7 @@ public sealed class QueryArgumentsTests
     public void AValueWithMembersMustBeJson()
     {
         Assert.False(QueryArguments.TryRead(Method, QueryOf("?size=large"), out _, out var fault));
-        Mentions.All(fault, "size", "no JSON", "members");
+        Mentions.All(fault, "size", "not valid JSON", "complex type");
         Assert.False(QueryArguments.Fit(Method));
     }
 

@@ -20,7 +20,7 @@ public sealed class ServerCertificateTests : IDisposable
 
         var key = File.ReadAllText(files.Key);
         File.WriteAllText(files.Key, "half of it");
-        Assert.StartsWith($"mesh.gateway.tls: {files.Key} can't be used; ", certificate.Reload().Fault, StringComparison.Ordinal);
+        Assert.StartsWith($"mesh.gateway.tls: {files.Key} cannot be used: ", certificate.Reload().Fault, StringComparison.Ordinal);
         Assert.Equal(first, Assert.Single(certificate.Certificates));
 
         File.WriteAllText(files.Key, key);

@@ -16,10 +16,10 @@ public sealed class HealthCheckTests
 
         Assert.Equal(HealthStatus.Healthy, (await CheckAsync(provider)).Status);
 
-        state.Readiness = new([new("member", "this node is in no cluster; Up is wanted."), new("lease", null)]);
+        state.Readiness = new([new("member", "this node is not in a cluster; its status must be Up."), new("lease", null)]);
         var (status, entry) = await CheckAsync(provider);
         Assert.Equal(HealthStatus.Unhealthy, status);
-        Mentions.All(entry.Description, "node1", "not ready to accept requests", "in no cluster; Up is wanted.");
+        Mentions.All(entry.Description, "node1", "not ready to accept requests", "not in a cluster; its status must be Up.");
         Assert.Equal("ok", entry.Data["lease"]);
     }
 

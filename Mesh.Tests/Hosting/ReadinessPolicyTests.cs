@@ -22,7 +22,7 @@ public sealed class ReadinessPolicyTests
 
     [Fact]
     public void ANodeThatDrainsIsNotReady() => Assert.Equal(
-        ["this node is draining: it takes no new work."],
+        ["this node is draining and accepts no new work."],
         ReadinessPolicy.Judge(
             new MeshView(1, Voter("a"), [Voter("a")], null, FrozenDictionary<string, ServiceView>.Empty), [], Held, true).Faults.AsEnumerable());
 
@@ -48,7 +48,7 @@ public sealed class ReadinessPolicyTests
 
     [Fact]
     public void ANodeInNoClusterIsNotReady() =>
-        Assert.Contains("in no cluster", ReadinessPolicy.Judge(MeshView.Empty, [], Held).Faults[0], StringComparison.Ordinal);
+        Assert.Contains("not in a cluster", ReadinessPolicy.Judge(MeshView.Empty, [], Held).Faults[0], StringComparison.Ordinal);
 
     [Fact]
     public void AMemberWithoutRoutesIsNotReady()
@@ -65,11 +65,11 @@ public sealed class ReadinessPolicyTests
     [InlineData(MemberStatus.Exiting)]
     [InlineData(MemberStatus.Down)]
     public void AnyStatusButUpIsNamed(MemberStatus status) =>
-        Assert.Equal([$"this node is {status}; Up is wanted."], Faults([Voter("a") with { Status = status }], []));
+        Assert.Equal([$"this node is {status}; its status must be Up."], Faults([Voter("a") with { Status = status }], []));
 
     [Fact]
     public void ANodeWithoutALeaseIsNotReadyAndSaysHowManyVotersAnswer() => Assert.Equal(
-        ["no lease: 2 of 4 voters answer; a majority is wanted."],
+        ["no lease: only 2 of 4 voters answer, and a quorum (a majority) is required."],
         Faults([Voter("a")], [Peer("b", Well)], new LeaseState(Holds: false, Answering: 2, Voters: 4)));
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class ReadinessPolicyTests
     {
         ImmutableArray<MeshMember> members = [Voter("a"), Voter("w") with { Voter = false }];
 
-        Assert.Equal(["there is no link to w yet."], Faults(members, [Peer("w", New) with { KnownFor = TimeSpan.FromSeconds(9.9) }]));
+        Assert.Equal(["this node is not connected to w yet."], Faults(members, [Peer("w", New) with { KnownFor = TimeSpan.FromSeconds(9.9) }]));
         Assert.Empty(Faults(members, [Peer("w", New) with { KnownFor = TimeSpan.FromSeconds(10) }]));
     }
 

@@ -19,18 +19,18 @@ public sealed class PeerCheckTests : IDisposable
     public void AGoodCertificateIsGood() => Assert.Null(FaultOf(_ours.Issue("node1", Roles.Node)));
 
     [Fact]
-    public void NoneIsToldSo() => Assert.Equal("it has no certificate", PeerCheck.FaultOf(null, _ours.Authorities, [Roles.Node], Certificates.Now));
+    public void NoneIsToldSo() => Assert.Equal("the peer presented no certificate", PeerCheck.FaultOf(null, _ours.Authorities, [Roles.Node], Certificates.Now));
 
     [Fact]
     public void AnotherAuthorityIsTold() =>
-        Mentions.All(FaultOf(_theirs.Issue("node1", Roles.Node)), "node1 (node)", "not from this cluster's authority");
+        Mentions.All(FaultOf(_theirs.Issue("node1", Roles.Node)), "node1 (node)", "not issued by this cluster's certificate authority");
 
     [Fact]
     public void AnotherRoleIsTold()
     {
         var fault = FaultOf(_ours.Issue("anna", Roles.Viewer));
 
-        Mentions.All(fault, "anna (viewer)", "not the role node");
+        Mentions.All(fault, "anna (viewer)", "does not have the role node");
         Assert.DoesNotContain("operator", fault, StringComparison.Ordinal);
     }
 
@@ -48,8 +48,8 @@ public sealed class PeerCheckTests : IDisposable
 
     [Theory]
     [InlineData(-59)] // a new certificate is good where clocks are behind
-    [InlineData(-70, "clock", "10 minutes short", "behind")]
-    [InlineData(-60 * 5, "clock", "4 hours short")]
+    [InlineData(-70, "clock", "10 minutes ahead", "behind")]
+    [InlineData(-60 * 5, "clock", "4 hours ahead")]
     public void AClockThatIsBehindIsNamed(int minutes, params string[] why)
     {
         using var authority = CertificateMaker.Authority("a", Certificates.Now.AddDays(-3), TimeSpan.FromDays(9));
@@ -89,7 +89,7 @@ public sealed class PeerCheckTests : IDisposable
         var fault = PeerCheck.FaultOf(stranger, _ours.Authorities, [Roles.Node], Certificates.Now);
 
         Assert.Null(CertificateSubject.Of(stranger));
-        Assert.EndsWith("names no node", fault, StringComparison.Ordinal);
+        Assert.EndsWith("contains no Mesh node name", fault, StringComparison.Ordinal);
         Assert.DoesNotContain(fault!, char.IsControl);
     }
 
@@ -99,7 +99,7 @@ public sealed class PeerCheckTests : IDisposable
         var before = _ours.Issue("node1", Roles.Node);
         _ours.Folder.Rotate(Certificates.Now, TimeSpan.FromDays(1));
         Assert.Null(FaultOf(before));
-        Assert.Contains("node1.pem are from a former authority", Assert.Throws<InvalidOperationException>(() => _ours.Folder.Finish(Certificates.Now)).Message, StringComparison.Ordinal);
+        Assert.Contains("not valid under the newest authority: node1.pem.", Assert.Throws<InvalidOperationException>(() => _ours.Folder.Finish(Certificates.Now)).Message, StringComparison.Ordinal);
 
         var after = _ours.Issue("node1", Roles.Node);
         Assert.Null(FaultOf(after));

@@ -89,7 +89,7 @@ public sealed class PemFileTests : IDisposable
         })
         {
             File.WriteAllText(_files.Key, encrypted);
-            Mentions.All(Fault(), "node1.key can't be used", "passphrase", $"openssl pkey -in {_files.Key}");
+            Mentions.All(Fault(), "node1.key cannot be used", "passphrase", $"openssl pkey -in {_files.Key}");
         }
     }
 
@@ -98,10 +98,10 @@ public sealed class PemFileTests : IDisposable
     {
         var authority = File.ReadAllText(_files.Authorities);
         File.WriteAllText(_files.Authorities, authority + authority.Remove(100, 1));
-        Mentions.All(Fault(), "ca.pem can't be used", $"line {authority.Count(one => one == '\n') + 1}", "damaged");
+        Mentions.All(Fault(), "ca.pem cannot be used", $"line {authority.Count(one => one == '\n') + 1}", "damaged");
 
         File.WriteAllText(_files.Authorities, authority + authority[..200]);
-        Assert.Contains("is damaged, or its end is missing.", Fault(), StringComparison.Ordinal);
+        Assert.Contains("is damaged, or its END line is missing.", Fault(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -111,15 +111,15 @@ public sealed class PemFileTests : IDisposable
         using var other = ECDsa.Create();
         (string File, byte[] Content, string[] Why)[] faults =
         [
-            (_files.Certificate, [], ["node1.pem can't be used", "empty"]),
-            (_files.Certificate, _certificates.Authorities[0].RawData, ["node1.pem can't be used", "binary", "openssl x509 -inform der"]),
+            (_files.Certificate, [], ["node1.pem cannot be used", "empty"]),
+            (_files.Certificate, _certificates.Authorities[0].RawData, ["node1.pem cannot be used", "binary", "openssl x509 -inform der"]),
             (_files.Certificate, Utf8(certificate.Replace("-----", "\u2014", StringComparison.Ordinal)), ["five hyphens"]),
             (
                 _files.Certificate,
                 Utf8(certificate.Replace("CERTIFICATE", "CERTIFICATE REQUEST", StringComparison.Ordinal)),
                 ["no CERTIFICATE", "CERTIFICATE REQUEST"]),
-            (_files.Key, Utf8(certificate), ["node1.key can't be used", "no private key"]),
-            (_files.Key, Utf8(other.ExportPkcs8PrivateKeyPem()), ["belongs to no certificate", _files.Certificate, "(CN=node1)"]),
+            (_files.Key, Utf8(certificate), ["node1.key cannot be used", "no private key"]),
+            (_files.Key, Utf8(other.ExportPkcs8PrivateKeyPem()), ["does not match any certificate", _files.Certificate, "(CN=node1)"]),
         ];
         foreach (var (file, content, why) in faults)
         {

@@ -230,7 +230,7 @@ public sealed class VoterChangeTests(ITestOutputHelper output)
 
         Assert.Null(VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none."), silent], ["a"]));
         Mentions.All(
-            VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none.")], ["a", "b"]), "remember the change", "\nb: it has none.");
+            VotersCommand.ObjectionOf([Answer("a"), Answer("b", "it has none.")], ["a", "b"]), "store the change", "\nb: it has none.");
         Mentions.All(VotersCommand.ObjectionOf([Answer("a"), old], ["a"]), "w runs", "before 0.8.0", "Upgrade");
     }
 

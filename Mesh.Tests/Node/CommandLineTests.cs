@@ -19,7 +19,7 @@ public sealed class CommandLineTests : IDisposable
     public async Task TheDefaultDeploymentIsSound()
     {
         Assert.Equal(0, await Run("--check-config"));
-        Assert.StartsWith("configuration is sound", _out.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("The configuration is valid.", _out.ToString(), StringComparison.Ordinal);
         Assert.Contains("echo (Mesh.Node.Services.Echo), sessions (Mesh.Node.Services.Sessions)", _out.ToString(), StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:8080/", _out.ToString(), StringComparison.Ordinal);
     }
@@ -58,7 +58,7 @@ public sealed class CommandLineTests : IDisposable
             ["mesh.gatway is unknown", "mesh.gateway", $"({file.Path}, line 1)"],
             ["mesh.node.port is seven", "1 to 65535", $"({file.Path}, line 1)"],
             ["mesh.gateway.port is 0", "1 to 65535", $"({file.Path}, line 1)"],
-            ["3 faults"]);
+            ["3 errors"]);
         Assert.Empty(_out.ToString());
     }
 
@@ -66,7 +66,7 @@ public sealed class CommandLineTests : IDisposable
     public async Task AFileThatIsNotThereIsAFault()
     {
         Assert.Equal(78, await Run("--check-config", "--config", "/no/such.conf"));
-        Mentions.All(_error.ToString(), "--config is /no/such.conf", "can be read");
+        Mentions.All(_error.ToString(), "--config is /no/such.conf", "readable file");
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class CommandLineTests : IDisposable
         var url = $"http://127.0.0.1:{Ports.Free(1)[0]}/health/ready";
 
         Assert.Equal(1, await Run("--health", url));
-        Assert.StartsWith($"{url} does not answer", _error.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith($"Health check failed: {url} did not answer", _error.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class CommandLineTests : IDisposable
     {
         Assert.Equal(0, await Run([("MESH_PORT", "4053"), (name, "4153"), ("MESHES", "1")], "--check-config"));
 
-        Assert.Equal([$"  unread    {told}: no Mesh setting reads this variable"], _out.ToString().Split(Environment.NewLine).Where(line => line.Contains("unread")));
+        Assert.Equal([$"  unused    {told}: no Mesh setting reads this variable"], _out.ToString().Split(Environment.NewLine).Where(line => line.Contains("unused")));
     }
 
     [Fact]
@@ -142,7 +142,7 @@ public sealed class CommandLineTests : IDisposable
     {
         Assert.Equal(0, await Run([("MESH_PORT", "tcp://10.0.0.1:4053")], "--check-config"));
 
-        Mentions.All(_out.ToString(), "  unread    MESH_PORT: tcp://10.0.0.1:4053", "Kubernetes", "mesh.node.port");
+        Mentions.All(_out.ToString(), "  unused    MESH_PORT: tcp://10.0.0.1:4053", "Kubernetes", "mesh.node.port");
     }
 
     private Task<int> Run(params string[] args) => Run([], args);

@@ -48,21 +48,21 @@ public sealed class AccessLogLineTests
     [InlineData("1.2.3.4  - - ", "identity is \"\"")]
     [InlineData("1.2.3.4\t- - ", "client address is \"1.2.3.4\\x09-\"")]
     [InlineData("1.2.3.4 - - 17/May/2015:10:05:03 +0000 \"\" 200 5", "time is")]
-    [InlineData("1.2.3.4 - - [", "time is \"[\"; wanted text in brackets")]
-    [InlineData("1.2.3.4 - - ", "time is \"\"; wanted text in brackets")]
+    [InlineData("1.2.3.4 - - [", "time is \"[\"; it must be text in brackets")]
+    [InlineData("1.2.3.4 - - ", "time is \"\"; it must be text in brackets")]
     [InlineData("1.2.3.4 - - [31/Feb/2015:10:05:03 +0000] \"\" 200 5", "time is \"31/Feb/2015:10:05:03 +0000\"")]
-    [InlineData($"1.2.3.4 - - {Time}\"\" 200 5", "text after the time is \"\"\" 200 5\"; wanted a space")]
-    [InlineData($"1.2.3.4 - - {Time} GET / 200 5", "request is \"GET / 200 5\"; wanted text in double quotes")]
-    [InlineData($"1.2.3.4 - - {Time} \"GET / HTTP/1.1 200 5", "wanted text in double quotes")]
-    [InlineData($"1.2.3.4 - - {Time} \"GET / HTTP/1.1\\\" 200 5", "wanted text in double quotes")]
-    [InlineData($"1.2.3.4 - - {Time} \"\\", "wanted text in double quotes")]
-    [InlineData($"1.2.3.4 - - {Time} \"GET /\0\" 200 5", "request is \"GET /\\x00\"; wanted UTF-8 without control")]
-    [InlineData($"1.2.3.4 - - {Time} \"\" 20 5", "status is \"20\"; wanted three digits")]
-    [InlineData($"1.2.3.4 - - {Time} \"\" 2000 5", "status is \"2000\"; wanted three digits")]
-    [InlineData($"1.2.3.4 - - {Time} \"\" -20 5", "status is \"-20\"; wanted three digits")]
+    [InlineData($"1.2.3.4 - - {Time}\"\" 200 5", "text after the time is \"\"\" 200 5\"; it must be a space")]
+    [InlineData($"1.2.3.4 - - {Time} GET / 200 5", "request is \"GET / 200 5\"; it must be text in double quotes")]
+    [InlineData($"1.2.3.4 - - {Time} \"GET / HTTP/1.1 200 5", "it must be text in double quotes")]
+    [InlineData($"1.2.3.4 - - {Time} \"GET / HTTP/1.1\\\" 200 5", "it must be text in double quotes")]
+    [InlineData($"1.2.3.4 - - {Time} \"\\", "it must be text in double quotes")]
+    [InlineData($"1.2.3.4 - - {Time} \"GET /\0\" 200 5", "request is \"GET /\\x00\"; it must be UTF-8 without control")]
+    [InlineData($"1.2.3.4 - - {Time} \"\" 20 5", "status is \"20\"; it must be three digits")]
+    [InlineData($"1.2.3.4 - - {Time} \"\" 2000 5", "status is \"2000\"; it must be three digits")]
+    [InlineData($"1.2.3.4 - - {Time} \"\" -20 5", "status is \"-20\"; it must be three digits")]
     [InlineData($"1.2.3.4 - - {Time} \"\" 200", "text after the status is \"\"")]
     [InlineData($"1.2.3.4 - - {Time} \"\" 200 ", "size is \"\"")]
-    [InlineData($"1.2.3.4 - - {Time} \"\" 200 -5", "size is \"-5\"; wanted 0 to 9223372036854775807, or \"-\"")]
+    [InlineData($"1.2.3.4 - - {Time} \"\" 200 -5", "size is \"-5\"; it must be 0 to 9223372036854775807, or \"-\"")]
     [InlineData($"1.2.3.4 - - {Time} \"\" 200 +5", "size is \"+5\"")]
     [InlineData($"1.2.3.4 - - {Time} \"\" 200 5b", "size is \"5b\"")]
     [InlineData($"1.2.3.4 - - {Time} \"\" 200 5\0", "size is \"5\\x00\"")]
@@ -74,7 +74,7 @@ public sealed class AccessLogLineTests
         Assert.False(AccessLogLine.TryParse(Encoding.UTF8.GetBytes(text), out _, out var fault));
 
         Assert.Contains(detail, fault, StringComparison.Ordinal);
-        Assert.Contains("; wanted ", fault, StringComparison.Ordinal);
+        Assert.Contains("; it must be ", fault, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class AccessLogLineTests
 
         Assert.False(AccessLogLine.TryParse(line, out _, out var fault));
 
-        Assert.Equal("The line's request is \"GET /\\xc3\"; wanted UTF-8 without control characters.", fault);
+        Assert.Equal("The line's request is \"GET /\\xc3\"; it must be UTF-8 without control characters.", fault);
     }
 
     [Fact]

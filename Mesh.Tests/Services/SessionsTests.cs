@@ -63,7 +63,7 @@ public sealed class SessionsTests
     [InlineData("not a line of a log", "time is")]
     [InlineData(
         "1.2.3.5 - - [17/May/2015:10:00:00 +0000] \"GET /\" 200 10",
-        "of client \"1.2.3.5\"; wanted the key, \"1.2.3.4\"")]
+        "client is \"1.2.3.5\"; it must be the key, \"1.2.3.4\"")]
     [InlineData("1.2.3.40 - - [17/May/2015:10:00:00 +0000] \"GET /\" 200 10", "\"1.2.3.40\"")]
     [InlineData(" ", "client address")]
     public void ALineThatIsNotSoundOrNotOfTheKeyIsRefusedAndCountedNowhere(string body, string detail)

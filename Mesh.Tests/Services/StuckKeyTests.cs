@@ -105,7 +105,7 @@ public sealed class StuckKeyTests : ActorTest
         Assert.Equal(["a"], rig.Host.KeysHungFor(TimeSpan.FromSeconds(5)));
         Assert.Empty(rig.Host.KeysHungFor(TimeSpan.FromSeconds(6)));
         var alarm = Assert.Single(HungRequests.AlarmsOf("node1", [rig.Host]));
-        Assert.Contains("'a' of s", alarm.Text, StringComparison.Ordinal);
+        Assert.Contains("'a' of the service s ", alarm.Text, StringComparison.Ordinal);
 
         rig.Gate.SetResult();
         await rig.AnswerTo(hanging);

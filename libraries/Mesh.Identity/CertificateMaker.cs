@@ -6,7 +6,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace Mesh.Identity;
 
 /// <summary>
-/// Creates a certificate authority and the certificates that it signs. Certificates use ECDSA with P-256 and SHA-256 (RFC 5280, RFC 5480).
+/// Creates a private certificate authority and the certificates that it signs. They use ECDSA with P-256 and SHA-256 (RFC 5280, RFC 5480).
 /// </summary>
 public static class CertificateMaker
 {

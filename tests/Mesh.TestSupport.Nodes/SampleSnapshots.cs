@@ -49,7 +49,7 @@ internal static class SampleSnapshots
     public static ClusterSnapshot Killed(this ClusterSnapshot snapshot, string name) => snapshot.With(node => node.Name != name ? node : node with
     {
         State = NodeCondition.Suspect,
-        Why = "node1 and node2 lost their connections to it 2.1 s ago. It has told nothing for 2 s.",
+        Why = "node1 and node2 lost their connections to it 2.1 s ago. The node has not reported for 2 s.",
         Phi = double.PositiveInfinity,
         Phis = [.. node.Phis.SkipLast(8), .. Enumerable.Range(1, 8).Select(step => step < 3 ? step * 4.0 : double.PositiveInfinity)],
         Accusers =
@@ -66,7 +66,7 @@ internal static class SampleSnapshots
     {
         State = NodeCondition.Starved,
         Doubt = 5,
-        Why = "It doubts itself ×5: its work was held up for 612 ms.",
+        Why = "The node has multiplied its detection timeouts by 5: its work was delayed by 612 ms.",
         Phi = 3.1,
     });
 
@@ -75,7 +75,7 @@ internal static class SampleSnapshots
         node => node.Name != name ? node : node with
         {
             Phi = 14.2,
-            Why = "node1 and node2 got no answer to a ping in time 2.1 s ago. It has told nothing for 2 s.",
+            Why = "node1 and node2 got no answer to a ping in time 2.1 s ago. The node has not reported for 2 s.",
             Accusers = [.. node.Accusers.Select(one => one with { Phi = 14.2, Cause = "ping-unanswered" })],
         });
 
@@ -83,14 +83,14 @@ internal static class SampleSnapshots
     public static ClusterSnapshot CutOff(this ClusterSnapshot snapshot, string name)
     {
         var alone = snapshot.With(node => node.Name == name
-            ? node with { State = NodeCondition.NoLease, Why = "It is on the side without a majority, and has no lease: it hears 0 of 2 other voters. It runs no strict work." }
+            ? node with { State = NodeCondition.NoLease, Why = "The node is on the side without a quorum, and has no lease: it can reach 0 of 2 other voters. Requests to stateful services are suspended." }
             : node with { State = NodeCondition.Suspect, Phi = 20, Accusers = [new(name, 20, "ping-unanswered")], Load = null });
         return alone with
         {
             Node = name,
             IsReady = false,
             NotReady = ["it has no lease."],
-            Alarms = [new("no-majority", name, [name], $"This picture is {name}'s alone. It hears 0 of 2 other voters, so it is on the side without a majority.")],
+            Alarms = [new("no-majority", name, [name], $"This snapshot shows only the view of {name}. The node can reach 0 of 2 other voters, so it is on the side without a quorum.")],
         };
     }
 

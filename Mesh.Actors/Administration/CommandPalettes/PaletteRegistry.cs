@@ -21,7 +21,8 @@ public sealed class PaletteRegistry
         if (!faults.IsEmpty)
         {
             throw new InvalidOperationException(
-                "The node cannot offer its pbm palettes, because their definitions have errors:" + Environment.NewLine + string.Join(Environment.NewLine, faults));
+                "The node cannot offer its pbm palettes, because their definitions have errors:"
+                + Environment.NewLine + string.Join(Environment.NewLine, faults));
         }
 
         _palettes = all.ToFrozenDictionary(p => p.Name, StringComparer.Ordinal);

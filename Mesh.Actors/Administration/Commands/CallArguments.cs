@@ -43,7 +43,9 @@ internal static class CallArguments
         {
             if (!method.Parameters.Contains(argument.Name, StringComparer.OrdinalIgnoreCase))
             {
-                var wanted = method.Parameters.IsEmpty ? "The method takes no arguments" : $"The method takes {string.Join(", ", method.Parameters)}";
+                var wanted = method.Parameters.IsEmpty
+                    ? "The method takes no arguments"
+                    : $"The method takes {string.Join(", ", method.Parameters)}";
                 throw Refusal($"The method {method.Names[0]} has no argument \"{argument.Name}\". {wanted}.");
             }
 

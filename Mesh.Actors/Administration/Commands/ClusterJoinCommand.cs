@@ -14,8 +14,7 @@ internal static class ClusterJoinCommand
     public static CommandDefinition Definition { get; } = new(
         "join",
         "Explains how to join a cluster. Nodes join through their seeds, never manually.",
-        [new(ClusterMembers.Address,
-            "the address of the node to join", ClusterMembers.Switches, Mandatory: true, AllowMultiple: false, Hints: [])],
+        [new(ClusterMembers.Address, "the node to join", ClusterMembers.Switches, Mandatory: true, AllowMultiple: false, Hints: [])],
         Run);
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)

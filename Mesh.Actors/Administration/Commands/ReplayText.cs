@@ -22,7 +22,7 @@ internal static class ReplayText
         if (report.LeftOut > 0)
         {
             yield return Output.LineOf(Text(
-                $"{report.LeftOut:N0} decisions were skipped. Records omit stand-ins, and hold at most {CandidateSnapshot.MaxMembers} nodes."));
+                $"{report.LeftOut:N0} decisions skipped: records omit stand-ins, and hold at most {CandidateSnapshot.MaxMembers} nodes."));
         }
 
         if (report.Replayed == 0)
@@ -37,7 +37,7 @@ internal static class ReplayText
         else
         {
             yield return Output.LineOf(Text(
-                $"{report.Differ:N0} of {report.Replayed:N0} decisions of {report.Node} ({Percent(report.Differ, report)}) choose another node."));
+                $"{report.Differ:N0} of {report.Replayed:N0} decisions of {report.Node} ({Percent(report.Differ, report)}) go to another node."));
         }
 
         if (with is null)

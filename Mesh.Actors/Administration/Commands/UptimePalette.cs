@@ -14,7 +14,7 @@ internal static class UptimePalette
 {
     public static Palette Create() => new("uptime", "Shows how long this node has been running.",
     [
-        new("show", "Shows the uptime of the process and member, version, incarnation and cluster.", [], Run) { Role = PbmRole.Viewer },
+        new("show", "Shows process and member uptime, the version, incarnation and cluster id.", [], Run) { Role = PbmRole.Viewer },
     ])
     {
         Default = "show",

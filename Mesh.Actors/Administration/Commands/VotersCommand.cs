@@ -85,8 +85,8 @@ internal static class VotersCommand
             }
             else if (clock.Monotonic() - triedSince >= MaxWait)
             {
-                throw new CommandFailedException(fault ?? "The voters did not change in time. Run \"mesh voters\" to check them, "
-                    + "and try again.");
+                throw new CommandFailedException(
+                    fault ?? "The voters did not change in time. Run \"mesh voters\" to check them, and try again.");
             }
             else
             {

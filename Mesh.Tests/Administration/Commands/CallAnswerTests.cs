@@ -56,7 +56,7 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
     [Theory]
     [InlineData("""{"Smith":1}""", "show", "no argument \"Smith\"", "takes name.")]
     [InlineData("""{"name":1,"Name":2}""", "\"Name\"", "twice")]
-    [InlineData("Smith", "no JSON", "line 1, column 1", "'S'", "quotes")]
+    [InlineData("Smith", "not valid JSON", "line 1, column 1", "'S'", "quotes")]
     public async Task NorWhatIsWrongWithArguments(string arguments, params string[] error)
     {
         _nodes.Add("node1", NodeQueryKinds.Methods, _ => new MethodsAnswer([new(["show"], ["name"], IsReadOnly: true, IsStream: false)]));
@@ -66,7 +66,7 @@ public sealed class CallAnswerTests : IAsyncLifetime, IDisposable
     }
 
     [Theory]
-    [InlineData(false, "another version")]
+    [InlineData(false, "different version")]
     [InlineData(true, "no answer within 2 s")]
     public async Task APartOfAStreamIsNotTakenForAllOfIt(bool isSilent, string why)
     {

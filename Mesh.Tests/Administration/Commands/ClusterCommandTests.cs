@@ -51,8 +51,8 @@ public sealed class ClusterCommandTests : IAsyncLifetime
     public async Task ANodeThatIsInNoClusterSaysSo()
     {
         Assert.Equal(new(0, "Count: 0 nodes\n", ""), await ClientRun.Of($"{_node.Address} cluster show"));
-        (await ClientRun.Of($"{_node.Address} cluster status")).AssertFailed(1, $"({Cluster.SelfAddress})", "no cluster");
-        (await ClientRun.Of($"{_node.Address} cluster leader")).AssertFailed(1, "no leader");
+        (await ClientRun.Of($"{_node.Address} cluster status")).AssertFailed(1, $"({Cluster.SelfAddress})", "not in a cluster");
+        (await ClientRun.Of($"{_node.Address} cluster leader")).AssertFailed(1, "no cluster leader");
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class ClusterCommandTests : IAsyncLifetime
             () => cluster.State.Members.Count == 1, () => "it has not joined", TimeSpan.FromMinutes(1));
 
         Assert.Equal(
-            new(1, $"{cluster.SelfAddress} | [] | joining |  | 1.2.3\n", "pbm: This node is joining, not up.\n"),
+            new(1, $"{cluster.SelfAddress} | [] | joining |  | 1.2.3\n", "pbm: This node's status is joining, not up.\n"),
             await ClientRun.Of($"{node.Address} cluster status"));
     }
 

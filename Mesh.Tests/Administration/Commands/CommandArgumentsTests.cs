@@ -42,7 +42,7 @@ public sealed class CommandArgumentsTests
         Assert.Null(arguments);
         Mentions.Each(
             faults,
-            ["\"colour\"", "no argument", "service, depth, node."],
+            ["\"colour\"", "Unknown argument", "service, depth, node."],
             ["SERVICE is missing", "the service's name"],
             ["-d", "2 times"]);
     }

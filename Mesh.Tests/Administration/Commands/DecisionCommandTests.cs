@@ -58,9 +58,9 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     {
         var byKey = await RunAsync("decisions", "-k", "key-60");
         Assert.Single(byKey.Lines, line => line.Contains(Hex("key-60"), StringComparison.Ordinal));
-        Assert.Contains("1 of 64 remembered.", byKey.Output, StringComparison.Ordinal);
+        Assert.Contains("Showing 1 of 64 recorded decisions.", byKey.Output, StringComparison.Ordinal);
 
-        Assert.Equal("None of the 64 decisions remembered is such a one.\n", (await RunAsync("decisions", "-s", "nix")).Output);
+        Assert.Equal("None of the 64 recorded decisions matches the filter.\n", (await RunAsync("decisions", "-s", "nix")).Output);
         var byNode = await RunAsync("decisions", "--node", "node2", "--json");
         Assert.All(
             JsonNode.Parse(byNode.Output)!["decisions"]!.AsArray(), one => Assert.Equal("node2", one!["node"]!.GetValue<string>()));
@@ -77,7 +77,7 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     {
         await SaveAsync();
 
-        Assert.Equal(new(0, "All 64 decisions of node1 come out alike.\n", ""), await RunAsync("replay", _file));
+        Assert.Equal(new(0, "All 64 decisions of node1 have the same result.\n", ""), await RunAsync("replay", _file));
         Assert.Equal(
             """{"node":"node1","replayed":64,"differ":0,"leftOut":0,""",
             (await RunAsync("replay", _file, "--json")).Output[..53]);
@@ -132,11 +132,11 @@ public sealed class DecisionCommandTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("", "is not what \"mesh decisions --json\" prints")]
-    [InlineData("{}", "is not what \"mesh decisions --json\" prints")]
-    [InlineData("[1]", "is not what \"mesh decisions --json\" prints")]
-    [InlineData("""{"node":"a","epochs":[null],"decisions":[]}""", "it has no node, epochs and decisions")]
-    [InlineData("""{"node":"a","epochs":[],"decisions":[{"epoch":7}]}""", "a decision is of epoch 7, which is not there")]
+    [InlineData("", "is not valid output of \"mesh decisions --json\"")]
+    [InlineData("{}", "is not valid output of \"mesh decisions --json\"")]
+    [InlineData("[1]", "is not valid output of \"mesh decisions --json\"")]
+    [InlineData("""{"node":"a","epochs":[null],"decisions":[]}""", "node, epochs and decisions are missing")]
+    [InlineData("""{"node":"a","epochs":[],"decisions":[{"epoch":7}]}""", "a decision refers to epoch 7, which is not in the file")]
     public async Task AFileThatIsNoLogIsSaidToBeNone(string text, string why)
     {
         await File.WriteAllTextAsync(_file, text);
@@ -157,11 +157,11 @@ public sealed class DecisionCommandTests : IAsyncLifetime
         var run = await RunAsync("replay", _file);
 
         Assert.Equal((1, ""), (run.ExitCode, run.Output));
-        Assert.Contains("decisions come out otherwise by the same rules", run.Error, StringComparison.Ordinal);
+        Assert.Contains("decisions have a different result with the same settings", run.Error, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("\"weight\":1", "\"weight\":2", "do not make the ring that it names")]
+    [InlineData("\"weight\":1", "\"weight\":2", "do not match its ring digest")]
     [InlineData("\"pointsPerWeight\":", "\"pointsPerWeight\":9", "the points per weight are")]
     public async Task MembersThatMakeAnotherRingFailUnderOtherRulesToo(string from, string to, string why)
     {

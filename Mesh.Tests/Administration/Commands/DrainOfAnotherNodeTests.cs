@@ -38,7 +38,7 @@ public sealed class DrainOfAnotherNodeTests
         await using var node = await StartAsync();
 
         Assert.Equal(
-            new(0, "Draining node2; under way: nothing.\nnode2 has left the cluster.\n", ""),
+            new(0, "Draining node2. In progress: nothing.\nnode2 has left the cluster.\n", ""),
             await ClientRun.Of($"{node.Address} mesh drain node2"));
     }
 
@@ -60,7 +60,7 @@ public sealed class DrainOfAnotherNodeTests
         var run = await ClientRun.Of($"{node.Address} mesh drain node2");
 
         Assert.Equal(1, run.ExitCode);
-        Mentions.All(run.Error, "node2", "taken for dead", "3 requests (echo 3)");
+        Mentions.All(run.Error, "node2", "marked as down", "3 requests (echo 3)");
     }
 
     [Fact]
@@ -69,8 +69,8 @@ public sealed class DrainOfAnotherNodeTests
         _answers.AddSilent("node2", NodeQueryKinds.Drain);
         await using var node = await StartAsync();
 
-        (await ClientRun.Of($"{node.Address} mesh drain node2")).AssertFailed(1, "node2 does not drain", "no answer within 2 s");
-        (await ClientRun.Of($"{node.Address} mesh drain node3")).AssertFailed(1, "node3 does not drain", "another version");
+        (await ClientRun.Of($"{node.Address} mesh drain node2")).AssertFailed(1, "node2 did not confirm that it is draining", "no answer within 2 s");
+        (await ClientRun.Of($"{node.Address} mesh drain node3")).AssertFailed(1, "node3 did not confirm that it is draining", "different version");
         Assert.Equal(
             new(1, "", "pbm: NODE is node4; it must be one of node1, node2, node3.\n"),
             await ClientRun.Of($"{node.Address} mesh drain node4"));

@@ -67,10 +67,10 @@ public sealed class FrameTests
     }
 
     [Theory]
-    [InlineData(0u, "a frame claims to be empty")]
-    [InlineData(65_537u, "a frame claims 65,537 bytes; at most 65,536 are allowed")]
-    [InlineData(1_073_741_824u, "a frame claims 1,073,741,824 bytes; at most 65,536 are allowed")]
-    [InlineData(0xFFFF_FFFFu, "a frame claims 4,294,967,295 bytes; at most 65,536 are allowed")]
+    [InlineData(0u, "a frame has a length of 0")]
+    [InlineData(65_537u, "a frame declares 65,537 bytes, and the maximum is 65,536")]
+    [InlineData(1_073_741_824u, "a frame declares 1,073,741,824 bytes, and the maximum is 65,536")]
+    [InlineData(0xFFFF_FFFFu, "a frame declares 4,294,967,295 bytes, and the maximum is 65,536")]
     [InlineData(0x5054_5448u, "the other side speaks HTTP")]
     public void AnAbsurdLengthIsRefusedBeforeItsBytesCome(uint length, string reason)
     {
@@ -132,7 +132,7 @@ public sealed class FrameTests
         var fault = Assert.Throws<ProtocolException>(() =>
             Frame.Write(new CommandFailed(new string('x', 70_000)), output));
 
-        Assert.Contains("70,029 bytes; a frame holds at most 65,536", fault.Message);
+        Assert.Contains("70,029 bytes, and the maximum is 65,536", fault.Message);
         Assert.Equal(0, output.WrittenCount);
     }
 
@@ -144,7 +144,7 @@ public sealed class FrameTests
         await pipe.Writer.CompleteAsync();
 
         var fault = await Assert.ThrowsAsync<ProtocolException>(() => new FrameReader(pipe.Reader).ReadAsync(default));
-        Assert.Equal("the connection ended inside a frame", fault.Message);
+        Assert.Equal("the connection closed in the middle of a frame", fault.Message);
     }
 
     [Fact]

@@ -106,7 +106,7 @@ public sealed class LogCommandTests : IAsyncLifetime
         Assert.Equal("All sources: error and above, until 22:31:55 UTC\n", (await ClientRun.Of($"{_node.Address} log level")).Output);
         Assert.False(log.IsEnabled(LogLevel.Warning));
 
-        Assert.Equal("This node logs as it is configured.\n", (await ClientRun.Of($"{_node.Address} log level default")).Output);
+        Assert.Equal("This node uses its configured log levels.\n", (await ClientRun.Of($"{_node.Address} log level default")).Output);
         Assert.True(log.IsEnabled(LogLevel.Information));
     }
 

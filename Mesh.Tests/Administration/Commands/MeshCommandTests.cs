@@ -82,7 +82,7 @@ public sealed class MeshCommandTests : IAsyncLifetime
         var reply = AttemptReply.Replied(Encoding.UTF8.GetBytes(new string('x', 100_000)));
 
         var text = await RunAsync("route s k p", reply);
-        Assert.Equal("... (cut; --json has the whole reply)", text.Lines[^1]);
+        Assert.Equal("... (truncated; use --json for the whole reply)", text.Lines[^1]);
         Assert.Equal(4_000, text.Lines[^2].Length);
 
         var json = JsonNode.Parse((await RunAsync("route s k p --json", reply)).Output)!;
@@ -94,7 +94,7 @@ public sealed class MeshCommandTests : IAsyncLifetime
         "route-overloaded",
         AttemptReply.Overloaded("the queue of 's' is full.", TimeSpan.FromMilliseconds(1500)),
         exitCode: 1,
-        error: "pbm: The request was not replied to: rejected (overloaded).\n");
+        error: "pbm: The request got no reply. Its outcome is rejected (overloaded).\n");
 
     [Theory]
     [InlineData("route t k p", "rejected (unknown-service)")]
@@ -104,8 +104,8 @@ public sealed class MeshCommandTests : IAsyncLifetime
     {
         var run = await ClientRun.Of($"{_node.Address} mesh {line}");
 
-        Assert.Equal((1, $"pbm: The request was not replied to: {outcome}.\n"), (run.ExitCode, run.Error));
-        Assert.Contains("Node      none was tried\n", run.Output, StringComparison.Ordinal);
+        Assert.Equal((1, $"pbm: The request got no reply. Its outcome is {outcome}.\n"), (run.ExitCode, run.Error));
+        Assert.Contains("Node      no node was tried\n", run.Output, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -113,7 +113,7 @@ public sealed class MeshCommandTests : IAsyncLifetime
     {
         var run = await ClientRun.Of([_node.Address, "mesh", "route", "s", "", "p"]);
 
-        Assert.Equal((1, "pbm: The request was not replied to: rejected (invalid-key).\n"), (run.ExitCode, run.Error));
+        Assert.Equal((1, "pbm: The request got no reply. Its outcome is rejected (invalid-key).\n"), (run.ExitCode, run.Error));
     }
 
     [Fact]

@@ -41,7 +41,7 @@ public sealed class NodeAddressTests
         var fault = Assert.Throws<PbmException>(() => NodeAddress.Parse(text));
 
         Assert.Equal(Mesh.Pbm.ExitCode.Usage, fault.ExitCode);
-        Assert.StartsWith($"\"{text}\" is no address of a node: ", fault.Message);
+        Assert.StartsWith($"\"{text}\" is not a valid node address: ", fault.Message);
     }
 
     [Theory]

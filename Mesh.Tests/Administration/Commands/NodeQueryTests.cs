@@ -32,9 +32,9 @@ public sealed class NodeQueryTests : ActorTest
     [Theory]
     [InlineData("echo", "Answered", "hello")]
     [InlineData("other", "UnknownKind", "")]
-    [InlineData("large", "Failed", "its answer has 65537 bytes; at most 65536 are sent.")]
-    [InlineData("throws", "Failed", "it failed with InvalidOperationException; its log says more.")]
-    [InlineData("opinions-1", "Failed", "it could not read the question.")]
+    [InlineData("large", "Failed", "the answer has 65537 bytes, and the maximum is 65536.")]
+    [InlineData("throws", "Failed", "the query failed with InvalidOperationException. See that node's log for details.")]
+    [InlineData("opinions-1", "Failed", "the node could not parse the query.")]
     public void AnInspectorAnswersWhatItKnowsAndSaysWhatItCannot(string kind, string end, string body)
     {
         Inspector().Tell(new NodeQuery(kind, Patience, Encoding.UTF8.GetBytes("hello")), TestActor);
@@ -54,7 +54,7 @@ public sealed class NodeQueryTests : ActorTest
     {
         var answer = NodeQueryClientExtensions.Read(new NodeAnswer("node2", NodeQueryStatus.Answered, Encoding.UTF8.GetBytes(json)), NodeQueryKinds.Opinions);
 
-        Assert.Equal((null, "its answer can't be read."), (answer.Value, answer.Fault));
+        Assert.Equal((null, "the node's answer cannot be parsed."), (answer.Value, answer.Fault));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class NodeQueryTests : ActorTest
 
         inspector.Tell(new NodeQuery("echo", Patience, default), TestActor);
         var refused = ExpectMsg<NodeQueryAnswer>();
-        Assert.Equal("it answers 8 inquiries already; ask again.", Encoding.UTF8.GetString(refused.Body.Span));
+        Assert.Equal("the node is already answering 8 queries. Try again.", Encoding.UTF8.GetString(refused.Body.Span));
 
         _release.SetResult();
         ReceiveN(NodeQueryActor.MaxInFlight);

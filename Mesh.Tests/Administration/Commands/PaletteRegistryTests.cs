@@ -12,7 +12,7 @@ public sealed class PaletteRegistryTests
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => InspectionNode.StartAsync(services =>
             services.AddSingleton(Named("mesh", "My own."))));
 
-        Mentions.All(fault.Message, "share", "\"mesh\" (Where requests go", "\"mesh\" (My own.)");
+        Mentions.All(fault.Message, "same name", "\"mesh\" (Inspects services", "\"mesh\" (My own.)");
     }
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class PaletteRegistryTests
 
         var fault = Assert.Throws<InvalidOperationException>(() => new PaletteRegistry([large]));
 
-        Assert.Contains("palette \"mine\": a Palettes takes 70,", fault.Message);
+        Assert.Contains("palette \"mine\": a Palettes message has 70,", fault.Message);
     }
 
     [Fact]

@@ -19,7 +19,7 @@ public sealed class PaletteRulesTests
 
         var faults = PaletteRules.Faults([new("mine", "first", [command]), new("mine", "second", [command])]);
 
-        Mentions.Each(faults, ["share", "\"mine\" (first)", "\"mine\" (second)"]);
+        Mentions.Each(faults, ["same name", "\"mine\" (first)", "\"mine\" (second)"]);
     }
 
     [Theory]
@@ -50,8 +50,8 @@ public sealed class PaletteRulesTests
     {
         Mentions.Each(
             PaletteRules.Faults([new("mine", "x", [new("show", "x", [])], Default: "list")]),
-            ["\"mine\"", "default \"list\"", "none of its commands"]);
-        Mentions.Each(PaletteRules.Faults([new("mine", "x", [new("mine", "x", [])])]), ["\"mine\"", "its own name"]);
+            ["\"mine\"", "default \"list\"", "not one of its commands"]);
+        Mentions.Each(PaletteRules.Faults([new("mine", "x", [new("mine", "x", [])])]), ["\"mine\"", "palette's own name"]);
         Assert.Empty(PaletteRules.Faults([new("mine", "x", [new("show", "x", [])], Default: "show")]));
     }
 
@@ -65,7 +65,7 @@ public sealed class PaletteRulesTests
 
     [Fact]
     public void TwoCommandsOfOneNameAreRefused() => Assert.Equal(
-        ["palette \"mine\" has 2 commands named \"show\"; names must differ."],
+        ["palette \"mine\" has 2 commands named \"show\". Command names must be unique."],
         PaletteRules.Faults([new("mine", "x", [new("show", "x", []), new("show", "y", [])])]));
 
     [Theory]

@@ -100,14 +100,14 @@ public sealed class PbmClientTests : IAsyncLifetime
         Assert.Equal(2, (await ClientRun.Of($"{_node.Address} actor hierarchy -d")).ExitCode);
 
     [Theory]
-    [InlineData("node1:0 cluster show", "its port is \"0\"; 1 to 65535 is wanted")]
-    [InlineData("::1 cluster show", "an IPv6 address must stand in brackets")]
+    [InlineData("node1:0 cluster show", "the port is \"0\"; it must be from 1 to 65535")]
+    [InlineData("::1 cluster show", "an IPv6 address must be in brackets")]
     public async Task ABadAddressIsAUsageError(string line, string why)
     {
         var run = await ClientRun.Of(line);
 
         Assert.Equal((2, ""), (run.ExitCode, run.Output));
-        Assert.StartsWith($"pbm: \"{line.Split(' ')[0]}\" is no address of a node: {why}.", run.Error);
+        Assert.StartsWith($"pbm: \"{line.Split(' ')[0]}\" is not a valid node address: {why}.", run.Error);
     }
 
     [Theory]

@@ -44,8 +44,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         var refused = await RunAsync("test change all secret", _tokens.AsViewer);
         refused.AssertFailed(1, "\"test change\"", "not run", "role operator", "role viewer");
         Assert.Equal(0, _done);
-        Assert.Equal((0, true), await HelpAsync("test change", "For the role operator."));
-        Assert.Equal((0, true), await HelpAsync("test look", "For the role viewer."));
+        Assert.Equal((0, true), await HelpAsync("test change", "Requires the role operator."));
+        Assert.Equal((0, true), await HelpAsync("test look", "Requires the role viewer."));
         Assert.Equal("change\n", (await ClientRun.Of($"complete -- {_tokens.AsViewer} {_node.Address} test ch")).Output);
         Assert.Equal("change\n", (await ClientRun.Of($"complete -- {_node.Address} {_tokens.AsViewer} test ch")).Output);
 
@@ -91,8 +91,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
         var unknown = await RunAsync("test look", $"--token-file {wrong.Path}");
 
         Assert.Equal((3, 3), (without.ExitCode, unknown.ExitCode));
-        Mentions.All(without.Error, "refuses", "none came", "--token-file FILE", "PBM_TOKEN_FILE", "PBM_TOKEN");
-        Mentions.All(unknown.Error, "refuses", "no such token");
+        Mentions.All(without.Error, "refused the session", "pbm sent none", "--token-file FILE", "PBM_TOKEN_FILE", "PBM_TOKEN");
+        Mentions.All(unknown.Error, "refused the session", "token is unknown");
         Assert.All(Audited(), line => Assert.Equal("refused", line.GetProperty("outcome").GetString()));
         Assert.Equal(2, Audited().Length);
     }
@@ -107,8 +107,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         _node.Services.GetRequiredService<TokenStore>().Replace([_tokens.OfOperator(AccessScope.Viewer)]);
 
-        Mentions.All((await idle.ReceiveAsync<CommandFailed>()).Text, "ends this session", "role viewer");
-        Mentions.All((await busy.ReceiveAsync<CommandFailed>()).Text, "ends this session", "no such token");
+        Mentions.All((await idle.ReceiveAsync<CommandFailed>()).Text, "ended this session", "role viewer");
+        Mentions.All((await busy.ReceiveAsync<CommandFailed>()).Text, "ended this session", "token is unknown");
         Assert.Null(await idle.ReceiveAsync());
         Assert.Null(await busy.ReceiveAsync());
     }
@@ -124,7 +124,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
 
         open.Services.GetRequiredService<TokenStore>().Replace(_tokens.All);
 
-        Assert.StartsWith("the node ends this session: it wants a token", (await client.ReceiveAsync<CommandFailed>()).Text, StringComparison.Ordinal);
+        Assert.StartsWith("The node ended this session: a token is required", (await client.ReceiveAsync<CommandFailed>()).Text, StringComparison.Ordinal);
         Assert.Equal(3, (await ClientRun.Of($"{open.Address} actor system")).ExitCode);
     }
 
@@ -138,7 +138,7 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
             var run = await RunAsync("test change all secret", _tokens.AsOperator);
             Assert.Equal((1, 0), (run.ExitCode, _done));
             Mentions.All(
-                run.Error, "pbm: \"test change\"", "not run", "can't be audited", $"mesh.audit.file is {_audit.Path}", "can't be written");
+                run.Error, "pbm: \"test change\"", "not run", "cannot be audited", $"{_audit.Path} (mesh.audit.file)", "cannot be written");
             Assert.Equal(0, (await RunAsync("test look", _tokens.AsOperator)).ExitCode);
         }
         finally

@@ -7,10 +7,10 @@ namespace Mesh.Tests.Administration;
 public sealed class SessionProtocolTests : SessionTest
 {
     [Theory]
-    [InlineData("nothing", "x", "no palette \"nothing\"", "has actor, cluster, log, mesh, state, test, uptime.")]
-    [InlineData("actor", "x", "\"actor\"", "no command \"x\"", "has system, hierarchy.")]
-    [InlineData("actor", "system", "\"colour\"", "no argument", "takes none")]
-    [InlineData("test", "many", "\"colour\"", "no argument", "takes count.", "\nCOUNT is missing", "how many")]
+    [InlineData("nothing", "x", "Unknown palette \"nothing\"", "palettes: actor, cluster, log, mesh, state, test, uptime.")]
+    [InlineData("actor", "x", "\"actor\"", "no command \"x\"", "commands: system, hierarchy.")]
+    [InlineData("actor", "system", "\"colour\"", "Unknown argument", "takes no arguments")]
+    [InlineData("test", "many", "\"colour\"", "Unknown argument", "takes count.", "\nCOUNT is missing", "how many")]
     public async Task WhatAnOldClientStillKnowsIsRefusedWithWhatExists(string palette, string command, params string[] reason)
     {
         using var client = await ConnectAsync();
@@ -29,7 +29,7 @@ public sealed class SessionProtocolTests : SessionTest
         await Started.Task;
         await client.SendAsync(new Cancel());
 
-        Assert.Equal("\"test follow\" was cancelled.", (await client.ReceiveAsync<CommandFailed>()).Text);
+        Assert.Equal("\"test follow\" was canceled.", (await client.ReceiveAsync<CommandFailed>()).Text);
         await Cancelled.Task;
         await client.SendAsync(new Cancel()); // too late to have an effect
         await client.SendAsync(new CommandRequest("actor", "system", [], false));
@@ -55,8 +55,8 @@ public sealed class SessionProtocolTests : SessionTest
         await Started.Task;
         await client.SendAsync(new CommandRequest("actor", "system", [], false));
 
-        Assert.Equal("\"test follow\" was cancelled.", (await client.ReceiveAsync<CommandFailed>()).Text);
-        Assert.Contains("one at a time is wanted", (await client.ReceiveAsync<CommandFailed>()).Text);
+        Assert.Equal("\"test follow\" was canceled.", (await client.ReceiveAsync<CommandFailed>()).Text);
+        Assert.Contains("while a command was still running", (await client.ReceiveAsync<CommandFailed>()).Text);
         Assert.Null(await client.ReceiveAsync());
     }
 
@@ -89,7 +89,7 @@ public sealed class SessionProtocolTests : SessionTest
         using var client = await Node.ConnectAsync();
         await client.SendAsync(new PalettesRequest());
 
-        Mentions.All((await client.ReceiveAsync<HelloRefused>()).Reason, "first message", "PalettesRequest", "Hello", "closes");
+        Mentions.All((await client.ReceiveAsync<HelloRefused>()).Reason, "first message", "PalettesRequest", "Hello", "closed the connection");
         Assert.Null(await client.ReceiveAsync());
     }
 
@@ -104,10 +104,10 @@ public sealed class SessionProtocolTests : SessionTest
     }
 
     [Theory]
-    [InlineData(new byte[] { 0, 0, 0, 0 }, "empty")]
+    [InlineData(new byte[] { 0, 0, 0, 0 }, "length of 0")]
     [InlineData(new byte[] { 0xFF, 0xFF, 0xFF, 0xFF }, "4,294,967,295 bytes")]
     [InlineData(new byte[] { 0, 0, 0, 0x40 }, "1,073,741,824 bytes")]
-    [InlineData(new byte[] { 3, 0, 0, 0, 1, 2, 3 }, "not a message")]
+    [InlineData(new byte[] { 3, 0, 0, 0, 1, 2, 3 }, "not contain a valid pbm message")]
     public async Task GarbageIsRefusedWithTheReasonAndTheNodeServesOthers(byte[] bytes, string reason)
     {
         using var client = await Node.ConnectAsync();
@@ -135,7 +135,7 @@ public sealed class SessionProtocolTests : SessionTest
         await client.ReceiveAsync<CommandResponse>();
 
         var farewell = await AdvanceUntilAsync(client.ReceiveAsync<CommandFailed>(), TimeSpan.FromMinutes(5));
-        Assert.Contains("silent for too long", farewell.Text);
+        Assert.Contains("idle for too long", farewell.Text);
         Assert.Null(await client.ReceiveAsync());
     }
 
@@ -150,7 +150,7 @@ public sealed class SessionProtocolTests : SessionTest
 
         var refused = await ClientRun.Of($"{Node.Address} actor system");
         Assert.Equal((3, ""), (refused.ExitCode, refused.Output));
-        Assert.Contains("the node refuses: 16 sessions are open", refused.Error);
+        Assert.Contains("the node refused the session: the limit of 16 open pbm sessions is reached", refused.Error);
 
         clients.ForEach(client => client.Dispose());
         await UntilSessionsAsync(0);

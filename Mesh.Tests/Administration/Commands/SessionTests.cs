@@ -79,7 +79,7 @@ public sealed class SessionTests : SessionTest
         Clock.Advance(TimeSpan.FromSeconds(seconds));
 
         var command = string.Join(' ', line.Split(' ')[..2]);
-        var error = FormattableString.Invariant($"pbm: \"{command}\" did not end within {seconds} s.\n");
+        var error = FormattableString.Invariant($"pbm: \"{command}\" timed out after {seconds} s. Use --timeout to allow more time.\n");
         Assert.Equal(new(4, "", error), await run);
         await Cancelled.Task;
     }
@@ -106,7 +106,7 @@ public sealed class SessionTests : SessionTest
         var ended = await run;
         await stop;
         Assert.Equal((1, ""), (ended.ExitCode, ended.Output));
-        Assert.Equal("pbm: the node is stopping\n", ended.Error);
+        Assert.Equal("pbm: The node is stopping.\n", ended.Error);
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class StateCommandTests : IAsyncLifetime
         }
 
         Assert.Equal("No message to cart is parked.\n", await OutputAsync("parked cart"));
-        Assert.Equal(new(1, "", "pbm: Nothing is stored of account/nobody.\n"), await RunAsync("show account nobody"));
+        Assert.Equal(new(1, "", "pbm: Nothing is stored for account/nobody.\n"), await RunAsync("show account nobody"));
     }
 
     [Fact]
@@ -59,12 +59,12 @@ public sealed class StateCommandTests : IAsyncLifetime
     {
         await FillAsync();
 
-        (await RunAsync("drop 1")).AssertFailed(1, "lost for good", "deposit {\"cents\":1}", "account/ben", "--yes");
-        Assert.Equal("Message 1 to account/ben is deleted.\n", await OutputAsync("drop 1 --yes"));
+        (await RunAsync("drop 1")).AssertFailed(1, "permanently delete", "deposit {\"cents\":1}", "account/ben", "--yes");
+        Assert.Equal("Message 1 to account/ben was deleted.\n", await OutputAsync("drop 1 --yes"));
         Assert.Equal(new(1, "", "pbm: There is no parked message 1.\n"), await RunAsync("drop 1 --yes"));
         Assert.Equal(new(1, "", "pbm: There is no parked message 3.\n"), await RunAsync("retry 3")); // it waits for its turn
         Assert.Equal(new(1, "", "pbm: No message to cart is parked.\n"), await RunAsync("retry cart"));
-        Assert.Equal("1 message is tried again within seconds.\n", await OutputAsync("retry account"));
+        Assert.Equal("1 message will be retried within seconds.\n", await OutputAsync("retry account"));
         Assert.Equal("No message is parked.\n", await OutputAsync("parked"));
     }
 
@@ -75,8 +75,8 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         var (exitCode, _, error) = await RunAsync("drop account anna");
         Assert.Equal(1, exitCode);
-        Mentions.All(error, "pbm:", "lost for good", "state of account/anna, {");
-        Assert.Equal("The state of account/anna is deleted.\n", await OutputAsync("drop account anna --yes"));
+        Mentions.All(error, "pbm:", "permanently delete", "state of account/anna, {");
+        Assert.Equal("The state of account/anna was deleted.\n", await OutputAsync("drop account anna --yes"));
         Assert.Equal(new(1, "", "pbm: account/anna has no state.\n"), await RunAsync("drop account anna --yes"));
         Assert.Contains("REMINDER", await OutputAsync("show account anna"), StringComparison.Ordinal);
     }
@@ -94,7 +94,7 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         Assert.Equal(
             new(1, "", "pbm: The key account/anna already exists in the store. Nothing was imported.\n"), await RunAsync($"import {file.Path}"));
-        Assert.Equal("Stored: 2 keys, 3 messages.\n", await OutputAsync($"import {file.Path} --replace"));
+        Assert.Equal("Imported 2 keys and 3 messages.\n", await OutputAsync($"import {file.Path} --replace"));
 
         Assert.Equal(WithoutVersions(all), WithoutVersions(await OutputAsync("export")));
     }
@@ -118,8 +118,8 @@ public sealed class StateCommandTests : IAsyncLifetime
 
         var run = await RunAsync($"import {file.Path}");
 
-        Assert.Equal("Stored: 3 keys, 0 messages.\n", run.Output);
-        Mentions.Each(run.Error.TrimEnd().Split('\n'), ["pbm: Line 3", "no \"key\"", "a text"], ["pbm:", "first 3 lines", "done"]);
+        Assert.Equal("Imported 3 keys and 0 messages.\n", run.Output);
+        Mentions.Each(run.Error.TrimEnd().Split('\n'), ["pbm: Line 3", "missing or invalid \"key\"", "a string"], ["pbm:", "first 3 lines", "processed"]);
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(state, await OutputAsync("export account k3"), StringComparison.Ordinal);
         Assert.Equal(1, (await RunAsync("show account k4")).ExitCode);
@@ -140,8 +140,8 @@ public sealed class StateCommandTests : IAsyncLifetime
     [Theory]
     [InlineData("show account", 2, "KEY is missing: the key")]
     [InlineData("show account anna -n 0", 1, "-n is \"0\"", "1 to 1000")]
-    [InlineData("drop one", 1, "WHAT is \"one\"", "number of a message", "KEY")]
-    [InlineData("export Sessions", 1, "Nothing is stored of", "\"Sessions\"", "echo, sessions")]
+    [InlineData("drop one", 1, "WHAT is \"one\"", "message number", "KEY")]
+    [InlineData("export Sessions", 1, "no data is stored for", "\"Sessions\"", "echo, sessions")]
     [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
     public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
     {

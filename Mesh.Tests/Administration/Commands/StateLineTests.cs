@@ -41,16 +41,16 @@ public sealed class StateLineTests
     }
 
     [Theory]
-    [InlineData("account", "is no JSON: ")]
-    [InlineData("[]", "is no JSON object.")]
-    [InlineData("""{"service":"account"}""", "has no \"key\"", "a text")]
-    [InlineData("""{"service":"account","key":"a","key":"b"}""", "has \"key\" twice.")]
-    [InlineData("""{"service":"account","key":"a","version":-1}""", "has no \"version\"", "whole number from 0")]
+    [InlineData("account", "is not valid JSON: ")]
+    [InlineData("[]", "is not a JSON object.")]
+    [InlineData("""{"service":"account"}""", "missing or invalid \"key\"", "a string")]
+    [InlineData("""{"service":"account","key":"a","key":"b"}""", "has the member \"key\" twice.")]
+    [InlineData("""{"service":"account","key":"a","version":-1}""", "missing or invalid \"version\"", "whole number from 0")]
     [InlineData("""{"service":"account","key":"a","stat":{}}""", "member \"stat\"", "later version")]
-    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "reminders", "nobody could run")]
-    [InlineData("""{"service":"account","key":"\u0000"}""", "key", "can't be stored")]
+    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "reminders", "has invalid")]
+    [InlineData("""{"service":"account","key":"\u0000"}""", "key", "cannot be stored")]
     [InlineData("""{"service":"account","key":"\ud800"}""", "unpaired surrogate")]
-    [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "has no \"due\"", "a time")]
+    [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "missing or invalid \"due\"", "a time")]
     public void EveryOtherLineIsRefusedWithItsFault(string line, params string[] fault) =>
         Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, fault);
 
@@ -77,8 +77,8 @@ public sealed class StateLineTests
     {
         var key = """{"service":"account","key":"a"}""";
 
-        Assert.Equal("it has no last line with counts", IncompleteOf(key));
-        Mentions.All(IncompleteOf($"{key}\n{StateLine.End(2, 0)}"), "1 keys", "0 messages", "2 and 0");
+        Assert.Equal("its last line, which has the counts, is missing", IncompleteOf(key));
+        Mentions.All(IncompleteOf($"{key}\n{StateLine.End(2, 0)}"), "1 keys", "0 messages", "2 keys and 0 messages were exported");
         Assert.Null(IncompleteOf($"{key}\n{StateLine.End(1, 0)}\n"));
 
         static string? IncompleteOf(string text)
@@ -114,6 +114,6 @@ public sealed class StateLineTests
         Assert.All(parts[..^1], part => Assert.InRange(part.Length, LineParts.Usual, LineParts.Usual + 400_001));
         Assert.All(parts[..^1], part => Assert.EndsWith("\n", part, StringComparison.Ordinal));
         Assert.Equal([""], LineParts.Of(new StringReader(""), "x"));
-        Assert.Contains("has a line of more than", Assert.Throws<PbmException>(() => LineParts.Of(new StringReader(new string('x', 17 << 20)), "x").ToArray()).Message, StringComparison.Ordinal);
+        Assert.Contains("has a line that is too long", Assert.Throws<PbmException>(() => LineParts.Of(new StringReader(new string('x', 17 << 20)), "x").ToArray()).Message, StringComparison.Ordinal);
     }
 }

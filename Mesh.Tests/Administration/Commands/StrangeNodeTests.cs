@@ -31,7 +31,7 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<Hello>();
         _clock.Advance(TimeSpan.FromSeconds(seconds));
 
-        (await run).AssertFailed(3, "Cannot connect", Address, "no pbm host answered", FormattableString.Invariant($"within {seconds} s"));
+        (await run).AssertFailed(3, "Cannot connect", Address, "no node answered", FormattableString.Invariant($"within {seconds} s"));
     }
 
     [Theory]
@@ -44,7 +44,7 @@ public sealed class StrangeNodeTests : IDisposable
         using var node = new RawClient(await _listener.AcceptSocketAsync());
         await node.SendBytesAsync(Encoding.ASCII.GetBytes(answer));
 
-        (await run).AssertFailed(3, ["Cannot connect", Address, "is no pbm host", .. how]);
+        (await run).AssertFailed(3, ["Cannot connect", Address, "does not use a pbm protocol", .. how]);
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class StrangeNodeTests : IDisposable
         await node.SendAsync(new HelloRefused("not \u001b[31mtoday"));
 
         Assert.Equal(
-            new(3, "", $"pbm: Cannot connect to {Address}: the node refuses: not \\u001b[31mtoday\n"), await run);
+            new(3, "", $"pbm: Cannot connect to {Address}: the node refused the session: not \\u001b[31mtoday\n"), await run);
     }
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class StrangeNodeTests : IDisposable
 
         var ended = await run;
         Assert.Equal(3, ended.ExitCode);
-        Assert.Contains("it offers more than 256 palettes", ended.Error);
+        Assert.Contains("the server offers more than 256 palettes", ended.Error);
     }
 
     [Fact]
@@ -146,6 +146,6 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<CommandRequest>();
         await node.SendAsync(new HelloAccepted(1, "again"));
 
-        (await run).AssertFailed(1, "HelloAccepted", "no answer");
+        (await run).AssertFailed(1, "HelloAccepted", "unexpected");
     }
 }

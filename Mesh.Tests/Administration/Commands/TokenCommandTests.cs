@@ -44,18 +44,18 @@ public sealed class TokenCommandTests : IDisposable
 
         var third = await ClientRun.Of($"token anna -d {_folder}");
         Assert.Equal((1, young), (third.ExitCode, TokenOf("anna")));
-        Assert.Contains("has two tokens already", third.Error, StringComparison.Ordinal);
+        Assert.Contains("already contains two tokens", third.Error, StringComparison.Ordinal);
 
         Assert.Equal(0, (await ClientRun.Of($"token anna --finish -d {_folder}")).ExitCode);
         Assert.Equal((null, "anna"), (Book("anna").Find(former), Book("anna").Find(young)?.Name));
     }
 
     [Theory]
-    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\"", "not a scope", "mesh.invoke:SERVICE, mesh.forward:UPSTREAM")]
-    [InlineData("token ../anna --scope mesh.viewer", 2, "\"../anna\"", "not a name", "1 to 63")]
+    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\"", "not a valid scope", "mesh.invoke:SERVICE, mesh.forward:UPSTREAM")]
+    [InlineData("token ../anna --scope mesh.viewer", 2, "\"../anna\"", "not a valid name", "1 to 63")]
     [InlineData("token anna", 1, "anna has no scopes", "--scope")]
-    [InlineData("token anna --finish", 1, "anna.conf is not there", "pbm token anna --scope SCOPE")]
-    [InlineData("token anna --finish --scope mesh.read", 2, "--finish changes no scopes")]
+    [InlineData("token anna --finish", 1, "anna.conf does not exist", "pbm token anna --scope SCOPE")]
+    [InlineData("token anna --finish --scope mesh.read", 2, "--scope cannot be used with --finish")]
     [InlineData("token", 2, "Required argument missing")]
     public async Task WhatHasNoMeaningMakesNothing(string line, int exitCode, params string[] why)
     {
@@ -83,8 +83,8 @@ public sealed class TokenCommandTests : IDisposable
         var run = await ClientRun.Of($"127.0.0.1:1 {line}");
 
         Assert.Equal((2, ""), (run.ExitCode, run.Output));
-        Mentions.All(run.Error, "--token takes no token", "command lines");
-        Assert.Contains("--token-file FILE or PBM_TOKEN_FILE; or into the variable PBM_TOKEN.", run.Error, StringComparison.Ordinal);
+        Mentions.All(run.Error, "--token is not supported", "command lines");
+        Assert.Contains("--token-file FILE or PBM_TOKEN_FILE. Alternatively, set the environment variable PBM_TOKEN.", run.Error, StringComparison.Ordinal);
         Assert.DoesNotContain("secret", run.Error, StringComparison.Ordinal);
     }
 
@@ -127,7 +127,7 @@ public sealed class TokenCommandTests : IDisposable
         }
 
         var fault = Assert.Throws<PbmException>(source.Read);
-        Mentions.All(fault.Message, file.Path, "not used", "others may read");
+        Mentions.All(fault.Message, file.Path, "not used", "other users can read");
     }
 
     [Theory]
@@ -148,9 +148,9 @@ public sealed class TokenCommandTests : IDisposable
 
         var message = Assert.Throws<PbmException>(TokenSource.Of(file.Path, _ => null).Read).Message;
 
-        Mentions.All(message, file.Path, "no token", "1 to 512", "pbm token");
+        Mentions.All(message, file.Path, "does not contain a valid token", "1 to 512", "pbm token");
         Assert.DoesNotContain("two words", message, StringComparison.Ordinal);
-        Assert.Contains("can't be read", Assert.Throws<PbmException>(TokenSource.Of("/none", _ => null).Read).Message, StringComparison.Ordinal);
+        Assert.Contains("Cannot read the token file", Assert.Throws<PbmException>(TokenSource.Of("/none", _ => null).Read).Message, StringComparison.Ordinal);
     }
 
     private static void SetMode(string file, UnixFileMode also)

@@ -91,7 +91,7 @@ public sealed class TrafficCommandTests
         _answers.Add("node1", NodeQueryKinds.Busiest, question => new BusiestKeysAnswer(question.Service is null ? [new("echo", 0, [])] : []));
         await using var node = await StartAsync();
 
-        Assert.Equal(new(0, "No request with a key came of late.\n", ""), await ClientRun.Of($"{node.Address} mesh hot"));
+        Assert.Equal(new(0, "No requests with a key were received recently.\n", ""), await ClientRun.Of($"{node.Address} mesh hot"));
         (await ClientRun.Of($"{node.Address} mesh hot nix")).AssertFailed(1, "No node offers", "\"nix\"", "\"mesh services\"");
     }
 

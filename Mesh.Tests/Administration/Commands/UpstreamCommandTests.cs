@@ -49,7 +49,7 @@ public sealed class UpstreamCommandTests : IAsyncLifetime
     [Fact]
     public async Task AnUnknownOneIsRefusedWithThoseThatThereAre()
     {
-        (await ClientRun.Of($"{_node.Address} mesh upstreams order")).AssertFailed(1, "no upstream \"order\"", "none at all");
+        (await ClientRun.Of($"{_node.Address} mesh upstreams order")).AssertFailed(1, "no upstream \"order\"", "No upstreams are registered");
         Know();
         (await ClientRun.Of($"{_node.Address} mesh upstreams order")).AssertFailed(1, "no upstream \"order\"", ": orders, prices.");
     }

@@ -58,7 +58,7 @@ public sealed class VerifyCommandTests
         await using var node = await InspectionNode.StartAsync(
             services => services.AddSingleton<INodeQueryClient>(_answers).AddSingleton<IMeshState>(new HandMadeState { ClusterId = null }));
 
-        (await ClientRun.Of($"{node.Address} mesh verify")).AssertFailed(1, "node1 is in no cluster");
+        (await ClientRun.Of($"{node.Address} mesh verify")).AssertFailed(1, "node1 is not in a cluster");
     }
 
     [Fact]

@@ -49,7 +49,7 @@ public sealed class EventsEndpointTests
         Assert.Equal(HttpStatusCode.BadRequest, response.StatusCode);
         var problem = await GatewayHost.JsonAsync(response);
         Assert.Equal("invalid-query", problem.GetProperty("reason").GetString());
-        Assert.StartsWith("types has \"pictures\"; it must be picture", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith("The parameter types contains \"pictures\"; it must be picture", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -85,13 +85,13 @@ public sealed class NodeHistoryTests
         Assert.Empty(news.Update(View(one, two with { Status = MemberStatus.Joining }), default)); // this was so before
 
         Mentions.Each(See(news, 1, one, two), ["Up node2:", "node2", "joined"]);
-        Mentions.Each(See(news, 2, one, two with { Reachable = false }), ["Unreachable node2:", "can't reach node2", "No key moves"]);
+        Mentions.Each(See(news, 2, one, two with { Reachable = false }), ["Unreachable node2:", "cannot reach node2", "keys do not move"]);
         Mentions.Each(See(news, 3.5, one, two), ["Reachable node2:", "node2", "1.5 s"]);
         See(news, 4, one, two with { Reachable = false });
         Mentions.Each(
             See(news, 11, one, two with { Reachable = false, Status = MemberStatus.Down }),
-            ["Downed node2:", "node2", "taken for dead", "7.0 s"]);
-        Mentions.Each(See(news, 12, one), ["Removed node2:", "node2", "8.0 s", "for dead"]);
+            ["Downed node2:", "node2", "marked as down", "7.0 s"]);
+        Mentions.Each(See(news, 12, one), ["Removed node2:", "node2", "8.0 s", "as down"]);
         Assert.Equal([], See(news, 13, one));
     }
 
@@ -102,7 +102,7 @@ public sealed class NodeHistoryTests
         var (one, two) = (Members.Of("node1"), Members.Of("node2"));
         news.Update(View(one, two), default);
 
-        Mentions.Each(See(news, 1, one, two with { Status = MemberStatus.Leaving }), ["Leaving node2:", "node2", "own will"]);
+        Mentions.Each(See(news, 1, one, two with { Status = MemberStatus.Leaving }), ["Leaving node2:", "node2", "gracefully"]);
         Assert.Empty(See(news, 2, one, two with { Status = MemberStatus.Exiting }));
         Assert.Equal(["Removed node2: node2 has left the cluster."], See(news, 3, one));
     }
@@ -119,10 +119,10 @@ public sealed class NodeHistoryTests
         Assert.Matches(@"^[^%]* \d\d\.\d % of all keys([^%]* \d\d\.\d % from node3 to node\d){2}[^%]*$", left.Text);
         Mentions.Each(
             RingEvents.Between(new Dictionary<string, Ring>(), new Dictionary<string, Ring> { ["echo"] = two }).Select(one => one.Text),
-            ["echo", "node1 and node2 offer"]);
+            ["echo", "node1 and node2 now offer"]);
         Mentions.Each(
             RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = two }, new Dictionary<string, Ring>()).Select(one => one.Text),
-            ["echo", "nobody offers"]);
+            ["echo", "no node offers"]);
         Assert.Empty(RingEvents.Between(new Dictionary<string, Ring> { ["echo"] = two }, new Dictionary<string, Ring> { ["echo"] = RingOf(2) }));
     }
 

@@ -49,7 +49,7 @@ public sealed class NodeJudgementTests
             Suspecting("node2", "node3", "ping-unanswered"));
 
         Assert.Equal(NodeCondition.Unreachable, Node(picture, 3).State);
-        Mentions.All(Node(picture, 3).Why, "can't reach", "node1 and node2", "no answer to a ping", "4 s ago", "nothing for 3 s");
+        Mentions.All(Node(picture, 3).Why, "cannot reach", "node1 and node2", "no answer to a ping", "4 s ago", "not reported for 3 s");
         Assert.Equal(TimeSpan.FromSeconds(3), Node(picture, 3).SilentFor);
         Assert.Null(Node(picture, 3).Load);
     }
@@ -65,14 +65,14 @@ public sealed class NodeJudgementTests
         var after = Of(Facts.Of("node3", members, suspects, new LeaseState(false, 1, 3)));
 
         Assert.Equal(NodeCondition.Suspect, Node(before, 3).State);
-        Mentions.All(Node(before, 3).Why, "0 of 2", "without a majority");
+        Mentions.All(Node(before, 3).Why, "0 of 2", "without a quorum");
         Assert.DoesNotContain("lease", Node(before, 3).Why, StringComparison.Ordinal);
         Assert.Equal(NodeCondition.NoLease, Node(after, 3).State);
-        Mentions.All(Node(after, 3).Why, "without a majority", "no lease", "0 of 2", "no strict work");
+        Mentions.All(Node(after, 3).Why, "without a quorum", "no lease", "0 of 2", "stateful services are suspended");
         Assert.All(new[] { before, after }, picture =>
         {
             Assert.Equal(NodeCondition.Suspect, Node(picture, 1).State);
-            Mentions.All(Node(picture, 1).Why, "Only node3", "heard nothing", "4 s ago", "node3", "no majority", "cut off");
+            Mentions.All(Node(picture, 1).Why, "Only node3", "heard nothing", "4 s ago", "node3", "cannot reach a quorum", "disconnected");
             var alarm = Assert.Single(picture.Alarms);
             Assert.Equal(("no-majority", "node3"), (alarm.Kind, alarm.Subject));
         });
@@ -86,7 +86,7 @@ public sealed class NodeJudgementTests
             Suspecting("node2", "node3", "phi-above-threshold"));
 
         Mentions.All(Node(picture, 3).Why, "node1 and node2 heard nothing", "4 s ago");
-        Assert.DoesNotContain("majority", Node(picture, 3).Why, StringComparison.Ordinal);
+        Assert.DoesNotContain("quorum", Node(picture, 3).Why, StringComparison.Ordinal);
         Assert.Equal([NodeCondition.Healthy, NodeCondition.Healthy, NodeCondition.Suspect], picture.Nodes.Select(node => node.State));
         Assert.Empty(picture.Alarms);
     }
@@ -99,7 +99,7 @@ public sealed class NodeJudgementTests
         var picture = Of(Facts.Of("node3"), starved, Facts.Answer("node1"));
 
         Assert.Equal(NodeCondition.Starved, Node(picture, 2).State);
-        Mentions.All(Node(picture, 2).Why, "×4", "held up", "300 ms");
+        Mentions.All(Node(picture, 2).Why, "timeouts by 4", "delayed", "300 ms");
         Assert.Equal(NodeCondition.Healthy, Node(picture, 1).State);
         Mentions.All(Node(picture, 1).Why, "Only node2", "no answer to a ping", "4 s ago", "node2 is starved", "×4");
     }
@@ -123,7 +123,7 @@ public sealed class NodeJudgementTests
             Suspecting("node3", "node2", "ping-unanswered"));
 
         Assert.Equal(NodeCondition.Healthy, Node(picture, 2).State);
-        Mentions.All(Node(picture, 2).Why, "Only node3", "no answer to a ping", "4 s ago", "node3 is suspect", "2 nodes");
+        Mentions.All(Node(picture, 2).Why, "Only node3", "no answer to a ping", "4 s ago", "node3 is itself suspected", "2 nodes");
         Assert.Equal(NodeCondition.Suspect, Node(picture, 3).State);
     }
 
@@ -139,9 +139,9 @@ public sealed class NodeJudgementTests
     }
 
     [Theory]
-    [InlineData(MemberStatus.Joining, "Joining", "into the cluster")]
+    [InlineData(MemberStatus.Joining, "Joining", "joining the cluster")]
     [InlineData(MemberStatus.Leaving, "Draining", "no new work")]
-    [InlineData(MemberStatus.Down, "Unreachable", "taken for dead")]
+    [InlineData(MemberStatus.Down, "Unreachable", "marked as down")]
     public void MembershipSpeaksForThoseThatNobodySuspects(MemberStatus status, string state, string why)
     {
         var members = Facts.Three();
@@ -159,8 +159,8 @@ public sealed class NodeJudgementTests
         var picture = Of(Facts.Of("node1"), Facts.Answer("node2") with { Lease = new(false, 1, 3) });
 
         Assert.Equal(NodeCondition.NoLease, Node(picture, 2).State);
-        Mentions.All(Node(picture, 2).Why, "no lease", "0 of 2", "no strict work");
-        Assert.DoesNotContain("majority", Node(picture, 2).Why, StringComparison.Ordinal);
+        Mentions.All(Node(picture, 2).Why, "no lease", "0 of 2", "stateful services are suspended");
+        Assert.DoesNotContain("quorum", Node(picture, 2).Why, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -170,7 +170,7 @@ public sealed class NodeJudgementTests
         var two = Facts.Three()[..2];
 
         var gone = Node(Of(Facts.Of("node1", two)), 3);
-        Assert.Equal((NodeCondition.Removed, "removed", "It was taken for dead. That was 0 s ago."), (gone.State, gone.Status, gone.Why));
+        Assert.Equal((NodeCondition.Removed, "removed", "The node was marked as down 0 s ago."), (gone.State, gone.Status, gone.Why));
 
         var later = Facts.Of("node1", two) with { Now = Facts.Now + TimeSpan.FromSeconds(61) };
         Assert.Equal(2, Of(later).Nodes.Length);

@@ -138,7 +138,7 @@ public sealed class GatewayLimitsTests
         Assert.InRange(last.Headers.RetryAfter!.Delta!.Value.TotalSeconds, 1, 2);
         var problem = await GatewayHost.JsonAsync(last);
         Assert.Equal("rate-limited", problem.GetProperty("reason").GetString());
-        Assert.StartsWith("The caller one sends more requests a second", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.StartsWith("The caller one exceeded the limit on requests per second", problem.GetProperty("detail").GetString(), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.OK, ofOther.StatusCode);
         Assert.Equal(HttpStatusCode.OK, health.StatusCode);
         last.Dispose();

@@ -100,8 +100,8 @@ public sealed class NameResolverTests : IAsyncDisposable
     [Theory]
     [InlineData("http://nobody.internal", "nobody.internal has no A or AAAA record")]
     [InlineData("http://empty.internal", "empty.internal has no A or AAAA record")]
-    [InlineData("http://_http._tcp.nobody.internal", "no SRV record that leads to a server")]
-    [InlineData("http://_http._tcp.none.internal", "no SRV record that leads to a server")]
+    [InlineData("http://_http._tcp.nobody.internal", "no SRV record points to a server")]
+    [InlineData("http://_http._tcp.none.internal", "no SRV record points to a server")]
     public async Task ThatThereIsNothingIsAFault(string name, string fault)
     {
         _dns.SetRecords("empty.internal", 60);

@@ -136,7 +136,7 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
         using var response = await gateway.Http.PostAsync("v1/services/bytes/a/b", null);
 
         Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
-        Assert.Contains("a slash inside a key is written as %2F", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
+        Assert.Contains("encode the slash as %2F", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

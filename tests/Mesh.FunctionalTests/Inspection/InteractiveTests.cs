@@ -47,7 +47,7 @@ public sealed class InteractiveTests : IAsyncLifetime
             await pbm.TypeAsync("mesh explain \t");
             await pbm.ShowsAsync("\necho  sessions\n");
             await pbm.TypeAsync("s\t\t");
-            await pbm.ShowsAsync("\nKEY: what the request is about\n");
+            await pbm.ShowsAsync("\nKEY: the key of the request\n");
             await pbm.HasLastRowAsync($"{Prompt}mesh explain sessions ");
             await pbm.TypeAsync("\"a key\"\r");
             await pbm.ShowsAsync("Request   sessions / a key\n");
@@ -92,13 +92,13 @@ public sealed class InteractiveTests : IAsyncLifetime
         await using var pbm = PbmInTerminal.Start(_node.Address, _state);
         await pbm.HasLastRowAsync(Prompt);
         await pbm.TypeAsync("clster show\r");
-        await pbm.ShowsErrorAsync("no palette \"clster\"", "has actor, cluster, log, mesh, state, test, uptime.");
+        await pbm.ShowsErrorAsync("Unknown palette \"clster\"", "palettes: actor, cluster, log, mesh, state, test, uptime.");
         await pbm.TypeAsync("mesh explain none k\r");
         await pbm.ShowsErrorAsync("No member offers", "\"none\"", ": echo, sessions.");
         await pbm.TypeAsync("127.0.0.1:9 actor system\r");
-        await pbm.ShowsErrorAsync("\"127.0.0.1:9\" has no meaning here");
+        await pbm.ShowsErrorAsync("Cannot use the address \"127.0.0.1:9\"");
         await pbm.TypeAsync("help actor\r");
-        await pbm.ShowsAsync("\nactor: The actors of this node.\n");
+        await pbm.ShowsAsync("\nactor: Inspects the actors of this node.\n");
         await pbm.TypeAsync($"quit\r");
         Assert.Equal(0, await pbm.EndedAsync());
     }
@@ -116,7 +116,7 @@ public sealed class InteractiveTests : IAsyncLifetime
         await pbm.ShowsAsync($"\npbm: Cannot connect to 127.0.0.1:{port}: Connection refused\n");
         _node = await StartNodeAsync(port);
         await pbm.TypeAsync(Up + "\r");
-        await pbm.ShowsAsync($"connecting to 127.0.0.1:{port} again\nsuccessfully connected to [127.0.0.1]:{port}\n");
+        await pbm.ShowsAsync($"reconnecting to 127.0.0.1:{port}\nsuccessfully connected to [127.0.0.1]:{port}\n");
         await pbm.ShowsAsync("\nakka://mesh\n");
     }
 

@@ -29,7 +29,7 @@ public sealed class StatePaletteTests : IAsyncLifetime
 
         var exported = await OutputAsync(0, "state", "export", "ledger");
         using var file = new TemporaryFile(exported.Replace("\"cents\":5", "\"cents\":7", StringComparison.Ordinal));
-        Assert.Equal("Stored: 16 keys, 0 messages.\n", await OutputAsync(1, "state", "import", file.Path, "--replace"));
+        Assert.Equal("Imported 16 keys and 0 messages.\n", await OutputAsync(1, "state", "import", file.Path, "--replace"));
 
         foreach (var key in keys)
         {
@@ -48,7 +48,7 @@ public sealed class StatePaletteTests : IAsyncLifetime
         Assert.Equal(("ben", "add", 10), ((string?)parked["key"], (string?)parked["method"], (int)parked["tries"]!));
         Assert.Equal(0, (await _nodes.Of("ben").Show()).Cents);
 
-        Assert.Equal("1 message is tried again within seconds.\n", await OutputAsync(1, "state", "retry", $"{parked["number"]}"));
+        Assert.Equal("1 message will be retried within seconds.\n", await OutputAsync(1, "state", "retry", $"{parked["number"]}"));
 
         await Eventually.Async(async () => (await _nodes.Of("ben").Show()).Cents == 5, () => "the message has no effect", Patience);
         Assert.Equal("No message is parked.\n", await OutputAsync(0, "state", "parked"));

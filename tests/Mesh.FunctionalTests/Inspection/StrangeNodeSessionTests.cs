@@ -64,7 +64,7 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
         await AskAsync();
         await _node.SendBytesAsync(0, 0, 0, 0x40); // little-endian
 
-        await _pbm.ShowsAsync("a frame claims 1,073,741,824 bytes; at most 65,536 are allowed\n");
+        await _pbm.ShowsAsync("a frame declares 1,073,741,824 bytes, and the maximum is 65,536\n");
         await _pbm.ShowsAsync($"connection to host terminated.\n{Prompt.TrimEnd()}");
         await IsConnectedAgainAsync();
     }
@@ -74,7 +74,7 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
     {
         await AskAsync(" --timeout 1");
 
-        await _pbm.ShowsAsync("\npbm: \"a b\" did not end within 1 s.\n");
+        await _pbm.ShowsAsync("\npbm: \"a b\" timed out after 1 s. Use --timeout to allow more time.\n");
         await _pbm.ShowsAsync($"connection to host terminated.\n{Prompt.TrimEnd()}");
         await IsConnectedAgainAsync();
     }
@@ -88,8 +88,8 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
         _node = await AcceptAsync();
         await _node.SendBytesAsync(Encoding.ASCII.GetBytes("HTTP/1.1 400 Bad Request\r\n"));
 
-        var error = await _pbm.ShowsErrorAsync("Cannot connect", Address, "is no pbm host", "speaks HTTP");
-        await _pbm.ShowsAsync($"connecting to {Address} again\n{error}\n");
+        var error = await _pbm.ShowsErrorAsync("Cannot connect", Address, "does not use a pbm protocol", "speaks HTTP");
+        await _pbm.ShowsAsync($"reconnecting to {Address}\n{error}\n");
         await IsConnectedAgainAsync();
     }
 
@@ -108,7 +108,7 @@ public sealed class StrangeNodeSessionTests : IAsyncLifetime, IDisposable
         await _node.OfferAsync(Palette);
         await _node.ReceiveAsync<CommandRequest>();
         await _node.SendAsync(new CommandResponse([Output.LineOf("well again")], Final: true));
-        await _pbm.ShowsAsync($"\nconnecting to {Address} again\nsuccessfully connected to [127.0.0.1]:{((IPEndPoint)_listener.LocalEndpoint).Port}\n");
+        await _pbm.ShowsAsync($"\nreconnecting to {Address}\nsuccessfully connected to [127.0.0.1]:{((IPEndPoint)_listener.LocalEndpoint).Port}\n");
         await _pbm.ShowsAsync("\nwell again\n");
         await _pbm.TypeAsync("exit\r");
         Assert.Equal(0, await _pbm.EndedAsync());

@@ -63,8 +63,8 @@ public sealed class TopicCommandTests : IAsyncLifetime
         Assert.Equal(0, (await ClientRun.Of([_nodes.Addresses[0], "state", "import", file.Path])).ExitCode);
         await RingAsync(times: 1);
 
-        Assert.Contains("deploy a version without", (await RunAsync("state unsubscribe rang bell --yes")).Error, StringComparison.Ordinal);
-        Assert.Contains("--yes does it", (await RunAsync("state unsubscribe rang gone")).Error, StringComparison.Ordinal);
+        Assert.Contains("Deploy a version without", (await RunAsync("state unsubscribe rang bell --yes")).Error, StringComparison.Ordinal);
+        Assert.Contains("--yes to confirm", (await RunAsync("state unsubscribe rang gone")).Error, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("state unsubscribe rang gone --yes")).ExitCode);
 
         await RingAsync(times: 2);

@@ -26,7 +26,7 @@ public sealed class ProcessTests
             ["mesh.gatway is unknown", "mesh.gateway", place],
             ["mesh.node.name is \"a b\"", "1 to 63", place],
             ["mesh.node.port is seven", "1 to 65535", place],
-            ["3 faults"]);
+            ["3 errors"]);
         Assert.Equal(ExitCode.BadConfiguration, process.ExitCode);
     }
 
@@ -41,7 +41,7 @@ public sealed class ProcessTests
         try
         {
             var output = process.StandardOutput;
-            Assert.StartsWith("Mesh ", await output.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
+            Assert.StartsWith("Starting Mesh ", await output.ReadLineAsync().WaitAsync(Patience), StringComparison.Ordinal);
             await UntilLine(output, "Ready.");
 
             using var payload = new StringContent("hello");

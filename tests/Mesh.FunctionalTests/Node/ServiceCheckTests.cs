@@ -28,7 +28,7 @@ public sealed class ServiceCheckTests : IDisposable
         Assert.Equal(ExitCode.Stopped, await RunAsync([typeof(Clustered)], "--check-config"));
 
         Assert.Equal((1, 1), (Clustered.Made, Clustered.Disposed));
-        Assert.StartsWith("configuration is sound", _out.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith("The configuration is valid.", _out.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class ServiceCheckTests : IDisposable
             _error.ToString().TrimEnd().Split('\n'),
             ["Cannot create service s0", $"{typeof(Lacking)}", $"{typeof(IStore)}", "not provide"],
             ["Cannot create service s1", $"{typeof(LackingActor)}", $"{typeof(IStore)}", "not provide"],
-            ["2 faults"]);
+            ["2 errors"]);
         Assert.Empty(_out.ToString());
     }
 

@@ -37,9 +37,9 @@ public sealed class AccessReloadTests
 
         await File.WriteAllTextAsync(file.Path, $"{Alone}mesh.access.tokens.ci {{ hashes = [{young}], scopes = [mesh.read] }}");
         node.Hangup();
-        await node.SaysAsync("mesh.access.tokens.ci.hashes[0] is a token itself");
+        await node.SaysAsync("mesh.access.tokens.ci.hashes[0] is a token instead of its hash");
         Assert.Equal((HttpStatusCode.Unauthorized, HttpStatusCode.OK), await StatusesAsync());
-        Assert.DoesNotContain("wait for the next start", node.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("Restart required", node.Output, StringComparison.Ordinal);
         Assert.DoesNotContain(young, node.Output, StringComparison.Ordinal);
         Assert.Equal(0, await node.TerminateAsync());
 

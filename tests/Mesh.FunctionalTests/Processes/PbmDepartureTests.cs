@@ -13,7 +13,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
 
         var before = nodes[0].Output.Length;
         var left = await ClientRun.Of($"{nodes[0].Pbm} cluster leave -a {nodes[2].Address}");
-        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} drains, and leaves the cluster.\n", ""), left);
+        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} is draining and will leave the cluster.\n", ""), left);
         Assert.Equal(ExitCode.Stopped, await nodes[2].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1", "node2");
         await Eventually.Async(() => nodes[0].Output[before..].Contains("was removed", StringComparison.Ordinal), () => nodes[0].Output, Patience);
@@ -21,9 +21,9 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
 
         var drained = await ClientRun.Of($"{nodes[1].Pbm} mesh drain");
         Assert.Equal((0, ""), (drained.ExitCode, drained.Error));
-        Assert.StartsWith("Draining; under way: ", drained.Lines[0], StringComparison.Ordinal);
-        Mentions.All(drained.Output, "Without node2", "1 of 3 voters");
-        Assert.EndsWith("This node leaves the cluster now.", drained.Lines[^1], StringComparison.Ordinal);
+        Assert.StartsWith("Draining. In progress: ", drained.Lines[0], StringComparison.Ordinal);
+        Mentions.All(drained.Output, "without node2", "1 of 3 voters");
+        Assert.EndsWith("This node is leaving the cluster.", drained.Lines[^1], StringComparison.Ordinal);
         Assert.Equal(ExitCode.Stopped, await nodes[1].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1");
     }
@@ -34,7 +34,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         var nodes = await three.WholeAsync();
 
         var left = await ClientRun.Of($"{nodes[1].Pbm} cluster leave");
-        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[1].Address} drains, and leaves the cluster.\n", ""), left);
+        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[1].Address} is draining and will leave the cluster.\n", ""), left);
         Assert.Equal(ExitCode.Stopped, await nodes[1].EndedAsync(Patience));
     }
 
@@ -53,7 +53,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         Assert.Contains(nodes[2].Address, unknown.Error, StringComparison.Ordinal);
 
         var down = await ClientRun.Of($"{nodes[0].Pbm} cluster down -a akka.tcp://mesh@{nodes[2].Address}");
-        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} is declared dead.\n", ""), down);
+        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} is marked as down.\n", ""), down);
         Assert.Equal(ExitCode.Removed, await nodes[2].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1", "node2");
     }
@@ -70,7 +70,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
 
         var drained = await ClientRun.Of($"{nodes[0].Pbm} mesh drain node3");
         Assert.Equal((0, ""), (drained.ExitCode, drained.Error));
-        Assert.StartsWith("Draining node3; under way: ", drained.Lines[0], StringComparison.Ordinal);
+        Assert.StartsWith("Draining node3. In progress: ", drained.Lines[0], StringComparison.Ordinal);
         Assert.Equal(ExitCode.Stopped, await nodes[2].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1", "node2");
 
@@ -89,7 +89,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         var verified = await ClientRun.Of($"{nodes[0].Pbm} mesh verify --keys 1000");
         Assert.Equal((1, "pbm: node3 did not answer.\n"), (verified.ExitCode, verified.Error));
         var down = await ClientRun.Of($"{nodes[0].Pbm} cluster down -a {nodes[2].Address}");
-        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} is declared dead.\n", ""), down);
+        Assert.Equal(new(0, $"akka.tcp://mesh@{nodes[2].Address} is marked as down.\n", ""), down);
         await SeesAsync(nodes, nodes[0], "node1", "node2");
         await SeesAsync(nodes, nodes[1], "node1", "node2");
 

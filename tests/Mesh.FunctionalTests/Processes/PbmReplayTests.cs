@@ -31,7 +31,7 @@ public sealed class PbmReplayTests(ThreeProcesses three)
             foreach (var node in new[] { nodes[0], nodes[1] })
             {
                 Assert.Equal(
-                    new(0, $"All {decisions.Count} decisions of node1 come out alike.\n", ""),
+                    new(0, $"All {decisions.Count} decisions of node1 have the same result.\n", ""),
                     await ClientRun.Of($"{node.Pbm} mesh replay {file}"));
             }
         }

@@ -40,8 +40,8 @@ public sealed class PbmStrangersTests : IDisposable
             ("another authority", $"{foreign} {_tokens.AsOperator}", Change, 3, noTrust),
             ("expired", $"{late} {_tokens.AsOperator}", Change, 3, noTrust),
             ("another role", $"{cook} {_tokens.AsOperator}", Change, 3, noTrust),
-            ("no token", anna, Change, 3, ["refuses", "wants a token", "--token-file FILE"]),
-            ("a wrong token", $"{anna} --token-file {wrong.Path}", Change, 3, ["refuses", "no such token"]),
+            ("no token", anna, Change, 3, ["refused the session", "token is required", "--token-file FILE"]),
+            ("a wrong token", $"{anna} --token-file {wrong.Path}", Change, 3, ["refused the session", "token is unknown"]),
             ("a viewer's token", $"{anna} {_tokens.AsViewer}", Change, 1, noRole),
             ("a viewer's certificate", $"{vera} {_tokens.AsOperator}", Change, 1, noRole),
             ("a viewer who looks", $"{vera} {_tokens.AsViewer}", "cluster leader", 0, ["akka.ssl.tcp://mesh@"]),
@@ -64,13 +64,13 @@ public sealed class PbmStrangersTests : IDisposable
         (string, string?, string?, string?, string[])[] wanted =
         [
             ("refused", null, null, null, ["certificate"]),
-            ("refused", null, null, null, ["anna (operator)", "not from this cluster's authority"]),
+            ("refused", null, null, null, ["anna (operator)", "not issued by this cluster's certificate authority"]),
             ("refused", null, null, null, ["late (operator)", "expired"]),
-            ("refused", null, null, null, ["cook (cook)", "not the role node or operator or viewer"]),
-            ("refused", null, "anna (operator)", null, ["wants a token"]),
-            ("refused", null, "anna (operator)", null, ["no such token"]),
-            ("refused", "vera", "anna (operator)", Change, ["wants the role operator"]),
-            ("refused", "olga", "vera (viewer)", Change, ["wants the role operator"]),
+            ("refused", null, null, null, ["cook (cook)", "does not have the role node or operator or viewer"]),
+            ("refused", null, "anna (operator)", null, ["token is required"]),
+            ("refused", null, "anna (operator)", null, ["token is unknown"]),
+            ("refused", "vera", "anna (operator)", Change, ["requires the role operator"]),
+            ("refused", "olga", "vera (viewer)", Change, ["requires the role operator"]),
             ("begun", "olga", "anna (operator)", Change, []),
             ("done", "olga", "anna (operator)", Change, []),
         ];
@@ -100,7 +100,7 @@ public sealed class PbmStrangersTests : IDisposable
 
         await File.WriteAllTextAsync(file.Path, $"mesh.formation.alone = on\n{Audit}");
         node.Hangup();
-        await node.SaysAsync("nobody has a token for pbm any more");
+        await node.SaysAsync("The new configuration has no token for pbm");
         Assert.Equal(0, (await ClientRun.Of($"{viewer} {node.Pbm} cluster leader")).ExitCode);
 
         await File.WriteAllTextAsync(
@@ -119,7 +119,7 @@ public sealed class PbmStrangersTests : IDisposable
         var run = await ClientRun.Of($"{Certificate("anna", Roles.Operator)} {node.Pbm} cluster leader");
 
         Assert.Equal(3, run.ExitCode);
-        Assert.EndsWith("If the node has no TLS, leave out --certificate and PBM_CERTIFICATE.", run.Error.TrimEnd(), StringComparison.Ordinal);
+        Assert.EndsWith("If the node does not use TLS, omit --certificate and unset PBM_CERTIFICATE.", run.Error.TrimEnd(), StringComparison.Ordinal);
     }
 
     private async Task<NodeProcess> StartAsync(TemporaryFile file, bool hasTls = true)

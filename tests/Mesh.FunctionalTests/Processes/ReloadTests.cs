@@ -24,14 +24,14 @@ public sealed class ReloadTests
             """);
         node.Hangup();
         await SeenAsync(node, http, "orders 2, prices 1");
-        await node.SaysAsync("they wait for the next start: mesh.requests.default-deadline");
+        await node.SaysAsync("take effect only at the next start: mesh.requests.default-deadline");
 
         await File.WriteAllTextAsync(file.Path, Alone + """
             mesh.upstreams.orders.instances.c.address = "ftp://127.0.0.1:9"
             mesh.upstreams.orders.policy = best
             """);
         node.Hangup();
-        await node.SaysAsync("is not taken; nothing changes");
+        await node.SaysAsync("Configuration reload failed");
         await node.SaysAsync("mesh.upstreams.orders.policy is best");
         await node.SaysAsync("c.address is ftp://127.0.0.1:9");
         await SeenAsync(node, http, "orders 2, prices 1");
@@ -48,11 +48,11 @@ public sealed class ReloadTests
         using var file = new TemporaryFile("mesh.formation.alone = on");
         var ports = NodePorts.Free();
         await using var node = NodeProcess.Start("node1", ports, [ports], "--config", file.Path);
-        await node.SaysAsync("starts 1 node");
+        await node.SaysAsync("with 1 node");
 
         node.Hangup();
 
-        await node.SaysAsync("read anew: 0 upstreams");
+        await node.SaysAsync("Configuration reloaded: 0 upstreams");
         Assert.Equal(0, await node.TerminateAsync());
     }
 

@@ -51,7 +51,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
     {
         await File.WriteAllTextAsync(PathOf("cut"), """{"service":"ledger","key":"anna"}""");
 
-        Assert.Equal((1, ""), await RunAsync(InSqlite("first"), "--state-import", PathOf("cut"), error => error.Contains("is not whole: it has no last line", StringComparison.Ordinal)));
+        Assert.Equal((1, ""), await RunAsync(InSqlite("first"), "--state-import", PathOf("cut"), error => error.Contains("is incomplete: its last line", StringComparison.Ordinal)));
         Assert.Equal((1, ""), await RunAsync(InSqlite("none"), "--state-export", PathOf("none"), error => error.Contains("does not contain state.db", StringComparison.Ordinal)));
     }
 
@@ -67,7 +67,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
             """u8.ToArray());
         pipe.Close();
 
-        Assert.Equal((0, "1 keys and 0 messages"), await RunAsync(InSqlite("first"), "--state-import", path));
+        Assert.Equal((0, "Copied 1 keys and 0 messages"), await RunAsync(InSqlite("first"), "--state-import", path));
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         using var error = new StringWriter();
 
         Assert.Equal(1, await NodeCommand.RunAsync(["--check-config", "--state-import", PathOf("any")], new CommandEnvironment(TextWriter.Null, error, _ => null)));
-        Mentions.All($"{error}", "--check-config", "--state-import", "one of them");
+        Mentions.All($"{error}", "--check-config", "--state-import", "cannot be used together");
     }
 
     /// <summary>Starts a node, changes each key once, and stops the node.</summary>
@@ -91,8 +91,8 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
 
     private async Task MoveAsync(string from, string file, string to)
     {
-        Assert.Equal((0, $"20 keys and 0 messages"), await RunAsync(from, "--state-export", PathOf(file)));
-        Assert.Equal((0, $"20 keys and 0 messages"), await RunAsync(to, "--state-import", PathOf(file)));
+        Assert.Equal((0, $"Copied 20 keys and 0 messages"), await RunAsync(from, "--state-export", PathOf(file)));
+        Assert.Equal((0, $"Copied 20 keys and 0 messages"), await RunAsync(to, "--state-import", PathOf(file)));
     }
 
     private static async Task<(int ExitCode, string Output)> RunAsync(string hocon, string option, string file, Func<string, bool>? isExpected = null)
@@ -102,7 +102,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         using var error = new StringWriter();
         var exitCode = await NodeCommand.RunAsync(["--config", settings.Path, option, file], new CommandEnvironment(output, error, _ => null));
         Assert.True(isExpected?.Invoke($"{error}") ?? $"{error}".Length == 0, $"{error}");
-        return (exitCode, $"{output}".Split(':')[0]);
+        return (exitCode, $"{output}".Split(" from ")[0]);
     }
 
     private string InSqlite(string name) => $"mesh.state.directory = \"{PathOf(name).EscapeForHocon()}\"";

@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Mesh.FunctionalTests.Processes;
 
-/// <summary>Nodes whose database is away, or takes no writes.</summary>
+/// <summary>Nodes whose database is away, or not accepting writes.</summary>
 public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private const int Keys = 12;
@@ -41,12 +41,12 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
 
         await MakeReadOnlyAsync(role);
 
-        await StatusAsync(node, 1, "store of this node", "takes no writes");
+        await StatusAsync(node, 1, "This node", "cannot write to its state store");
         using var ready = await http.GetAsync(new Uri(node.Gateway, "/health/ready"));
         Assert.Equal(HttpStatusCode.OK, ready.StatusCode); // no other node does better
         var check = JsonDocument.Parse(await ready.Content.ReadAsStringAsync()).RootElement.GetProperty("checks").EnumerateArray().Last();
         Assert.Equal("warn", check.GetProperty("status").GetString());
-        Mentions.All(check.GetProperty("reason").GetString(), "takes no writes", "PostgreSQL", "cannot execute");
+        Mentions.All(check.GetProperty("reason").GetString(), "not accepting writes", "PostgreSQL", "cannot execute");
         Assert.Matches("(?m)^mesh_state_store_up(\\{.*\\})? 0", await http.GetStringAsync(new Uri(node.Gateway, "/metrics")));
 
         await QueryAsync($"alter role {role} reset default_transaction_read_only");
@@ -65,7 +65,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
         await using var node = NodeProcess.StartWithServices("node1", ports, [ports], "--config", settings.Path);
         await Eventually.Async(() => AnswersAsync(http, node, "/health/live"), () => node.Output, Patience);
 
-        await StatusAsync(node, 1, "in no cluster", "waiting for the state store", $"database \"{name}\" does not exist");
+        await StatusAsync(node, 1, "not in a cluster", "waiting for the state store", $"database \"{name}\" does not exist");
         Assert.False(await node.IsReadyAsync(http));
         await QueryAsync($"create database {name}");
         await Eventually.Async(() => node.IsReadyAsync(http), () => node.Output, Patience);
@@ -151,7 +151,7 @@ public sealed class StoreLossTests(PostgresServer postgres) : IClassFixture<Post
             {
                 using var ready = await http.GetAsync(new Uri(node2.Gateway, "/health/ready"));
                 why = await ready.Content.ReadAsStringAsync();
-                return Mentions.Has(why, "can't write to the store", "others can");
+                return Mentions.Has(why, "cannot write to the state store", "other nodes can");
             },
             () => why,
             Patience);

@@ -160,7 +160,7 @@ public sealed class StrangerNode : IAsyncLifetime, IDisposable
         {
             0 => "done",
             1 when run.Error.Contains("was not run", StringComparison.Ordinal) => "not run",
-            3 when run.Error.Contains("the node refuses", StringComparison.Ordinal) => "refused",
+            3 when run.Error.Contains("the node refused the session", StringComparison.Ordinal) => "refused",
             _ => run.ToString(),
         };
         return $"{what}{(Audited()[before.Length..] is [("refused", _)] ? ", audited" : "")}";

@@ -96,12 +96,12 @@ public sealed class TlsTests
         var ports = NodePorts.Free();
         await using var wrong = NodeProcess.Start("node2", ports, [ports], certificates.Directory, []);
         Assert.Equal(78, await wrong.EndedAsync(Patience));
-        Assert.Contains("node2.pem can't be used; PEM that can be read is wanted", wrong.Output, StringComparison.Ordinal);
+        Assert.Contains("node2.pem cannot be used: the PEM file cannot be read", wrong.Output, StringComparison.Ordinal);
 
         certificates.Issue("node2", Roles.Viewer);
         await using var viewer = NodeProcess.Start("node2", ports, [ports], certificates.Directory, []);
         Assert.Equal(78, await viewer.EndedAsync(Patience));
-        Mentions.All(viewer.Output, "node2 (viewer)", "not the role node.", "Other nodes would reject");
+        Mentions.All(viewer.Output, "node2 (viewer)", "does not have the role node.", "Other nodes would reject");
     }
 
     private static async Task RereadAsync(NodeProcesses nodes, int times)

@@ -47,7 +47,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
 
         await ChangeAsync("add node4", victim: 2);
         await ChangeAsync("add node5", victim: 1);
-        Assert.Contains("5 of 5 voters answer; 3 are needed.", await VotersAsync(), StringComparison.Ordinal);
+        Assert.Contains("5 of 5 voters answer. A quorum requires 3.", await VotersAsync(), StringComparison.Ordinal);
         var members = await _http.GetFromJsonAsync<JsonElement>(new Uri(_nodes[4]!.Gateway, "/v1/members"));
         Assert.All(members.GetProperty("members").EnumerateArray(), member => Assert.True(member.GetProperty("voter").GetBoolean()));
 
@@ -62,7 +62,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
 
         await ChangeAsync("remove node5", victim: 3);
         await ChangeAsync("remove node4", victim: 4);
-        Assert.Contains("3 of 3 voters answer; 2 are needed.", await VotersAsync(), StringComparison.Ordinal);
+        Assert.Contains("3 of 3 voters answer. A quorum requires 2.", await VotersAsync(), StringComparison.Ordinal);
 
         await stop.CancelAsync();
         await Task.WhenAll(callers);
@@ -98,7 +98,7 @@ public sealed class VotersTests(ITestOutputHelper output) : IAsyncLifetime, IDis
         Log("node1 and node4 are a cluster again");
 
         await StartAsync(1); // it is not lost after all, and learns who votes
-        Assert.Contains("1 of 1 voters answer; 1 are needed.", await VotersAsync(), StringComparison.Ordinal);
+        Assert.Contains("1 of 1 voters answer. A quorum requires 1.", await VotersAsync(), StringComparison.Ordinal);
         var added = await ClientRun.Of($"{_nodes[0]!.Pbm} mesh voters add node4");
         Assert.Equal((0, ""), (added.ExitCode, added.Error));
     }

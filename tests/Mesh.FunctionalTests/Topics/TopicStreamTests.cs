@@ -85,12 +85,12 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
     }
 
     [Theory]
-    [InlineData("Headline/k", null, "400 invalid-topic: The topic is \"Headline\"; wanted 1 to 63")]
+    [InlineData("Headline/k", null, "400 invalid-topic: The topic is \"Headline\"; it must be 1 to 63")]
     [InlineData("headline~0/k", null, "400 invalid-topic")]
     [InlineData("headline/50%", null, "400 invalid-key")]
     [InlineData("headline/%ff", null, "400 invalid-key")]
     [InlineData("headline/a/b", null, "404 unknown-route")]
-    [InlineData("headline/k?after=-1", null, "400 invalid-query: after is \"-1\"; wanted the number of one event")]
+    [InlineData("headline/k?after=-1", null, "400 invalid-query: after is \"-1\"; it must be one event number")]
     [InlineData("headline/k?after=1&after=2", null, "400 invalid-query: after is \"1,2\"")]
     [InlineData("headline/k", "a.7", "400 invalid-header: Last-Event-ID is \"a.7\"")]
     public async Task BadInputIsNamed(string path, string? lastEventId, string problem) => Assert.StartsWith(
@@ -102,7 +102,7 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
         using var longest = await cluster.Router.ListenAsync($"headline/{new string('k', 900)}");
 
         Assert.Equal(
-            "400 invalid-key: The key has 901 bytes; wanted 1 to 900 bytes of UTF-8.",
+            "400 invalid-key: The key has 901 bytes; it must be 1 to 900 bytes of UTF-8.",
             await cluster.Router.ProblemAsync($"GET /v1/events/headline/{new string('k', 901)}"));
     }
 
@@ -138,7 +138,7 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
         Assert.StartsWith("401 unauthenticated", await cluster.Router.ProblemAsync(request, scope: null), StringComparison.Ordinal);
         foreach (var scope in new[] { "mesh.listen:headline", "mesh.invoke:*", "mesh.invoke:mesh-topics", "mesh.read" })
         {
-            Assert.Contains("has no scope mesh.listen:drafts", await cluster.Router.ProblemAsync(request, scope), StringComparison.Ordinal);
+            Assert.Contains("does not have the scope mesh.listen:drafts", await cluster.Router.ProblemAsync(request, scope), StringComparison.Ordinal);
         }
     }
 
@@ -155,7 +155,7 @@ public sealed class TopicStreamTests(TopicCluster cluster) : IClassFixture<Topic
             foreach (var scope in new[] { "mesh.invoke:*", "mesh.invoke:mesh-topics" })
             {
                 var problem = await gateway.ProblemAsync(request, scope);
-                Assert.StartsWith("404 unknown-service: \"mesh-topics\" runs topics", problem, StringComparison.Ordinal);
+                Assert.StartsWith("404 unknown-service: \"mesh-topics\" is the internal service for topics", problem, StringComparison.Ordinal);
             }
         }
     }

@@ -20,7 +20,7 @@ internal static class Scenes
     {
         Happenings =
         [
-            new(9, SampleSnapshots.Noon.AddSeconds(-1), NodeEventKind.Suspect, node, ["node1", "node2"], $"node1 and node2 hold {node} for suspect: requests for its keys go to the next nodes of their preference lists."),
+            new(9, SampleSnapshots.Noon.AddSeconds(-1), NodeEventKind.Suspect, node, ["node1", "node2"], $"{node} is suspect: the connection was lost or cannot be established. Requests avoid the node, but it still owns its keys."),
             .. snapshot.Happenings,
         ],
     };

@@ -94,7 +94,7 @@ internal static class AccessibilityScenario
         await view.Page.Locator("#key").FillAsync("customer-42");
         await view.Page.Locator(".key button").ClickAsync();
         var answer = await view.Page.Locator("#key-answer").InnerTextAsync();
-        await view.Page.GetByText("Without a script this page shows one moment").WaitForAsync();
+        await view.Page.GetByText("Without JavaScript, this page does not update automatically").WaitForAsync();
         return answer;
     }
 

@@ -20,7 +20,7 @@ internal static class LiveNodesScenario
         await report.CheckAsync("three real nodes are shown, all well", async () =>
         {
             await page.GotoAsync(serving.Gateway.ToString());
-            await HeadlineAsync(page, "All 3 nodes are well.", Calm);
+            await HeadlineAsync(page, "All 3 nodes are healthy.", Calm);
             await page.Locator(".ring a.arc").Nth(2).WaitForAsync();
             await page.WaitForFunctionAsync("() => [...document.querySelectorAll('td[data-label=\"Requests/s\"]')].some(cell => +cell.textContent > 0)", null, new() { Timeout = Soon });
             return await page.Locator("h1").InnerTextAsync();
@@ -31,7 +31,7 @@ internal static class LiveNodesScenario
             {
                 await using var second = await ObservedPage.OpenAsync(browser);
                 await second.Page.GotoAsync(node.Gateway.ToString());
-                await HeadlineAsync(second.Page, "All 3 nodes are well.", Calm);
+                await HeadlineAsync(second.Page, "All 3 nodes are healthy.", Calm);
                 CheckFailedException.ThrowUnless(
                     (await second.Page.Locator(".where").InnerTextAsync()).Contains(node.Name, StringComparison.Ordinal), $"{node.Name} does not say that it draws");
             }
@@ -65,7 +65,7 @@ internal static class LiveNodesScenario
         await report.CheckAsync("a node that comes back is told, and all are well", async () =>
         {
             other.Start();
-            await HeadlineAsync(page, "All 3 nodes are well.", Calm);
+            await HeadlineAsync(page, "All 3 nodes are healthy.", Calm);
             return "";
         });
         await report.CheckAsync("a page whose node is killed says so, and loads anew when it is back", async () =>

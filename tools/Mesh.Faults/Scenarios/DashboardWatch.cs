@@ -55,7 +55,7 @@ internal sealed class DashboardWatch : IAsyncDisposable
 
     private static bool IsAbout(string headline, FaultyNode node) =>
         headline.StartsWith($"{node.Name} is ", StringComparison.Ordinal)
-        || headline.StartsWith($"{node.Name}, which ", StringComparison.Ordinal);
+        || headline.StartsWith($"This node ({node.Name}) ", StringComparison.Ordinal);
 
     private async Task KeepWatchingAsync(FaultyNode node)
     {

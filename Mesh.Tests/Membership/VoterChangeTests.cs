@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.Tests.Membership;
 
-/// <summary>The voters change, and there are never two majorities: <c>docs/decisions/0027-voters-that-change.md</c>.</summary>
+/// <summary>The voters change, and there are never two majorities: <c>docs/internals/decisions/0027-voters-that-change.md</c>.</summary>
 [Slow]
 public sealed class VoterChangeTests(ITestOutputHelper output)
 {

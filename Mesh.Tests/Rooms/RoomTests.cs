@@ -10,7 +10,7 @@ namespace Mesh.Tests.Rooms;
 [Slow]
 public sealed class RoomTests
 {
-    /// <summary>From the lowest layer up, as <c>docs/ARCHITECTURE.md</c> describes them.</summary>
+    /// <summary>From the lowest layer up, as <c>docs/internals/architecture.md</c> describes them.</summary>
     private static readonly string[] Rooms =
     [
         "Primitives",

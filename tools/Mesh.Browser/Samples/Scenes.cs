@@ -4,7 +4,7 @@ using Mesh.Tests.Support;
 
 namespace Mesh.Browser.Samples;
 
-/// <summary>The scenes of the screenshots in <c>docs/dashboard</c>.</summary>
+/// <summary>The scenes of the screenshots in <c>docs/images</c>.</summary>
 internal static class Scenes
 {
     /// <summary>The name of each screenshot's file, the address of the page, and the snapshot that it shows.</summary>

@@ -3,7 +3,7 @@ using Microsoft.Playwright;
 
 namespace Mesh.Browser.Views;
 
-/// <summary>Takes the screenshots in <c>docs/dashboard</c>.</summary>
+/// <summary>Takes the screenshots in <c>docs/images</c>.</summary>
 internal static class Screenshots
 {
     internal static async Task TakeAsync(IBrowser browser, string folder)

@@ -1,0 +1,26 @@
+- name: Changelog
+  href: ../../CHANGELOG.md
+- name: Samples
+  items:
+  - name: Shopping cart
+    href: ../../samples/ShoppingCart/README.md
+  - name: Aspire
+    href: ../../samples/Aspire/README.md
+  - name: Access log
+    href: ../../samples/AccessLog/README.md
+  - name: HTTP services
+    href: ../../samples/HttpServices/README.md
+  - name: Prometheus and Grafana
+    href: ../../samples/Observability/README.md
+- name: Deployment files
+  items:
+  - name: Kubernetes
+    href: ../../deploy/kubernetes/README.md
+  - name: systemd
+    href: ../../deploy/systemd/README.md
+- name: README
+  href: ../../README.md
+- name: Contributing
+  href: ../../CONTRIBUTING.md
+- name: Security policy
+  href: ../../SECURITY.md

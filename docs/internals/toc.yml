@@ -25,6 +25,10 @@
     href: benchmarks/idle.md
   - name: Startup time
     href: benchmarks/startup.md
+  - name: Time to a first cluster
+    href: benchmarks/first-steps.md
+  - name: Upgrades
+    href: benchmarks/upgrades.md
   - name: Ring lookups
     href: benchmarks/ring.md
   - name: Cost of TLS

@@ -2,8 +2,14 @@
   href: production-checklist.md
 - name: Deployment
   href: deployment.md
+- name: Routine tasks
+  href: routine-tasks.md
+- name: Voters and quorum
+  href: voters.md
 - name: Rolling upgrades
   href: rolling-upgrades.md
+- name: Stored state
+  href: stored-state.md
 - name: PostgreSQL
   href: postgresql.md
 - name: Backup and restore

@@ -38,22 +38,22 @@ internal static class RegistryVerb
 
     private static IEnumerable<string> Lines(RegistryPlan plan, RegistryFigures figures) =>
     [
-        "# Very many instances of upstreams",
+        "# Upstream registry with many instances",
         "",
         .. Surroundings.Lines(),
         string.Create(CultureInfo.InvariantCulture,
             $"- load: {plan.Instances:N0} instances over {plan.Upstreams:N0} upstreams, registered one by one through three gateways, 32 at a time;"
-            + $" all are four servers, which have that many addresses together; then {plan.IdleSeconds} s without requests; checks as they come"),
+            + $" four servers provide all of the addresses; then {plan.IdleSeconds} s without requests; default health checks"),
         "",
         .. Report.Head("figure", "value"),
-        Report.Row("registered within", $"{figures.RegisterSeconds:N1} s"),
-        Report.Row("not confirmed by most nodes within 3 s", $"{figures.Local:N0}"),
-        Report.Row("until all nodes know all and the same, from the last answer", $"{figures.AgreeSeconds:N1} s"),
-        Report.Row("until all nodes find all healthy, from then", $"{figures.HealthySeconds:N1} s"),
+        Report.Row("time to register all instances", $"{figures.RegisterSeconds:N1} s"),
+        Report.Row("registrations that no majority confirmed within 3 s", $"{figures.Local:N0}"),
+        Report.Row("time from the last registration until all nodes agree", $"{figures.AgreeSeconds:N1} s"),
+        Report.Row("time from agreement until all instances are healthy", $"{figures.HealthySeconds:N1} s"),
         Report.Row("resident memory of a node before", All(figures.MegabytesBefore, "N0", "MB")),
         Report.Row("resident memory of a node after", All(figures.MegabytesAfter, "N0", "MB")),
         Report.Row("probes of a node", $"{figures.ProbesPerSecond:N0}/s"),
-        Report.Row("processors that a node keeps busy, idle", All(figures.Processors, "N2", string.Empty)),
+        Report.Row("processors used by an idle node", All(figures.Processors, "N2", string.Empty)),
     ];
 
     private static string All(double[] values, string format, string unit) =>

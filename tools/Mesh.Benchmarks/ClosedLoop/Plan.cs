@@ -33,7 +33,7 @@ internal sealed record Plan(
     /// <summary>Says how the contenders took turns, for a report.</summary>
     internal string Order => IsSideBySide
         ? $"{Rounds} rounds, all clusters started once, each load given to them in turn"
-        : $"{Rounds} rounds, contenders in turn, each started afresh";
+        : $"{Rounds} rounds, contenders in turn, with new processes each time";
 
     /// <summary>
     /// How long a load runs without being measured after telemetry was switched: a deployment does not pay for the switch and the

@@ -35,8 +35,8 @@ internal sealed class MeshContender : IContender
         bool hasCallerOutside = true)
     {
         Name = name;
-        Description = $"Mesh {Version()}, {what}; as shipped"
-            + (hasCallerOutside ? "; the caller outside is a member without services" : string.Empty);
+        Description = $"Mesh {Version()}, {what}; default settings"
+            + (hasCallerOutside ? "; the outside caller is a cluster member without services" : string.Empty);
         _services = services;
         _settings = settings;
         _node = node;
@@ -52,14 +52,14 @@ internal sealed class MeshContender : IContender
     /// <summary>A handler that answers immediately, called through <see cref="MeshClient"/>.</summary>
     internal static MeshContender Handlers { get; } = new(
         "mesh",
-        "IServiceHandler by MeshClient",
+        "IServiceHandler through MeshClient",
         mesh => mesh.AddService<EchoHandler>(MeshContenderNode.Service),
         (host, place) => new SendingNode(host, place));
 
     /// <summary>The same with <c>mesh.tls</c>: TLS 1.3 with certificates on both sides.</summary>
     internal static MeshContender HandlersUnderTls { get; } = new(
         "mesh-tls",
-        "IServiceHandler by MeshClient, TLS 1.3 between nodes, both sides with certificates",
+        "IServiceHandler through MeshClient, TLS 1.3 between nodes, both sides with certificates",
         mesh => mesh.AddService<EchoHandler>(MeshContenderNode.Service),
         (host, place) => new SendingNode(host, place),
         tls: true);
@@ -67,7 +67,7 @@ internal sealed class MeshContender : IContender
     /// <summary>The same with metrics that are collected each second, and traces of 1 % of the requests.</summary>
     internal static MeshContender HandlersObserved { get; } = new(
         "mesh-observed",
-        "IServiceHandler by MeshClient, OpenTelemetry collects metrics each second, and 1 % of the requests belong to a recorded trace",
+        "IServiceHandler through MeshClient, OpenTelemetry collects metrics each second, and 1 % of the requests belong to a recorded trace",
         mesh => mesh.AddService<EchoHandler>(MeshContenderNode.Service),
         (host, place) => new TracingNode(host, place))
     {
@@ -77,21 +77,21 @@ internal sealed class MeshContender : IContender
     /// <summary>One actor per key, called through <see cref="MeshClient"/>. Each request is sent once, which is the default.</summary>
     internal static MeshContender Keyed { get; } = new(
         "mesh-keyed",
-        "KeyedActor (one per key, strict) by MeshClient",
+        "KeyedActor (one per key, strict) through MeshClient",
         mesh => mesh.AddService<EchoActor>(MeshContenderNode.Service),
         (host, place) => new SendingNode(host, place, idempotent: false));
 
     /// <summary>The same with idempotent requests, each of which has an id and a stored answer.</summary>
     internal static MeshContender KeyedIdempotent { get; } = new(
         "mesh-keyed-idempotent",
-        "KeyedActor (one per key, strict) by MeshClient, idempotent: ids and dedup",
+        "KeyedActor (one per key, strict) through MeshClient, idempotent: ids and dedup",
         mesh => mesh.AddService<EchoActor>(MeshContenderNode.Service),
         (host, place) => new SendingNode(host, place));
 
     /// <summary>The same with preferred affinity: keys may leave a suspect node before it is removed.</summary>
     internal static MeshContender KeyedPreferred { get; } = new(
         "mesh-keyed-preferred",
-        "KeyedActor (one per key, affinity preferred) by MeshClient",
+        "KeyedActor (one per key, affinity preferred) through MeshClient",
         mesh => mesh.AddService<EchoActor>(MeshContenderNode.Service),
         (host, place) => new SendingNode(host, place),
         $"mesh.services.{MeshContenderNode.Service}.affinity = preferred");

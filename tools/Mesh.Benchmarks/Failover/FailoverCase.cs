@@ -6,7 +6,7 @@ namespace Mesh.Benchmarks.Failover;
 internal sealed record FailoverCase(IContender Contender, Tuning Tuning, NodeFault Fault)
 {
     /// <summary>The tuning, as text.</summary>
-    internal string TuningName => Contestants.IsPeer(Contender.Name) ? $"{Tuning}".ToLowerInvariant() : "as shipped";
+    internal string TuningName => Contestants.IsPeer(Contender.Name) ? $"{Tuning}".ToLowerInvariant() : "default settings";
 
     /// <summary>The fault, as text.</summary>
     internal string FaultName => NodeFaults.NameOf(Fault);

@@ -16,11 +16,11 @@ internal static class ForwardServers
     /// <summary>Returns the forwarders for servers on these ports.</summary>
     internal static ImmutableArray<HttpServer> Of(ImmutableArray<int> backends) =>
     [
-        new(Mesh, "Mesh.Node, one node, as shipped (workstation GC): /http/echo/…, least-loaded", port => StartNode(port, backends))
+        new(Mesh, "Mesh.Node, one node, default settings (workstation GC): /http/echo/…, least-loaded", port => StartNode(port, backends))
         {
             Path = "/http/echo/",
         },
-        new(Yarp, "YARP 2.3's IHttpForwarder and a turn among the servers (server GC, the default of ASP.NET Core)",
+        new(Yarp, "YARP 2.3's IHttpForwarder with round robin (server GC, the default of ASP.NET Core)",
             port => LocalProgram.StartInfo(ForwardVerb.YarpArguments(port, backends))),
     ];
 

@@ -18,7 +18,7 @@ internal sealed record HttpServer(string Name, string Description, Func<int, Pro
     /// <summary>A node of Mesh with its gateway.</summary>
     internal static HttpServer Gateway { get; } = new(
         "mesh-gateway",
-        "Mesh.Node, one node, as shipped (workstation GC): its gateway and its service echo",
+        "Mesh.Node, one node, default settings (workstation GC): requests to the echo service through the gateway",
         StartNode);
 
     /// <summary>Kestrel with an echo and nothing else.</summary>

@@ -29,6 +29,6 @@ internal sealed record StartUp(string Name, string Description, Func<Task<IAsync
 
     private static StartUp Of(HttpServer server) => new(
         server.Name,
-        $"{server.Description}; until the first 200",
+        $"{server.Description}; measured until the first response with status 200",
         async () => await HttpServerProcess.StartAsync(server));
 }

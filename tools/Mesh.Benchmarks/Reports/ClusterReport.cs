@@ -17,9 +17,9 @@ internal static class ClusterReport
         .. Surroundings.Lines(),
         $"- load: {Workload.KeyCount:N0} keys, {Workload.PayloadBytes} bytes echoed; {Plan.Nodes} nodes on loopback;"
             + $" {Turns(plan)}; warm-up {plan.WarmUpSeconds} s for each"
-            + $" load, then {plan.Seconds} s for each; medians of the rounds, goals by medians of the rounds' ratios",
-        "- the caller inside is in one of the nodes; the caller outside is a process that hosts no keys, started when its"
-            + " turn comes; CPU is of all nodes and the caller, bytes are of the caller's process",
+            + $" load, then {plan.Seconds} s for each; results are medians, and goals use the median ratio per round",
+        "- an inside caller runs in one of the nodes, and an outside caller is a separate process that hosts no keys,"
+            + " started for its measurement; CPU time covers all nodes and the caller, and allocations cover the caller's process",
         "",
         .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
         "",

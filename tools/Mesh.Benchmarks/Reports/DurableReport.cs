@@ -20,7 +20,7 @@ internal static class DurableReport
                     + " nodes; a database for each start",
                 $"- load: {Workload.KeyCount:N0} keys, a record of {PreparedUpdate.StateBytes} bytes of JSON; {Plan.Nodes} nodes on loopback, the caller in one"
                     + $" of them; {plan.Order}; warm-up {plan.WarmUpSeconds} s for each load, then"
-                    + $" {plan.Seconds} s for each; medians of the rounds, goals by medians of the rounds' ratios",
+                    + $" {plan.Seconds} s for each; results are medians, and goals use the median ratio per round",
                 "- CPU is of the nodes, without the database, whose part is in \"others' processors\"; bytes are of the caller's process",
                 "",
                 .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
@@ -40,7 +40,7 @@ internal static class DurableReport
         "",
         $"Growth of three nodes by one request to each of {keys:N0} keys, after full garbage collections before and after.",
         "",
-        .. Report.Head("contender", "bytes of objects for each key", "resident bytes for each key"),
+        .. Report.Head("contender", "heap bytes per key", "resident bytes per key"),
         .. memory.Select(one => Report.Row(one.Contender, $"{one.Used:N0}", $"{one.Resident:N0}")),
         "",
     ];

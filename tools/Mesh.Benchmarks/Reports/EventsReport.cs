@@ -55,7 +55,7 @@ internal static class EventsReport
         "From the first call until each event has changed the state of each key, and with a store until that is stored.",
         "The keys are active. At the end each is asked how many events it has. Memory is resident, and that of the largest node.",
         "",
-        .. Report.Head("contender", "events", "keys", "seconds [least-most]", "MB before", "peak MB"),
+        .. Report.Head("contender", "events", "keys", "seconds [min-max]", "MB before", "peak MB"),
         .. found.SelectMany(one => one.Samples.GroupBy(sample => sample.Load), (one, rounds) => Report.Row(
             one.Contender,
             $"{rounds.Key.Events:N0}",
@@ -77,7 +77,7 @@ internal static class EventsReport
         "Listeners of one key, spread over the nodes. All clusters stay up, and get each load in turn. A round has as many events as its",
         $"contender passes on in about {plan.Seconds} s, and lasts from the first call until the last listener has the last one.",
         "",
-        .. Report.Head("contender", "listeners", "events/s [least-most]", "to all listeners, /s", "to the best peer", "missed", "cut off"),
+        .. Report.Head("contender", "listeners", "events/s [min-max]", "to all listeners, /s", "ratio to best competitor", "missed", "cut off"),
         .. found.Samples.GroupBy(sample => (sample.Contender, sample.Listeners), sample => sample.Burst).Select(rounds =>
         {
             var rate = Spread.Of(rounds.Select(burst => burst.PerSecond));

@@ -11,7 +11,7 @@ internal static class FailoverReport
 
     private static readonly string[] Columns =
     [
-        "contender", "tuning", "fault", "failed [least-most]", "of requests", "last failure after s",
+        "contender", "tuning", "fault", "failed [min-max]", "of requests", "last failure after s",
         "longest answer ms", "later than 100 ms", "caller's own pauses ms",
         "before: failed", "before: longest ms", "before: pauses ms", "rounds",
     ];
@@ -32,17 +32,17 @@ internal static class FailoverReport
         var cases = samples.ToLookup(sample => sample.Case, sample => sample.Figures);
         return
         [
-            "# A node of three is lost",
+            "# Failover when one of three nodes fails",
             "",
             .. Surroundings.Lines(),
             $"- load: {FailoverPlan.PerSecond:N0} requests/s, open loop, from inside the first node;"
-                + $" {Workload.KeyCount:N0} keys, {Workload.PayloadBytes} bytes echoed; each contender is told to give a"
-                + $" request up after {FailoverPlan.Timeout.TotalSeconds} s, and an answer that it still brings later"
-                + " counts as one; a request's time counts from when it was due",
-            $"- fault: to the last node of {FailoverPlan.Nodes}, {plan.BeforeSeconds} s into the load; then up to"
-                + $" {plan.AfterSeconds} s more, less once nothing has failed for {FailoverPlan.CalmSeconds} s",
-            $"- {plan.Rounds} rounds, cases in turn, each cluster started afresh; medians, of pauses the longest;"
-                + " the caller's own pauses are those of the machine and of its collector: nobody answers faster",
+                + $" {Workload.KeyCount:N0} keys, {Workload.PayloadBytes} bytes echoed; each contender has a request"
+                + $" timeout of {FailoverPlan.Timeout.TotalSeconds} s, but a reply that arrives later"
+                + " still counts as a reply; latency is measured from the scheduled start",
+            $"- fault: injected into the last node of {FailoverPlan.Nodes}, {plan.BeforeSeconds} s into the load; then up to"
+                + $" {plan.AfterSeconds} s more, ending early when no request has failed for {FailoverPlan.CalmSeconds} s",
+            $"- {plan.Rounds} rounds, cases in turn, each with a new cluster; results are medians, but pauses are maximums;"
+                + " the caller's pauses come from the machine and from garbage collection, and are a lower bound for latency",
             "",
             .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
             "",
@@ -50,9 +50,9 @@ internal static class FailoverReport
             .. Report.Head(Columns),
             .. cases.Select(one => Row(one.Key, [.. one])),
             "",
-            "## What failed requests ended with",
+            "## Errors of failed requests",
             "",
-            .. Report.Head("contender", "tuning", "fault", "how often, over all rounds"),
+            .. Report.Head("contender", "tuning", "fault", "count over all rounds"),
             .. cases.Select(one => Row(one.Key, Kinds([.. one]))),
             "",
             .. Report.Faults(faults),

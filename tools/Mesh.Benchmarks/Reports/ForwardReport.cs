@@ -20,12 +20,12 @@ internal static class ForwardReport
             ForwardServers.Yarp);
         return new Findings(
             [
-                "# One node that forwards, HTTP/1.1",
+                "# HTTP/1.1 forwarding through one node",
                 "",
                 .. Surroundings.Lines(),
-                $"- load: {plan.Connections} connections kept alive, a request under way on each, {Workload.PayloadBytes} bytes echoed by"
-                    + $" three Kestrel processes behind each forwarder; {plan.Rounds} rounds, forwarders in turn, each started afresh;"
-                    + $" warm-up {plan.WarmUpSeconds} s, then {plan.Seconds} s; medians of the rounds, goals by medians of the rounds' ratios",
+                $"- load: {plan.Connections} connections kept alive, one request in flight on each, {Workload.PayloadBytes} bytes echoed by"
+                    + $" three Kestrel processes behind each forwarder; {plan.Rounds} rounds, forwarders in turn, with new processes each time;"
+                    + $" warm-up {plan.WarmUpSeconds} s, then {plan.Seconds} s; results are medians, and goals use the median ratio per round",
                 "",
                 .. servers.Select(server => $"- **{server.Name}**: {server.Description}"),
                 "",
@@ -46,6 +46,6 @@ internal static class ForwardReport
         var (p50, p99) = (
             Of(ForwardServers.Mesh, figures => figures.P50) - Of(ForwardServers.Yarp, figures => figures.P50),
             Of(ForwardServers.Mesh, figures => figures.P99) - Of(ForwardServers.Yarp, figures => figures.P99));
-        return $"Added to plain YARP at {plan.Connections} connections: p50 {p50:N0} µs, p99 {p99:N0} µs.";
+        return $"Additional latency compared with plain YARP at {plan.Connections} connections: p50 {p50:N0} µs, p99 {p99:N0} µs.";
     }
 }

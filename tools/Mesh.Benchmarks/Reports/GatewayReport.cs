@@ -18,12 +18,12 @@ internal static class GatewayReport
     private static IEnumerable<string> Lines(
         GatewayPlan plan, Medians medians, Goal goal, ImmutableArray<string> faults) =>
     [
-        "# One node's gateway, HTTP/1.1",
+        "# HTTP/1.1 throughput of one gateway",
         "",
         .. Surroundings.Lines(),
-        $"- load: {plan.Connections} connections kept alive, a request under way on each, {Workload.KeyCount:N0} keys,"
-            + $" {Workload.PayloadBytes} bytes echoed; {plan.Rounds} rounds, servers in turn, each started afresh; warm-up"
-            + $" {plan.WarmUpSeconds} s, then {plan.Seconds} s; medians of the rounds, goals by medians of the rounds' ratios; CPU with the caller's, bytes the caller's alone",
+        $"- load: {plan.Connections} connections kept alive, one request in flight on each, {Workload.KeyCount:N0} keys,"
+            + $" {Workload.PayloadBytes} bytes echoed; {plan.Rounds} rounds, servers in turn, with new processes each time; warm-up"
+            + $" {plan.WarmUpSeconds} s, then {plan.Seconds} s; results are medians, and goals use the median ratio per round; CPU time includes the caller, and allocations are the caller's only",
         "",
         .. HttpServer.All.Select(server => $"- **{server.Name}**: {server.Description}"),
         "",

@@ -9,7 +9,7 @@ internal static class GoalTable
     [
         "## Goals",
         "",
-        .. Report.Head("goal", "wanted", "measured", "met"),
+        .. Report.Head("goal", "target", "measured", "met"),
         .. goals.Select(goal => Report.Row(goal.Name, goal.Wanted, goal.Measured, goal.Verdict)),
         "",
     ];

@@ -16,13 +16,13 @@ internal static class HttpFailoverReport
         Goal[] goals = [.. plan.Cases.Select(what => GoalOf(what, samples))];
         return new Findings(
             [
-                "# HTTP servers that fail, behind Mesh and behind proxies",
+                "# HTTP failover with Mesh, nginx and HAProxy",
                 "",
                 .. Surroundings.Lines(),
-                $"- load: {plan.PerSecond:N0} GET/s, however many are under way, each failed when it is not answered with 200 within 5 s;"
-                    + $" three servers (Kestrel) that answer 100 bytes after 2 ms, of which one is struck after {plan.BeforeSeconds} s, for"
-                    + $" {plan.FaultSeconds} s; {plan.AfterSeconds} s more are counted; each case with servers and proxies started afresh",
-                "- late: answered after more than 100 ms. Last failure: from the fault until the last request was due that failed",
+                $"- load: {plan.PerSecond:N0} GET/s, open loop; a request fails if it does not get status 200 within 5 s;"
+                    + $" three servers (Kestrel) that answer 100 bytes after 2 ms, one of which fails after {plan.BeforeSeconds} s, for"
+                    + $" {plan.FaultSeconds} s; {plan.AfterSeconds} s more are measured; each case uses new servers and proxies",
+                "- a late request took more than 100 ms; the last failure is the time from the fault to the start of the last failed request",
                 "",
                 .. ProxyKind.All.Select(proxy => plan.Proxies.Contains(proxy)
                     ? $"- **{proxy.Name}**: {proxy.Description}"

@@ -22,10 +22,10 @@ internal static class IdleReport
         ];
         return new Findings(
             [
-                "# Three nodes that nobody asks anything",
+                "# Resource use of three idle nodes",
                 "",
                 .. Surroundings.Lines(),
-                $"- {load}; means of the three nodes, medians of the rounds",
+                $"- {load}; results are means of the three nodes and medians of the rounds",
                 "",
                 .. contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
                 "",

@@ -32,7 +32,7 @@ internal static class KeysReport
                 .. contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
                 "",
                 .. GoalTable.Lines(goals),
-                .. Report.Head("contender", "bytes of objects for each key", "resident bytes for each key"),
+                .. Report.Head("contender", "heap bytes per key", "resident bytes per key"),
                 .. found.Select(one => Report.Row(one.Contender, $"{one.Used:N0}", $"{one.Resident:N0}")),
                 "",
                 .. Report.Faults(faults),

@@ -7,8 +7,8 @@ internal static class LoopTable
 {
     private static readonly string[] Columns =
     [
-        "contender", "requests/s [least-most]", "to the best peer", "p50 µs", "p99 µs", "p99.9 µs", "failed",
-        "CPU s per 100,000", "B per request", "peak MB of a node", "others' processors", "rounds",
+        "contender", "requests/s [min-max]", "ratio to best competitor", "p50 µs", "p99 µs", "p99.9 µs", "failed",
+        "CPU s per 100,000", "B per request", "peak MB of a node", "CPUs used by other processes", "rounds",
     ];
 
     internal static IEnumerable<string> Lines(Medians medians, Cell cell) =>

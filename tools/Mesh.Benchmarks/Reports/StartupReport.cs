@@ -25,7 +25,7 @@ internal static class StartupReport
         IReadOnlyDictionary<string, Spread> seconds,
         ImmutableArray<Goal> goals) =>
     [
-        "# From the start of a process to its first answer",
+        "# Startup time until the first reply",
         "",
         .. Surroundings.Lines(),
         $"- {rounds} starts of each, in turn; medians",
@@ -33,7 +33,7 @@ internal static class StartupReport
         .. all.Select(one => $"- **{one.Name}**: {one.Description}"),
         "",
         .. GoalTable.Lines(goals),
-        .. Report.Head("what", "seconds [least-most]"),
+        .. Report.Head("what", "seconds [min-max]"),
         .. all.Select(one => Report.Row(one.Name, Text(seconds[one.Name]))),
     ];
 

@@ -21,7 +21,7 @@ internal static class RingReport
     [
         (nameof(LookupBenchmarks.Owner), "Mesh: owner of a key of 6 to 15 characters"),
         (nameof(LookupBenchmarks.OwnerOfLongKey), "Mesh: owner of a key of 36 characters"),
-        (nameof(LookupBenchmarks.OwnerInTurn), "Mesh: owner of a short key, one waiting for the other"),
+        (nameof(LookupBenchmarks.OwnerInTurn), "Mesh: owner of a short key, each lookup waiting for the previous one"),
         (nameof(LookupBenchmarks.Position), "Mesh: the short key's hash alone"),
         (nameof(LookupBenchmarks.OwnerOfPosition), "Mesh: owner of a position"),
         (nameof(LookupBenchmarks.PreferenceList), "Mesh: preference list of 3"),
@@ -30,9 +30,9 @@ internal static class RingReport
         (nameof(LookupBenchmarks.Jump), "jump hash"),
         (nameof(LookupBenchmarks.Rendezvous), "rendezvous hashing"),
         (nameof(ChangeBenchmarks.Build), "Mesh: build"),
-        (nameof(ChangeBenchmarks.Add), "Mesh: one node more"),
+        (nameof(ChangeBenchmarks.Add), "Mesh: add one node"),
         (nameof(ChangeBenchmarks.AkkaBuild), "Akka: build"),
-        (nameof(ChangeBenchmarks.AkkaAdd), "Akka: one node more"),
+        (nameof(ChangeBenchmarks.AkkaAdd), "Akka: add one node"),
     ];
 
     /// <summary>Returns the table and the goals. Empty cells were not measured.</summary>
@@ -47,11 +47,11 @@ internal static class RingReport
         ];
         return new Findings(
             [
-                "# The ring",
+                "# Ring lookups and changes",
                 "",
                 .. Surroundings.Lines(),
-                "- 256 points for each node, 128 at 10,000; in the table mean and allocated bytes of one operation, in the"
-                    + " goals the median",
+                "- the ring has 256 points per node, or 128 with 10,000 nodes; the table shows the mean time and allocation"
+                    + " per operation, and the goals use the median",
                 "",
                 .. GoalTable.Lines(goals),
                 .. Report.Head(["nodes", .. Sizes.Select(size => $"{size:N0}")]),

@@ -23,8 +23,8 @@ internal static class LargeClusterTable
 
     /// <summary>Returns the table, with an explanation of its figures.</summary>
     internal static string Of(IEnumerable<LargeClusterFigures> all) =>
-        "For each node, by Mesh's own ring, link plan and detector; messages are the pings, pongs and tellings that it sends while"
-        + " idle. Akka's gossip comes on top.\n\n"
+        "The estimates are per node, and use Mesh's ring, link plan and failure detector. Messages are the pings, pongs and state"
+        + " reports that an idle node sends. They do not include Akka.NET's gossip.\n\n"
         + Row(Columns.Select(column => column.Name))
         + Row(Columns.Select(_ => "---:"))
         + string.Concat(all.Select(figures => Row(Columns.Select(column => column.Cell(figures)))));

@@ -12,9 +12,9 @@ internal static class ScaleTable
         ("nodes", figures => $"{figures.Nodes}"),
         ("processes", figures => $"{figures.Processes}"),
         ("all Up, s", figures => Seconds(figures.Started)),
-        ("until all see all, s", figures => Seconds(figures.Formed)),
-        ("one joins, s", figures => Seconds(figures.Joined)),
-        ("one leaves, s", figures => Seconds(figures.Left)),
+        ("membership converges, s", figures => Seconds(figures.Formed)),
+        ("one node joins, s", figures => Seconds(figures.Joined)),
+        ("one node leaves, s", figures => Seconds(figures.Left)),
         ("control, B/s", figures => PerSecond(figures, figures.Control?.Bytes)),
         ("packets/s", figures => PerSecond(figures, figures.Control?.Packets)),
         ("connections", figures => PerNode(figures, 2 * figures.Control?.Connections)),
@@ -30,8 +30,8 @@ internal static class ScaleTable
 
     /// <summary>Returns the table, with an explanation of its figures.</summary>
     internal static string Of(IEnumerable<ScaleFigures> all) =>
-        "Figures from \"control\" to \"threads\" are for each node, of an idle cluster; bytes and packets of a connection are"
-        + " counted once, both ways.\n\n"
+        "Figures from \"control\" to \"threads\" are per node in an idle cluster. The traffic of a connection is"
+        + " counted once, in both directions.\n\n"
         + Row(Columns.Select(column => column.Name))
         + Row(Columns.Select(_ => "---:"))
         + string.Concat(all.Select(figures => Row(Columns.Select(column => column.Cell(figures)))));

@@ -29,8 +29,8 @@ internal sealed record CaseProxy(
     [
         new("nginx", "`proxy_http_version 1.1`, `keepalive`, the documented lines for WebSockets, `proxy_connect_timeout 1s`, `proxy_next_upstream` with all errors and 500 to 504 and 429, `client_max_body_size 0`, `max_fails=0`", "/usr/sbin/nginx", StartNginxAsync),
         new("HAProxy", "`timeout connect 1s`, `retry-on all-retryable-errors`, `retries 3`, `redispatch 1`, and no such retries of `POST`, as its manual advises", "/usr/sbin/haproxy", StartHaProxyAsync),
-        new("YARP", "`MapReverseProxy`, round robin, as it comes", null, StartYarpAsync),
-        new(Mesh, "as it comes, without probes", null, StartMeshAsync),
+        new("YARP", "`MapReverseProxy`, round robin, otherwise default settings", null, StartYarpAsync),
+        new(Mesh, "default settings, without health checks", null, StartMeshAsync),
     ];
 
     internal bool IsInstalled => Program is null || File.Exists(Program);

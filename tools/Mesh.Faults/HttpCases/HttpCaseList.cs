@@ -37,10 +37,10 @@ internal static class HttpCaseList
             return trial.Seen is [var request, ..] ? HttpCase.Differs(request.Header("X-Hop"), null) : $"refused: {head?.Split("\r\n")[0]}";
         }),
         HttpCase.Request("`Proxy-Connection` and `Keep-Alive`", "RFC 9110, 7.6.1", "Proxy-Connection: keep-alive\r\nKeep-Alive: timeout=5\r\n", request => request.Header("Proxy-Connection") ?? request.Header("Keep-Alive"), null),
-        HttpCase.Request("a header that stands twice", "RFC 9110, 5.3", "X-A: 1\r\nX-A: 2\r\n", request => request.Header("X-A"), "1, 2"),
+        HttpCase.Request("a repeated header", "RFC 9110, 5.3", "X-A: 1\r\nX-A: 2\r\n", request => request.Header("X-A"), "1, 2"),
         HttpCase.Request("a header without a value", "RFC 9110, 5.5", "X-Empty:\r\n", request => request.Header("X-Empty"), string.Empty),
-        HttpCase.Request("a name and password", "RFC 9110, 11.6.2", "Authorization: Basic YTpi\r\n", request => request.Header("Authorization"), "Basic YTpi"),
-        new("the method `PROPFIND`, and `get`, which is another than `GET`", "RFC 9110, 9.1", async trial =>
+        HttpCase.Request("a user name and password", "RFC 9110, 11.6.2", "Authorization: Basic YTpi\r\n", request => request.Header("Authorization"), "Basic YTpi"),
+        new("the method `PROPFIND`, and `get`, which differs from `GET`", "RFC 9110, 9.1", async trial =>
         {
             await trial.SendAsync("PROPFIND /").ConfigureAwait(false);
             var status = (await trial.SendAsync("get /").ConfigureAwait(false)).Status;
@@ -51,7 +51,7 @@ internal static class HttpCaseList
 
     private static ImmutableArray<HttpCase> Bodies =>
     [
-        new("a body in chunks", "RFC 9112, 7.1", trial => BodyAsync(trial, "POST", "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n1;x=y\r\nc\r\n0\r\n\r\n")),
+        new("a chunked request body", "RFC 9112, 7.1", trial => BodyAsync(trial, "POST", "Transfer-Encoding: chunked\r\n", "2\r\nab\r\n1;x=y\r\nc\r\n0\r\n\r\n")),
         new("a `GET` with a body", "RFC 9110, 9.3.1", trial => BodyAsync(trial, "GET", "Content-Length: 3\r\n", "abc")),
         new("a `DELETE` with a body", "RFC 9110, 9.3.5", trial => BodyAsync(trial, "DELETE", "Content-Length: 3\r\n", "abc")),
         new("`Expect: 100-continue`", "RFC 9110, 10.1.1", async trial =>
@@ -76,24 +76,24 @@ internal static class HttpCaseList
 
     private static ImmutableArray<HttpCase> BrokenRequests =>
     [
-        HttpCase.Broken("two lengths", "RFC 9112, 6.3", $"POST / HTTP/1.1\r\n{Host}Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy"),
-        HttpCase.Broken("a length beside chunks", "RFC 9112, 6.1", $"POST / HTTP/1.1\r\n{Host}Content-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\nGET /b HTTP/1.1\r\n{Host}\r\n", seen => seen.Body == "x"),
-        HttpCase.Broken("a blank before a header's colon", "RFC 9112, 5.1", $"GET / HTTP/1.1\r\n{Host}X-A : 1\r\n\r\n"),
-        HttpCase.Broken("a header on two lines", "RFC 9112, 5.2", $"GET / HTTP/1.1\r\n{Host}X-A: 1\r\n 2\r\n\r\n", seen => !seen.Head.Contains("\r\n 2", StringComparison.Ordinal)),
+        HttpCase.Broken("two `Content-Length` headers", "RFC 9112, 6.3", $"POST / HTTP/1.1\r\n{Host}Content-Length: 1\r\nContent-Length: 2\r\n\r\nxy"),
+        HttpCase.Broken("`Content-Length` with chunked encoding", "RFC 9112, 6.1", $"POST / HTTP/1.1\r\n{Host}Content-Length: 4\r\nTransfer-Encoding: chunked\r\n\r\n1\r\nx\r\n0\r\n\r\nGET /b HTTP/1.1\r\n{Host}\r\n", seen => seen.Body == "x"),
+        HttpCase.Broken("a space before a header's colon", "RFC 9112, 5.1", $"GET / HTTP/1.1\r\n{Host}X-A : 1\r\n\r\n"),
+        HttpCase.Broken("a folded header", "RFC 9112, 5.2", $"GET / HTTP/1.1\r\n{Host}X-A: 1\r\n 2\r\n\r\n", seen => !seen.Head.Contains("\r\n 2", StringComparison.Ordinal)),
     ];
 
     private static ImmutableArray<HttpCase> Responses =>
     [
         HttpCase.Response("a file name in Latin-1", "RFC 9110, 5.5", ScriptedReply.Ok("Content-Disposition: attachment; filename=\"caf\u00E9.txt\"\r\n"), response => response.Header("Content-Disposition"), "attachment; filename=\"caf\u00E9.txt\""),
         HttpCase.Response("two cookies", "RFC 6265, 3", ScriptedReply.Ok("Set-Cookie: a=1; Path=/\r\nSet-Cookie: b=2\r\n"), response => $"{response.Head.Split("\r\n").Count(line => line.StartsWith("Set-Cookie:", StringComparison.OrdinalIgnoreCase))} {response.Header("Set-Cookie")}", "2 a=1; Path=/, b=2"),
-        HttpCase.Response("a header of the answer that `Connection` names", "RFC 9110, 7.6.1", ScriptedReply.Ok("X-Hop: 1\r\nConnection: X-Hop\r\n"), response => response.Header("X-Hop"), null),
+        HttpCase.Response("a response header that `Connection` names", "RFC 9110, 7.6.1", ScriptedReply.Ok("X-Hop: 1\r\nConnection: X-Hop\r\n"), response => response.Header("X-Hop"), null),
         HttpCase.Response("the status 599", "RFC 9110, 15", ScriptedReply.Of("599 Own", body: "own"), Text, "599 own"),
         HttpCase.Response("204", "RFC 9110, 15.3.5", new("HTTP/1.1 204 No Content\r\nX-A: 1\r\n\r\n"), response => Text(response) + response.Header("X-A"), "204 1"),
         HttpCase.Response("304 with the length of the full response", "RFC 9110, 8.6", new("HTTP/1.1 304 Not Modified\r\nETag: \"a\"\r\nContent-Length: 1000\r\n\r\n"), response => Text(response) + response.Header("ETag"), "304 \"a\""),
-        HttpCase.Response("the length in the answer to `HEAD`", "RFC 9110, 9.3.2", new("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n"), response => response.Header("Content-Length"), "1000", "HEAD"),
+        HttpCase.Response("`Content-Length` in the response to `HEAD`", "RFC 9110, 9.3.2", new("HTTP/1.1 200 OK\r\nContent-Length: 1000\r\n\r\n"), response => response.Header("Content-Length"), "1000", "HEAD"),
         HttpCase.Response("a body that ends with the connection", "RFC 9112, 6.3", new("HTTP/1.0 200 OK\r\n\r\nall of it", Closes: true), Text, "200 all of it"),
-        HttpCase.Response("an answer in chunks", "RFC 9112, 7.1", new("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX-Trailer: 1\r\n\r\n"), Text, "200 abc"),
-        HttpCase.Response("a body that breaks off: the caller can tell", "RFC 9112, 8", new("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nabc", Closes: true), response => response.IsWhole ? "it looks whole" : null, null),
+        HttpCase.Response("a chunked response", "RFC 9112, 7.1", new("HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\nabc\r\n0\r\nX-Trailer: 1\r\n\r\n"), Text, "200 abc"),
+        HttpCase.Response("a truncated body, which the caller must detect", "RFC 9112, 8", new("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nabc", Closes: true), response => response.IsWhole ? "it looks whole" : null, null),
         HttpCase.Response("103 before 200", "RFC 9110, 15.2", new("HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"), Text, "200 ok"),
         HttpCase.Response("a header of 12 KB", "RFC 9110, 5.4", ScriptedReply.Ok($"X-Long: {new string('a', 12_000)}\r\n"), response => $"{response.Status} {response.Header("X-Long")?.Length}", "200 12000"),
     ];

@@ -41,10 +41,10 @@ internal sealed class HttpCaseTable
     /// <summary>Returns the table as Markdown.</summary>
     internal IEnumerable<string> Lines() =>
     [
-        $"| | from | {string.Join(" | ", _columns.Select(column => column.Proxy.Name))} |",
+        $"| Case | Source | {string.Join(" | ", _columns.Select(column => column.Proxy.Name))} |",
         $"|---|---|{string.Concat(_columns.Select(_ => "---|"))}",
         .. HttpCaseList.All.Select((one, number) =>
             $"| {one.What} | {one.Source} | {string.Join(" | ", _columns.Select(column => column.Found[number] ?? "✓"))} |"),
-        $"| **right, of {HttpCaseList.All.Length}** | | {string.Join(" | ", _columns.Select(column => column.Found.Count(found => found is null)))} |",
+        $"| **Correct, out of {HttpCaseList.All.Length}** | | {string.Join(" | ", _columns.Select(column => column.Found.Count(found => found is null)))} |",
     ];
 }

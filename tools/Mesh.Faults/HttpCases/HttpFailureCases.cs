@@ -25,7 +25,7 @@ internal static class HttpFailureCases
         new("`GET`, and the first server answers 503", "nginx: proxy_next_upstream", trial => RecoversAsync(trial, ScriptedReply.Of("503 Busy"))),
         new("`GET`, and the first server resets the connection", Once, trial => RecoversAsync(trial, ScriptedReply.Lost)),
         new("`GET` with a `Content-Type`, and the first server resets the connection", Once, trial => RecoversAsync(trial, ScriptedReply.Lost, "Content-Type: text/plain\r\n")),
-        new("`GET`s, and servers reset connections that they kept", "RFC 9112, 9.3.1", async trial =>
+        new("`GET`s, and servers reset keep-alive connections", "RFC 9112, 9.3.1", async trial =>
         {
             trial.Answer(request => request.Number > 1 ? ScriptedReply.Lost : ScriptedReply.Ok());
             var statuses = new List<int>();
@@ -36,7 +36,7 @@ internal static class HttpFailureCases
 
             return statuses.All(status => status == 200) ? null : string.Join(' ', statuses);
         }),
-        new("`POST`s, and one server takes no connection in time", "nginx: proxy_connect_timeout", async trial =>
+        new("`POST`s, and one server does not accept the connection in time", "nginx: proxy_connect_timeout", async trial =>
         {
             await trial.OverwhelmAsync().ConfigureAwait(false);
             var statuses = new[] { await StatusAsync(trial).ConfigureAwait(false), await StatusAsync(trial).ConfigureAwait(false) };
@@ -47,7 +47,7 @@ internal static class HttpFailureCases
         new("`POST`, and servers reset each connection: it runs once", Once, trial => RunsOnceAsync(trial, ScriptedReply.Lost, "x")),
         new("`POST` without a body, and servers close each connection", Once, trial => RunsOnceAsync(trial, new(string.Empty, Closes: true), string.Empty)),
         new("20 MB, refused with 413 before they were read", "RFC 9110, 15.5.14", RefuseEarlyAsync),
-        new("the same on connections that were kept", "RFC 9110, 15.5.14", async trial =>
+        new("20 MB, refused with 413 on keep-alive connections", "RFC 9110, 15.5.14", async trial =>
         {
             for (var turn = 0; turn < 4; turn++)
             {

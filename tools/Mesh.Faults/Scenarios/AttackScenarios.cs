@@ -40,7 +40,7 @@ internal static class AttackScenarios
 
         var history = await load.EndAsync();
         run.Check(history);
-        context.Promise("the ring is as before", (await cluster[1].RingAsync())?.Digest == before?.Digest, "the digest");
+        context.Promise("the ring is as before", (await cluster[1].RingAsync())?.Digest == before?.Digest, "by digest");
         await context.CheckAsync(cluster, history);
     }
 }

@@ -59,7 +59,7 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
         context.PromiseUnbroken(Once, violations, BankAudit.Transfers);
         context.PromiseUnbroken(InOrder, violations, BankAudit.Messages);
         context.PromiseUnbroken("each reminder once", violations, BankAudit.Reminders);
-        context.Promise(Shown, book.Old.Count == 0, book.Old.Count == 0 ? "so" : Some(book.Old));
+        context.Promise(Shown, book.Old.Count == 0, book.Old.Count == 0 ? "yes" : Some(book.Old));
         PromiseAnswers(caller, book);
         context.Promise("no message waits at the end", SettlesWithin, settled);
         await Mailboxes.PromiseNoneParkedAsync(context, ask);
@@ -94,7 +94,7 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
             context.Promise(
                 "callers get only Replied, or Refused for want of funds",
                 unwanted.Length == 0 && book.Payments.All(payment => payment.Number is not null),
-                unwanted.Length == 0 ? $"so; {sentAgain}" : Some(unwanted));
+                unwanted.Length == 0 ? $"yes; {sentAgain}" : Some(unwanted));
         }
         else
         {

@@ -40,7 +40,7 @@ internal static class MemoryScenarios
         context.Promise("it stood still for 2 s", stood >= 2_000, $"{stood} ms of {took.TotalMilliseconds:0} ms, on {said.Node}: {said.Outcome}");
         context.PromiseNoneFailed(history);
         context.Promise("no node unreachable", alarms == 0, $"{alarms} seen");
-        context.Promise("no ring changed", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "the digest");
+        context.Promise("no ring changed", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "by digest");
         context.ReportFigure("slowest", history.Slowest(began));
         await context.CheckAsync(cluster, history);
     }

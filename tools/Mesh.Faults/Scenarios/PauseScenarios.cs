@@ -46,7 +46,7 @@ internal static class PauseScenarios
         }
 
         context.ReportFigure("node1's says", pages.HeadlinesSince(cluster[1], frozen.From));
-        context.Promise("no ring changed", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "the digest");
+        context.Promise("no ring changed", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "by digest");
         await context.CheckAsync(cluster, history);
     }
 

@@ -8,7 +8,7 @@ internal static class ReliabilityTable
     internal const string Begin = "<!-- stories: written by the suite -->";
     internal const string End = "<!-- end of stories -->";
 
-    private const string Head = "| row | fault | promise | measured | kept | date |\n|---|---|---|---|---|---|";
+    private const string Head = "| Row | Fault | Check | Measured | Passed | Date |\n|---|---|---|---|---|---|";
 
     /// <summary>Returns the document with the rows of these results. Other rows stay unchanged.</summary>
     /// <exception cref="FormatException">The document has no place for the table.</exception>

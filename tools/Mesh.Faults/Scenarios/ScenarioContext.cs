@@ -301,6 +301,6 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         }
 
         var (_, grown) = await Baseline.WaitForReturnAsync(cluster, 60, Patience).ConfigureAwait(false);
-        Promise(What, grown.Length == 0, grown.Length == 0 ? "so" : grown);
+        Promise(What, grown.Length == 0, grown.Length == 0 ? "yes" : grown);
     }
 }

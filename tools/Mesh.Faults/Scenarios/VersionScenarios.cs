@@ -55,7 +55,7 @@ internal static class VersionScenarios
         var history = await load.EndAsync();
         const string Versions = "versions 2 to 2";
         context.Promise("it says which versions", output.Contains(Versions, StringComparison.Ordinal), Excerpt(output, Versions));
-        context.Promise("the cluster is unmoved", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "the digest");
+        context.Promise("the cluster is unmoved", (await cluster[1].RingAsync())?.Digest == ring!.Digest, "by digest");
         context.PromiseNoneFailed(history);
         await context.CheckAsync(cluster, history);
     }

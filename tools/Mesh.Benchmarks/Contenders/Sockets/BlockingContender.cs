@@ -8,7 +8,7 @@ internal sealed class BlockingContender : IContender
 
     /// <inheritdoc/>
     public string Description =>
-        "the physical limit for one request at a time: the same frames, a thread that blocks in recv for each connection; nothing else";
+        "a baseline without a framework for one request at a time: the same frames, a thread that blocks in recv for each connection";
 
     /// <inheritdoc/>
     public Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation) =>

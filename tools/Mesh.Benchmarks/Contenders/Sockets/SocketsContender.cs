@@ -9,7 +9,7 @@ internal sealed class SocketsContender : IContender
 
     /// <inheritdoc/>
     public string Description =>
-        "the physical limit: TCP and System.IO.Pipelines, owner by hash on the caller, batched writes; nothing else";
+        "a baseline without a framework: TCP and System.IO.Pipelines, owner by hash on the caller, batched writes";
 
     /// <inheritdoc/>
     public Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation) =>

@@ -133,7 +133,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public T Get<T>(string key)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key);
 
-    /// <inheritdoc cref="Get{T}(string)"/>
+    /// <inheritdoc cref="Get{T}(string)" path="/*[not(self::param)]"/>
     /// <param name="key">The key.</param>
     /// <param name="options">The settings for the calls, such as a deadline or a request ID.</param>
     public T Get<T>(string key, RequestOptions options)
@@ -154,7 +154,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public MeshTestNode OwnerOf<T>(string key)
         where T : class => OwnerOf(NameOf<T>(), key);
 
-    /// <inheritdoc cref="OwnerOf{T}"/>
+    /// <inheritdoc cref="OwnerOf{T}" path="/*[not(self::param)]"/>
     /// <param name="service">The service's name.</param>
     /// <param name="key">The key.</param>
     public MeshTestNode OwnerOf(string service, string key)
@@ -187,7 +187,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         return owner;
     }
 
-    /// <inheritdoc cref="KillOwnerOf(string, string)"/>
+    /// <inheritdoc cref="KillOwnerOf(string, string)" path="/*[not(self::param)]"/>
     /// <typeparam name="T">The service's contract.</typeparam>
     /// <param name="key">The key.</param>
     public Task<MeshTestNode> KillOwnerOf<T>(string key)

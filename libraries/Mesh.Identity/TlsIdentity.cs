@@ -51,7 +51,7 @@ public sealed class TlsIdentity
         Stream inner, IReadOnlyList<string> roles, CancellationToken cancellation) =>
         AcceptAsync(inner, roles, SslProtocols.Tls13, cancellation);
 
-    /// <inheritdoc cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)"/>
+    /// <inheritdoc cref="AcceptAsync(Stream, IReadOnlyList{string}, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
     /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
     /// <param name="protocols">The accepted TLS versions. For connections from users, pass <see cref="UserProtocols"/>.</param>
@@ -86,7 +86,7 @@ public sealed class TlsIdentity
         Stream inner, IReadOnlyList<string> roles, string? name, CancellationToken cancellation) =>
         DialAsync(inner, roles, name, SslProtocols.Tls13, cancellation);
 
-    /// <inheritdoc cref="DialAsync(Stream, IReadOnlyList{string}, string, CancellationToken)"/>
+    /// <inheritdoc cref="DialAsync(Stream, IReadOnlyList{string}, string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="inner">The connection. The returned stream takes ownership of it.</param>
     /// <param name="roles">The accepted roles. The peer must have at least one of them.</param>
     /// <param name="name">The name that the peer's certificate must allow, or null to accept any name.</param>

@@ -28,7 +28,7 @@ public interface IMesh
     T Get<T>(string key)
         where T : class;
 
-    /// <inheritdoc cref="Get{T}(string)"/>
+    /// <inheritdoc cref="Get{T}(string)" path="/*[not(self::param)]"/>
     /// <param name="key">The key: 1 to 1,024 bytes of UTF-8.</param>
     /// <param name="options">
     /// The settings for all calls through the proxy. If you set <see cref="RequestOptions.RequestId"/>, use the proxy for only one call and
@@ -66,7 +66,7 @@ public interface IMesh
     /// Listens to the events of a topic key that follow a given event number. The enumeration first returns the events that the key's node
     /// still has in memory, and then returns new events.
     /// </summary>
-    /// <inheritdoc cref="Listen{T}(string, CancellationToken)"/>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="after">The number of the last event that the listener has received, or 0 if it has received none.</param>
     /// <param name="cancellation">A token that ends the enumeration.</param>
@@ -74,7 +74,7 @@ public interface IMesh
         where T : notnull => throw new NotSupportedException($"{GetType()} does not implement ListenAfter.");
 
     /// <summary>Listens to the events of a topic key, and reports missed events to a callback.</summary>
-    /// <inheritdoc cref="Listen{T}(string, CancellationToken)"/>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="options">The starting position, and the callback for missed events.</param>
     /// <param name="cancellation">A token that ends the enumeration.</param>

@@ -23,7 +23,7 @@ public interface IEvents
         where T : notnull;
 
     /// <summary>Publishes an event to the specified topic key.</summary>
-    /// <inheritdoc cref="Publish{T}(T)"/>
+    /// <inheritdoc cref="Publish{T}(T)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
     /// <param name="value">The event. Its maximum size is 64 KiB of JSON.</param>
     void Publish<T>(string key, T value)

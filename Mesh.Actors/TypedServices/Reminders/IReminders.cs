@@ -50,7 +50,7 @@ public interface IReminders<out T>
     void Set<TResult>(string name, DateTimeOffset due, Func<T, ValueTask<TResult>> call) =>
         Set(name, due, service => new ValueTask(call(service).AsTask()));
 
-    /// <inheritdoc cref="Set(string, DateTimeOffset, Func{T, ValueTask})"/>
+    /// <inheritdoc cref="Set(string, DateTimeOffset, Func{T, ValueTask})" path="/*[not(self::param)]"/>
     /// <param name="name">The name of the reminder: 1 to 100 characters.</param>
     /// <param name="after">The delay until the method is called. It must not be negative.</param>
     /// <param name="call">

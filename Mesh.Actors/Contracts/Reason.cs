@@ -87,7 +87,7 @@ public enum Reason : byte
     Moved = 19,
 
     /// <summary>
-    /// The request ID was recently used with a different service, key or payload. The outcome is <see cref="Outcome.Rejected"/>.
+    /// The request ID was recently used for the same key with a different payload. The outcome is <see cref="Outcome.Rejected"/>.
     /// </summary>
     RequestIdReused = 20,
 

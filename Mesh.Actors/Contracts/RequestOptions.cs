@@ -29,7 +29,7 @@ public readonly record struct RequestOptions
     /// </summary>
     /// <remarks>
     /// A node that has seen the ID within <c>mesh.requests.dedup-window</c> (one minute by default) returns the first reply, and does not
-    /// run the request again. A service with stored state returns the first successful reply from any node for at least five minutes.
+    /// run the request again. A service with stored state returns the first reply or refusal from any node for at least five minutes.
     /// </remarks>
     public string? RequestId { get; init; }
 

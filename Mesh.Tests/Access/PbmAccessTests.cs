@@ -47,10 +47,10 @@ public sealed class PbmAccessTests
         Mentions.All(
             PbmAccess.Judge(true, true, false, null, null).Refusal,
             "pbm sent none",
+            "mesh.access.tokens",
             "--token-file FILE",
             "PBM_TOKEN_FILE",
             "PBM_TOKEN",
-            "mesh.access.tokens",
             "older");
         Mentions.All(PbmAccess.Judge(true, true, true, null, null).Refusal, "token is unknown", "--token-file FILE");
         Mentions.All(

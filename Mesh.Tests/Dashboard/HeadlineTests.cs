@@ -48,7 +48,7 @@ public sealed class HeadlineTests
     {
         var headline = Headline.Of(Three.CutOff("node3"));
 
-        Mentions.All(headline.Text, "node3", "This node", "disconnected");
+        Mentions.All(headline.Text, "This node", "node3", "disconnected");
         Assert.Equal(Tone.Bad, headline.Tone);
         Assert.Contains(headline.More, more => more.Contains("it has no lease", StringComparison.Ordinal));
     }

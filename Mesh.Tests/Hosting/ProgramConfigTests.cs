@@ -165,7 +165,7 @@ public sealed class ProgramConfigTests
 
     [Fact]
     public void OnlyVariablesThatMayBeMeantForMeshAreUnread() => Assert.Equal(
-        ["MESH_NODE_PORT (perhaps MESH_PORT)"],
+        ["MESH_NODE_PORT (perhaps you meant MESH_PORT)"],
         Load(_ => { }, "{}", ("MESH_NODE_PORT", "1"), ("Mesh__Node__Port", "1"), ("PATH", "x")).Unread.Select(variable => variable.Name));
 
     private static MeshOptions Read(Action<MeshBuilder> configure, string appsettings, params (string Name, string Value)[] variables)

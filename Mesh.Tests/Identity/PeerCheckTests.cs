@@ -48,8 +48,8 @@ public sealed class PeerCheckTests : IDisposable
 
     [Theory]
     [InlineData(-59)] // a new certificate is good where clocks are behind
-    [InlineData(-70, "clock", "10 minutes ahead", "behind")]
-    [InlineData(-60 * 5, "clock", "4 hours ahead")]
+    [InlineData(-70, "10 minutes ahead", "clock", "behind")]
+    [InlineData(-60 * 5, "4 hours ahead", "clock")]
     public void AClockThatIsBehindIsNamed(int minutes, params string[] why)
     {
         using var authority = CertificateMaker.Authority("a", Certificates.Now.AddDays(-3), TimeSpan.FromDays(9));

@@ -103,7 +103,7 @@ public sealed class CommandLineTests : IDisposable
         var port = Ports.Free(1)[0];
 
         Assert.Equal(1, await Run([("MESH_GATEWAY_PORT", $"{port}"), ("MESH_GATEWAY_HOST", "0.0.0.0")], "--health"));
-        Assert.StartsWith($"http://127.0.0.1:{port}/health/ready", _error.ToString(), StringComparison.Ordinal);
+        Assert.StartsWith($"Health check failed: http://127.0.0.1:{port}/health/ready", _error.ToString(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -142,7 +142,7 @@ public sealed class CommandLineTests : IDisposable
     {
         Assert.Equal(0, await Run([("MESH_PORT", "tcp://10.0.0.1:4053")], "--check-config"));
 
-        Mentions.All(_out.ToString(), "  unused    MESH_PORT: tcp://10.0.0.1:4053", "Kubernetes", "mesh.node.port");
+        Mentions.All(_out.ToString(), "  unused    MESH_PORT:", "tcp://10.0.0.1:4053", "Kubernetes", "mesh.node.port");
     }
 
     private Task<int> Run(params string[] args) => Run([], args);

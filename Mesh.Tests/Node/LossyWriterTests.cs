@@ -32,7 +32,7 @@ public sealed class LossyWriterTests : IDisposable
         _writer.WriteLine("six");
         _writer.WriteLine("seven");
 
-        Assert.Matches(@"\Aone\n4 lines .*: No space left\nsix\nseven\n\z", _disk.Text);
+        Assert.Matches(@"\Aone\nOutput lost: 4 lines .*: No space left\nsix\nseven\n\z", _disk.Text);
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class LossyWriterTests : IDisposable
 
         var lines = _disk.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => System.Text.Json.Nodes.JsonNode.Parse(line)!).ToArray();
         Assert.Equal(2, lines.Length);
-        Assert.Matches("^1 line .*: No space left$", $"{lines[0]["message"]}");
+        Assert.Matches("^Output lost: 1 line .*: No space left$", $"{lines[0]["message"]}");
     }
 
     [Fact]

@@ -42,7 +42,7 @@ public sealed class CommandArgumentsTests
         Assert.Null(arguments);
         Mentions.Each(
             faults,
-            ["\"colour\"", "Unknown argument", "service, depth, node."],
+            ["Unknown argument", "\"colour\"", "service, depth, node."],
             ["SERVICE is missing", "the service's name"],
             ["-d", "2 times"]);
     }

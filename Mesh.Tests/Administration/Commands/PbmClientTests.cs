@@ -88,7 +88,7 @@ public sealed class PbmClientTests : IAsyncLifetime
 
         Mentions.All(
             Assert.Throws<PbmException>(() => older.Parse(["mesh", "call", "cart", "anna", "show"])).Message,
-            "older",
+            "does not support",
             "\"mesh call\"",
             "0.6.0");
         Mentions.All(

@@ -9,8 +9,8 @@ public sealed class SessionProtocolTests : SessionTest
     [Theory]
     [InlineData("nothing", "x", "Unknown palette \"nothing\"", "palettes: actor, cluster, log, mesh, state, test, uptime.")]
     [InlineData("actor", "x", "\"actor\"", "no command \"x\"", "commands: system, hierarchy.")]
-    [InlineData("actor", "system", "\"colour\"", "Unknown argument", "takes no arguments")]
-    [InlineData("test", "many", "\"colour\"", "Unknown argument", "takes count.", "\nCOUNT is missing", "how many")]
+    [InlineData("actor", "system", "Unknown argument", "\"colour\"", "takes no arguments")]
+    [InlineData("test", "many", "Unknown argument", "\"colour\"", "takes count.", "\nCOUNT is missing", "how many")]
     public async Task WhatAnOldClientStillKnowsIsRefusedWithWhatExists(string palette, string command, params string[] reason)
     {
         using var client = await ConnectAsync();
@@ -99,7 +99,7 @@ public sealed class SessionProtocolTests : SessionTest
         using var client = await ConnectAsync();
         await client.SendAsync(new CommandFailed("no"));
 
-        Assert.StartsWith("a client sent CommandFailed", (await client.ReceiveAsync<CommandFailed>()).Text);
+        Assert.StartsWith("Protocol error: a client sent CommandFailed", (await client.ReceiveAsync<CommandFailed>()).Text);
         Assert.Null(await client.ReceiveAsync());
     }
 

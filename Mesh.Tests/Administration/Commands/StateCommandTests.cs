@@ -141,7 +141,7 @@ public sealed class StateCommandTests : IAsyncLifetime
     [InlineData("show account", 2, "KEY is missing: the key")]
     [InlineData("show account anna -n 0", 1, "-n is \"0\"", "1 to 1000")]
     [InlineData("drop one", 1, "WHAT is \"one\"", "message number", "KEY")]
-    [InlineData("export Sessions", 1, "no data is stored for", "\"Sessions\"", "echo, sessions")]
+    [InlineData("export Sessions", 1, "Nothing was exported: no data is stored for", "\"Sessions\"", "echo, sessions")]
     [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
     public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
     {

@@ -47,7 +47,7 @@ public sealed class StateLineTests
     [InlineData("""{"service":"account","key":"a","key":"b"}""", "has the member \"key\" twice.")]
     [InlineData("""{"service":"account","key":"a","version":-1}""", "missing or invalid \"version\"", "whole number from 0")]
     [InlineData("""{"service":"account","key":"a","stat":{}}""", "member \"stat\"", "later version")]
-    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "reminders", "has invalid")]
+    [InlineData("""{"service":"account","key":"a","reminders":{"a":{"due":"soon"}}}""", "has invalid", "reminders")]
     [InlineData("""{"service":"account","key":"\u0000"}""", "key", "cannot be stored")]
     [InlineData("""{"service":"account","key":"\ud800"}""", "unpaired surrogate")]
     [InlineData("""{"service":"account","key":"a","method":"b","due":"soon"}""", "missing or invalid \"due\"", "a time")]

@@ -146,6 +146,6 @@ public sealed class StrangeNodeTests : IDisposable
         await node.ReceiveAsync<CommandRequest>();
         await node.SendAsync(new HelloAccepted(1, "again"));
 
-        (await run).AssertFailed(1, "HelloAccepted", "unexpected");
+        (await run).AssertFailed(1, "unexpected", "HelloAccepted");
     }
 }

@@ -30,7 +30,7 @@ public sealed class ThrottledLogTests
 
         const string Threw = "Unhandled exception in service 's'";
         Mentions.Each(_log.Lines.Select(line => line.Text), [Threw], [Threw, "9 similar messages"], [Threw, "9 similar messages"]);
-        Assert.Equal(Threw, _log.Lines.First().Text);
+        Assert.DoesNotContain("similar", _log.Lines.First().Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -15,7 +15,7 @@ internal static partial class HostingLog
     [LoggerMessage(1002, LogLevel.Information, "petabridge.cmd host bound to [{Endpoint}]")]
     public static partial void PbmListens(this ILogger log, IPEndPoint? endpoint);
 
-    [LoggerMessage(1003, LogLevel.Information, "Loaded the pbm command groups (palettes): {Palettes}")]
+    [LoggerMessage(1003, LogLevel.Information, "Loaded the command groups (palettes) for the administration tool pbm: {Palettes}")]
     public static partial void PalettesLoaded(this ILogger log, string palettes);
 
     [LoggerMessage(1004, LogLevel.Warning, "{Section}")]

@@ -65,7 +65,7 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>The store's operator functions. They neither wait nor retry.</summary>
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException(
-        "This store does not support administrative operations.");
+        "Cannot export, import or list stored data in this kind of state store. Store the state in SQLite or PostgreSQL.");
 
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
     /// <exception cref="StoreRefusedException">It can't be used: the message says what to do.</exception>

@@ -68,7 +68,9 @@ internal static class DrainCommand
         var state = context.Services.GetRequiredService<IMeshState>();
         var watch = new DrainWatch(state.View, node);
         var answer = await AskAsync(begin: true);
-        var status = answer.Value ?? throw new CommandFailedException($"{node} did not confirm that it is draining: {answer.Fault}");
+        var status = answer.Value ?? throw new CommandFailedException(
+            $"{node} did not confirm that it is draining: {answer.Fault?.TrimEnd('.')}. "
+            + "The drain may have started anyway. It is safe to repeat this command.");
         yield return $"Draining {node}. In progress: {status.UnderWay}.";
         if (risk is not null)
         {

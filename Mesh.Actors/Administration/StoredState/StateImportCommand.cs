@@ -52,7 +52,7 @@ internal static class StateImportCommand
         }
         catch (FormatException fault)
         {
-            throw new CommandFailedException(fault.Message) { Audited = "bad-file" };
+            throw new CommandFailedException($"{fault.Message} Nothing was imported. Correct the file, and import it again.") { Audited = "bad-file" };
         }
     }
 }

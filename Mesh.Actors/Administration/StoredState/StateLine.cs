@@ -137,7 +137,7 @@ internal static class StateLine
         }
         catch (JsonException fault)
         {
-            throw new FormatException($"has invalid reminders: {fault.Message}", fault);
+            throw new FormatException($"has invalid reminders. They must be as \"state export\" writes them: {fault.Message}", fault);
         }
     }
 

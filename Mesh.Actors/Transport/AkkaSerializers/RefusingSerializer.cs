@@ -45,7 +45,7 @@ public sealed class RefusingSerializer : SerializerWithStringManifest
     /// <exception cref="SerializationException">Always.</exception>
     public override byte[] ToBinary(object obj) => throw new SerializationException(
         $"Cannot send {obj?.GetType()} to another node: the type has no serializer of its own, and Mesh does not allow {_refused} between "
-        + "nodes. Bind a serializer to the type, and list the serializer in mesh.remoting.serializers.");
+        + "nodes. Assign a serializer to the type in akka.actor.serialization-bindings, and list the serializer in mesh.remoting.serializers.");
 
     /// <summary>Always throws, because this serializer reads no messages.</summary>
     /// <exception cref="SerializationException">Always.</exception>

@@ -65,8 +65,8 @@ internal static partial class TypedServiceLog
     [LoggerMessage(
         2371,
         LogLevel.Warning,
-        "One class is added for several contracts: {Class} implements {Services}, and each service has separate state for the same key. "
-        + "To share the state, add the class once, for one contract that inherits the interfaces")]
+        "One class is registered as several services: {Class} implements {Services}, and each service has separate state for the same key. "
+        + "To share the state, call AddService once, with one service interface that inherits the others")]
     public static partial void ClassAddedTwice(this ILogger log, string @class, string services);
 
     [LoggerMessage(

@@ -51,6 +51,6 @@ internal static partial class TopicLog
         2336,
         LogLevel.Warning,
         "Subscription to \"*\" is not a wildcard: '{Service}' gets only those events of '{Topic}' that are published under the key \"*\". "
-        + "To get the events of all keys, set AllKeysTo in the method's [On] attribute")]
+        + "To get the events of all keys, name the key that receives them in the method's attribute: [On<T>(AllKeysTo = \"total\")]")]
     public static partial void WildcardSubscribed(this ILogger log, string topic, string service);
 }

@@ -18,8 +18,9 @@ internal static partial class StoreLog
     [LoggerMessage(2343, LogLevel.Information, "Store maintenance has stopped failing: job {Job}")]
     public static partial void MaintenanceAlarmEnded(this ILogger log, string job);
 
-    [LoggerMessage(2344, LogLevel.Error, "Another cluster uses this node's store: {Nodes}. Every request compares its key with the store "
-        + "until that cluster has stopped. Give all nodes the same mesh.node.seeds, or give each cluster its own database or schema")]
+    [LoggerMessage(2344, LogLevel.Error, "Another cluster uses this node's store. Its nodes are {Nodes}. Requests are slower until that "
+        + "cluster has stopped, because each request checks the store so that it does not use stale state. "
+        + "Give all nodes the same mesh.node.seeds, or give each cluster its own database or schema")]
     public static partial void StoreSharedWithAnotherCluster(this ILogger log, string nodes);
 
     [LoggerMessage(2345, LogLevel.Information, "The other cluster has stopped using this node's store. Reads are answered from memory again")]

@@ -69,7 +69,8 @@ internal static class UpstreamFormat
         4 => new GatewayEntry(ReadTexts(reader), ReadPorts(reader)),
         5 => new ResolvedEntry(reader.ReadString(), reader.ReadString(), reader.ReadString(), ReadByPriority(reader)),
         6 => new UnresolvedEntry(reader.ReadString(), reader.ReadString(), reader.ReadString(), reader.ReadString()),
-        0 => throw new FormatException("the entry kind is 0; it must be 1 or more"),
+        0 => throw new FormatException(
+            "the upstream definition that another node sent is damaged (its kind is 0). Check that the sender is a Mesh node"),
         var newer => new UnknownEntry(newer, [.. reader.ReadBytes((int)(reader.BaseStream.Length - reader.BaseStream.Position))]),
     };
 

@@ -113,7 +113,8 @@ internal sealed class PostgresSource : IAsyncDisposable
     {
         var builder = new NpgsqlDataSourceBuilder(settings.ConnectionString);
         builder.ConnectionStringBuilder.Host = host;
-        builder.UsePhysicalConnectionInitializer(_ => throw new NotSupportedException("Connections are opened asynchronously."), SetAsync);
+        builder.UsePhysicalConnectionInitializer(_ => throw new NotSupportedException(
+                    "Cannot get the PostgreSQL password synchronously. Mesh opens connections only asynchronously, so report this as a bug in Mesh."), SetAsync);
 
         // A password in the connection string is the deployment's choice, and Npgsql refuses to have both.
         if (_access.PasswordProvider is { } getPassword && settings is { Password: null, Passfile: null })

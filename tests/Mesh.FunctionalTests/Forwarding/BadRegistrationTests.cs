@@ -25,7 +25,7 @@ public sealed class BadRegistrationTests(BadRegistrationTests.TwoNodes nodes) : 
         { Instance, """{ "address": "http://a.example", "zone": "a b" }""", "zone is \"a b\"" },
         { Instance, """{ "address": "http://a.example", "ttl": 5 }""", "including the unit" },
         { Instance, """{ "address": "http://a.example", "metadata": { "x": "BIG" } }""", "metadata has 2001 bytes" },
-        { Instance, """{ "address": "http://a.example", "metadata": { "x": "HUGE" } }""", "more than 65536 bytes" },
+        { Instance, """{ "address": "http://a.example", "metadata": { "x": "HUGE" } }""", "maximum of 65536 bytes" },
         { Instance, """{ "address": "FIRST" }""", "already belongs to the instance a;" },
         { "/v1/upstreams/orders/instances/a", """{ "address": "http://other.example" }""", "add ?replace=true to the request" },
         { "/v1/upstreams/orders/instances/a%20b", """{ "address": "http://a.example" }""", "The instance ID is \"a b\"" },

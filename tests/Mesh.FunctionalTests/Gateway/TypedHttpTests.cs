@@ -82,7 +82,7 @@ public sealed class TypedHttpTests(TypedGateway gateway) : IClassFixture<TypedGa
     [Theory]
     [InlineData("put", """{"item":{"sku":"tea"},"count":0}""", HttpStatusCode.UnprocessableEntity, "bad-count", "The count is 0; 1 or more is wanted.")]
     [InlineData("put", """{"count":1}""", HttpStatusCode.BadRequest, "bad-arguments", "item is missing.")]
-    [InlineData("put", "no JSON", HttpStatusCode.BadRequest, "bad-arguments", "the arguments must be a JSON object")]
+    [InlineData("put", "no JSON", HttpStatusCode.BadRequest, "bad-arguments", "the arguments are not a valid JSON object")]
     [InlineData("burn", "{}", HttpStatusCode.NotFound, "unknown-method", "clear, find, put")]
     public async Task AnErrorHasACodeAndAText(string method, string arguments, HttpStatusCode status, string code, string text)
     {

@@ -70,7 +70,7 @@ public sealed class CallCommandTests(CallNodes nodes) : IClassFixture<CallNodes>
 
     [Theory]
     [InlineData("bascet anna show", 1, "No member offers", "\"bascet\"", ": basket, echo.")]
-    [InlineData("echo anna show", 1, "\"echo\"", "no methods", "pbm mesh route echo KEY PAYLOAD", "POST /v1/services/echo/KEY")]
+    [InlineData("echo anna show", 1, "The service \"echo\"", "no methods", "pbm mesh route echo KEY PAYLOAD", "POST /v1/services/echo/KEY")]
     [InlineData("basket anna", 2, "METHOD is missing: the name of the method")]
     [InlineData("basket anna add @none.json", 2, "Cannot read", "\"none.json\"", "Could not find file")]
     [InlineData("basket anna show --deadline 0", 1, "--deadline is \"0\"", "above 0", "86,400")]

@@ -1,5 +1,5 @@
-# One image for every node, and for pbm. Reads with the classic builder and with BuildKit.
-# A release builds it on base images that are named by digest: SECURITY.md.
+# Builds one image that contains the node and pbm. This file works with the classic builder and with BuildKit.
+# Release builds pin the base images by digest. See SECURITY.md.
 
 ARG SDK_IMAGE=mcr.microsoft.com/dotnet/sdk:10.0
 ARG RUNTIME_IMAGE=mcr.microsoft.com/dotnet/aspnet:10.0
@@ -8,7 +8,7 @@ FROM ${SDK_IMAGE} AS build
 WORKDIR /source
 ENV CI=true
 
-# What decides the packages comes first, so that a change of code does not fetch them again.
+# Copy the project and lock files first, so that a code change does not download the packages again.
 COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.txt ./
 COPY libraries/Mesh.Identity/Mesh.Identity.csproj libraries/Mesh.Identity/packages.lock.json libraries/Mesh.Identity/
 COPY libraries/Mesh.Inspection/Mesh.Inspection.csproj libraries/Mesh.Inspection/packages.lock.json libraries/Mesh.Inspection/
@@ -21,7 +21,7 @@ COPY Mesh.Pbm/Mesh.Pbm.csproj Mesh.Pbm/packages.lock.json Mesh.Pbm/
 RUN dotnet restore Mesh.Node --locked-mode -p:PublishReadyToRun=true \
     && dotnet restore Mesh.Pbm --locked-mode -p:PublishReadyToRun=true
 
-# What they are made of: .ci/packaging/sbom holds the same against the lock files.
+# Generate a software bill of materials (SBOM) for each program. .ci/packaging/sbom checks such SBOMs against the lock files.
 COPY .config/ .config/
 RUN dotnet tool restore \
     && dotnet tool run dotnet-CycloneDX Mesh.Node/Mesh.Node.csproj --disable-package-restore --output /out/node --filename sbom.json \
@@ -34,8 +34,8 @@ COPY Mesh.Actors/ Mesh.Actors/
 COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/
 COPY Mesh.Pbm/ Mesh.Pbm/
-# Compiled ahead of time, a node takes its first request in about half the time, and pbm answers in 135 ms, not 185.
-# Analyzers change nothing in the image, and `dotnet build` runs them.
+# With ReadyToRun compilation, a node accepts its first request in about half the time, and pbm answers in 135 ms instead of 185 ms.
+# Analyzers are off because they do not affect the image. `dotnet build` runs them.
 RUN dotnet publish Mesh.Node --no-restore --configuration Release --output /out/node \
         --use-current-runtime --self-contained false -p:PublishReadyToRun=true -p:RunAnalyzers=false \
     && dotnet publish Mesh.Pbm --no-restore --configuration Release --output /out/pbm \
@@ -46,16 +46,17 @@ WORKDIR /app
 COPY LICENSE /app/
 COPY --from=build /out/node /app
 COPY --from=build /out/pbm /opt/pbm
-# A new volume is its owner's who owns the directory that it is mounted on: these are the volumes of docker-compose.yml.
+# Create the mount points for the volumes in docker-compose.yml. A new volume inherits the owner of its mount point.
 RUN ln -s /opt/pbm/pbm /usr/local/bin/pbm \
     && cd / && install -d certs \
     && install -d -o "$APP_UID" -m 0700 certs/authority certs/node certs/node1 certs/node2 certs/node3 certs/worker certs/operator \
         certs/database
 
-# The runtime's debugging socket wants a writable file system, which a node does without. The log is for programs: mesh.log.format.
+# Turn off .NET diagnostics, because their socket needs a writable file system, which a node does not otherwise need.
+# In a container, the log is machine-readable by default. See mesh.log.format.
 ENV DOTNET_EnableDiagnostics=0 DOTNET_RUNNING_IN_CONTAINER=true
 
-# Control plane, data plane, HTTP gateway, pbm.
+# The ports of the control plane, the data plane, the HTTP gateway and pbm.
 EXPOSE 4053 4054 8080 9110
 USER $APP_UID
 STOPSIGNAL SIGTERM

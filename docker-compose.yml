@@ -1,8 +1,8 @@
-# Three nodes on this machine: docker compose up --build
-# More of them, without ports of their own: docker compose up --build --scale worker=2
-# Reads with compose 1.29 and with v2.
+# To run three nodes on this machine: docker compose up --build
+# To add worker nodes, which publish no ports: docker compose up --build --scale worker=2
+# This file works with Docker Compose 1.29 and v2.
 
-# What every container does without. The figures are in SECURITY.md.
+# Security restrictions for every container. SECURITY.md explains the limits.
 x-confined: &confined
   read_only: true
   tmpfs: "/tmp:rw,noexec,nosuid,nodev,size=16m"
@@ -24,7 +24,7 @@ x-node: &node
     - --config
     - /app/hocon/compose.conf
     - --config
-    - /certs/operator/operator.conf # the operator's token, by its hash
+    - /certs/operator/operator.conf # contains the hash of the operator's token
   restart: on-failure
   stop_grace_period: 30s
   pids_limit: 200
@@ -34,7 +34,7 @@ x-node: &node
     certificates:
       condition: service_completed_successfully
     database:
-      condition: service_started # nodes wait for it themselves
+      condition: service_started # the nodes wait until the database accepts connections
   healthcheck:
     test: ["CMD", "dotnet", "/app/Mesh.Node.dll", "--health", "http://127.0.0.1:8080/health/ready"]
     interval: 5s
@@ -42,9 +42,9 @@ x-node: &node
     start_period: 20s
     retries: 3
 
-# In a container nobody but its networks reaches a port that is not published, so the gateway and pbm listen on every interface. Below
-# they are published on this machine's loopback address alone, and that is why the gateway asks nobody who they are. Before you publish
-# it any further, take MESH_GATEWAY_ANONYMOUS out and name callers in mesh.access.tokens.
+# The gateway and pbm listen on all interfaces of the container. An unpublished port is reachable only from the container's networks.
+# The gateway allows anonymous access, because this file publishes the ports only on the host's loopback address. Before you publish the
+# gateway on another address, remove MESH_GATEWAY_ANONYMOUS and list the callers in mesh.access.tokens.
 x-environment: &environment
   MESH_SEEDS: node1:4053,node2:4053,node3:4053
   MESH_GATEWAY_HOST: 0.0.0.0
@@ -58,8 +58,8 @@ x-environment: &environment
   PBM_TOKEN_FILE: /certs/operator/operator.token
 
 services:
-  # Makes the cluster's authority, what it vouches for, the operator's token and the database's password, once; each later `up` renews what
-  # ends within 30 days. No other container has the authority's key.
+  # On the first run, creates the cluster's certificate authority (CA), the certificates, the operator's token and the database password.
+  # Each later `up` renews the certificates that expire within 30 days. No other container has the CA's private key.
   certificates:
     <<: *mesh
     network_mode: none
@@ -91,7 +91,8 @@ services:
       - operator:/certs/operator
       - database:/certs/database
 
-  # Keeps the state of all keys. Only nodes reach it, by TLS. It reads a renewed certificate when it is told to, which the health check does.
+  # Stores the state of all keys. Only the nodes can connect to the database, and they use TLS. The health check tells PostgreSQL to
+  # reload its certificate after a renewal.
   database:
     <<: *confined
     image: postgres:17
@@ -99,7 +100,7 @@ services:
     command: ["postgres", "-cssl=on", "-cssl_cert_file=/certs/database/database.pem", "-cssl_key_file=/certs/database/database.key"]
     tmpfs: ["/tmp:rw,noexec,nosuid,nodev,size=16m", "/var/run/postgresql:rw,noexec,nosuid,nodev,size=1m"]
     restart: on-failure
-    stop_signal: SIGINT # it ends connections, and waits for none
+    stop_signal: SIGINT # fast shutdown: PostgreSQL closes its connections instead of waiting for clients
     pids_limit: 200
     mem_limit: 512m
     cpus: 1
@@ -109,7 +110,7 @@ services:
     environment:
       POSTGRES_USER: mesh
       POSTGRES_PASSWORD_FILE: /certs/database/password
-      PGDATA: /var/lib/postgresql/data/mesh # the volume's own directory belongs to another user
+      PGDATA: /var/lib/postgresql/data/mesh # a subdirectory, because another user owns the root of the volume
     healthcheck:
       test:
         - CMD-SHELL
@@ -147,8 +148,8 @@ services:
     networks: [cluster, edge]
     ports: ["127.0.0.1:8083:8080", "127.0.0.1:9113:9110"]
 
-  # Each is worker- and its container's id, by which the others also reach it. They share one certificate, for worker-*: who takes it
-  # from one worker can go by the name of any, and of no node1 to node3.
+  # Each worker is named worker-ID, where ID is the container ID. The other nodes use that ID as the worker's host name. All workers share
+  # one certificate for worker-*. Anyone who obtains that certificate can impersonate any worker, but not node1, node2 or node3.
   worker:
     <<: *node
     entrypoint: ["/bin/sh", "-c", "MESH_NODE_NAME=worker-$$HOSTNAME exec dotnet /app/Mesh.Node.dll \"$$@\"", "worker"]
@@ -162,7 +163,8 @@ services:
     deploy:
       replicas: 0
 
-# Between nodes: no port of it can be published, and it leads nowhere else. By `edge` the ports above are reached.
+# `cluster` is the internal network of the nodes and the database. It has no outside access, and cannot publish ports.
+# `edge` carries the traffic of the published ports.
 networks:
   cluster:
     internal: true

@@ -11,7 +11,7 @@ public readonly record struct Reply
     }
 
     /// <summary>
-    /// The outcome if the service didn't run, or if a retry may end differently; otherwise null, and the reason implies it.
+    /// The outcome if the request was rejected, or if a retry may end differently; otherwise null, and the reason implies it.
     /// </summary>
     internal Outcome? Outcome { get; init; }
 
@@ -41,7 +41,7 @@ public readonly record struct Reply
     /// </summary>
     public static Reply Unprocessable(string detail) => new(Reason.Unprocessable, default, detail);
 
-    /// <summary>Says that the service did not run.</summary>
+    /// <summary>Creates a reply that rejects the request. The service may have run, but its changes were not kept.</summary>
     internal static Reply Rejected(Reason reason, string detail, TimeSpan retryAfter = default) =>
         new(reason, default, detail) { Outcome = Mesh.Outcome.Rejected, RetryAfter = retryAfter };
 

@@ -1,5 +1,5 @@
-# By cert-manager: an authority of this cluster's own, a certificate that the nodes share, and one of the gateway. Nodes read renewed ones by
-# themselves.
+# cert-manager issues a certificate authority (CA) for this cluster, one certificate that all nodes share, and a certificate for the
+# gateway. Nodes load renewed certificates automatically.
 apiVersion: cert-manager.io/v1
 kind: Issuer
 metadata:
@@ -17,7 +17,8 @@ spec:
   isCA: true
   commonName: mesh
   duration: 87600h # ten years
-  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never } # so that a renewed authority vouches for what the former one signed
+  # Keep the private key on renewal, so that certificates that the CA signed earlier stay valid.
+  privateKey: { algorithm: ECDSA, size: 256, rotationPolicy: Never }
 ---
 apiVersion: cert-manager.io/v1
 kind: Issuer
@@ -33,11 +34,11 @@ metadata:
 spec:
   secretName: mesh-nodes
   issuerRef: { name: mesh }
-  uris: ["mesh-node:mesh-*", "mesh-role:node"] # any pod of the StatefulSet mesh
+  uris: ["mesh-node:mesh-*", "mesh-role:node"] # valid for every pod of the StatefulSet "mesh"
   usages: [digital signature, server auth, client auth]
   privateKey: { algorithm: ECDSA, size: 256 }
 ---
-# Another issuer's, if callers trust that one.
+# The gateway's certificate. If your callers trust another CA, change issuerRef to an issuer of that CA.
 apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:

@@ -1,4 +1,4 @@
-# Three nodes on Kubernetes: README.md says what they need first.
+# Runs three Mesh nodes on Kubernetes. See README.md for the prerequisites.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 
@@ -8,12 +8,12 @@ resources:
   - disruption-budget.yaml
   - network-policy.yaml
 
-# A change of these files replaces the nodes, one after the other.
+# Applying a change to these files restarts the nodes one at a time (a rolling update).
 configMapGenerator:
   - name: mesh
     files: [mesh.conf]
 
 images:
   - name: mesh
-    newName: mesh # REGISTRY/mesh
+    newName: mesh # replace with REGISTRY/mesh, the image in your registry
     newTag: "1.3.0"

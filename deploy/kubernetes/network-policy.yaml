@@ -1,4 +1,5 @@
-# Only nodes reach nodes; everybody reaches the gateway, which asks for a token. pbm listens inside of the pod: kubectl exec.
+# Only Mesh nodes can connect to the control and data ports. Any client can connect to the gateway, which requires a token.
+# The pbm port is reachable only inside the pod, so run pbm with kubectl exec.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

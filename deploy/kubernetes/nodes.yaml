@@ -5,25 +5,25 @@ metadata:
   labels: { app.kubernetes.io/name: mesh }
 spec:
   serviceName: mesh
-  replicas: 3 # never fewer than the voters in MESH_SEEDS: see "Protect the quorum" in README.md
-  podManagementPolicy: Parallel # no node is ready before a majority of the voters runs
-  updateStrategy: { type: RollingUpdate } # one node at a time, each when the one before is ready
+  replicas: 3 # must be at least the number of voters in MESH_SEEDS; see "Protect the quorum" in README.md
+  podManagementPolicy: Parallel # start all pods together, because no node is ready until a majority of the voters is running
+  updateStrategy: { type: RollingUpdate } # replace one node at a time, and wait until the new node is ready
   selector:
     matchLabels: { app.kubernetes.io/name: mesh }
   template:
     metadata:
       labels: { app.kubernetes.io/name: mesh }
     spec:
-      enableServiceLinks: false # variables such as MESH_GATEWAY_PORT=tcp://…
+      enableServiceLinks: false # stops Kubernetes from setting variables such as MESH_GATEWAY_PORT=tcp://…, which Mesh would read
       automountServiceAccountToken: false
-      terminationGracePeriodSeconds: 45 # a node finishes its work, and hands its keys over
+      terminationGracePeriodSeconds: 45 # gives a node time to finish its requests and hand over its keys
       securityContext:
         runAsNonRoot: true
         runAsUser: 1654
         runAsGroup: 1654
         fsGroup: 1654
         seccompProfile: { type: RuntimeDefault }
-      topologySpreadConstraints: # the loss of a machine should not cost a majority of the voters
+      topologySpreadConstraints: # spread the pods, so that losing one machine does not stop a majority of the voters
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
@@ -39,11 +39,11 @@ spec:
           env:
             - name: MESH_NODE_NAME
               valueFrom: { fieldRef: { fieldPath: metadata.name } }
-            - name: MESH_HOSTNAME # a pod's address changes with each start, its name does not
+            - name: MESH_HOSTNAME # use the pod's DNS name, because its IP address changes on every start
               value: $(MESH_NODE_NAME).mesh
-            - name: MESH_SEEDS # the voters. The same list on all nodes, also when there are more replicas
+            - name: MESH_SEEDS # the voters; use the same list on all nodes, even if you add replicas
               value: mesh-0.mesh:4053,mesh-1.mesh:4053,mesh-2.mesh:4053
-            - name: MESH_STATE_STORE # an empty connection string is an error, instead of a fallback to memory
+            - name: MESH_STATE_STORE # makes an empty connection string an error, so that the node does not fall back to memory
               value: postgres
             - name: MESH_STATE_POSTGRES
               valueFrom: { secretKeyRef: { name: mesh-postgres, key: connection } }
@@ -56,7 +56,7 @@ spec:
             periodSeconds: 1
             timeoutSeconds: 3
             failureThreshold: 60
-          livenessProbe: # a node that lost its cluster ends by itself: this is for a process that hangs
+          livenessProbe: # restarts a process that hangs; a node that has lost its cluster exits by itself
             httpGet: { path: /health/live, port: gateway, scheme: HTTPS }
             periodSeconds: 10
             timeoutSeconds: 5
@@ -68,7 +68,7 @@ spec:
             failureThreshold: 2
           resources:
             requests: { cpu: 500m, memory: 512Mi }
-            limits: { memory: 512Mi } # and none of the processor: a node that is slowed down is suspected
+            limits: { memory: 512Mi } # no CPU limit, because other nodes can mistake a throttled node for a failed node
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,4 +1,5 @@
-# The nodes' names, by which they find each other. No node is ready before it has found others, so they are published before.
+# Provides the DNS names that the nodes use to find each other. The names are published before the pods are ready, because a node becomes
+# ready only after it has found the other nodes.
 apiVersion: v1
 kind: Service
 metadata:
@@ -12,7 +13,7 @@ spec:
     - { name: control, port: 4053 }
     - { name: data, port: 4054 }
 ---
-# Where callers send HTTP: any node that is ready.
+# The address for HTTP callers. This Service sends each connection to a node that is ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -5,7 +5,7 @@ namespace Mesh.Administration;
 /// <param name="Replied">The handler ran and replied.</param>
 /// <param name="Refused">The handler declined the input.</param>
 /// <param name="HandlerFailed">The handler threw.</param>
-/// <param name="Rejected">The handler did not run.</param>
+/// <param name="Rejected">The request was rejected. The handler may have run, but its changes were not kept.</param>
 /// <param name="Unreachable">There was no node to send the request to.</param>
 /// <param name="Unknown">The handler may have run.</param>
 /// <param name="Retries">Attempts after the first.</param>

@@ -54,11 +54,11 @@ public sealed class PbmAccessTests
             "older");
         Mentions.All(PbmAccess.Judge(true, true, true, null, null).Refusal, "token is unknown", "--token-file FILE");
         Mentions.All(
-            PbmAccess.Judge(true, true, true, Bearer("mesh.read"), null).Refusal, "token of ci", "neither", "mesh.viewer", "mesh.operator");
+            PbmAccess.Judge(true, true, true, Bearer("mesh.read"), null).Refusal, "token of ci", "must have", "mesh.viewer", "mesh.operator");
         Mentions.All(
             PbmAccess.Judge(false, true, true, Bearer("mesh.operator"), new("anna", ["cook"])).Refusal,
             "certificate of anna (cook)",
-            "none",
+            "must have",
             "node, operator or viewer");
         Assert.Equal(new(PbmRole.Viewer, "ci", null), PbmAccess.Judge(true, true, true, Bearer("mesh.viewer"), null));
     }

@@ -92,7 +92,7 @@ public sealed class PbmClientTests : IAsyncLifetime
             "\"mesh call\"",
             "0.6.0");
         Mentions.All(
-            Assert.Throws<PbmException>(() => older.Parse(["state", "show", "cart", "anna"])).Message, "older", "\"state\"", "0.7.0");
+            Assert.Throws<PbmException>(() => older.Parse(["state", "show", "cart", "anna"])).Message, "does not support", "\"state\"", "0.7.0");
     }
 
     [Fact]

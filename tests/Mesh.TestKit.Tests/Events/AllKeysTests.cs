@@ -102,7 +102,7 @@ public sealed class AllKeysTests(ITestOutputHelper output) : NewspaperTests(outp
 
         await cluster.Get<IDigest>("anna").Follow("*");
 
-        await UntilAsync(() => Task.FromResult(Log.Any(line => line.Contains("set AllKeysTo", StringComparison.Ordinal))));
+        await UntilAsync(() => Task.FromResult(Log.Any(line => line.Contains("AllKeysTo =", StringComparison.Ordinal))));
     }
 
     [Fact]

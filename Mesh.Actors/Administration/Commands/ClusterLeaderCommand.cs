@@ -6,7 +6,8 @@ namespace Mesh.Administration;
 internal static class ClusterLeaderCommand
 {
     public static CommandDefinition Definition { get; } = new("leader",
-        "Shows the address of the cluster leader.", [], Run) { Role = PbmRole.Viewer };
+        "Shows the address of the cluster leader.", [], Run)
+    { Role = PbmRole.Viewer };
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {

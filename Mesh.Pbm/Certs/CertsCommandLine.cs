@@ -84,11 +84,8 @@ internal static class CertsCommandLine
 
     private static Command Show(CertsActions actions)
     {
-        var (directory, json) = (LocalCommandLine.Folder(), new Option<bool>(ClientWords.JsonSwitch)
-        {
-            Description =
-            "Print the output as JSON."
-        });
+        var directory = LocalCommandLine.Folder();
+        var json = new Option<bool>(ClientWords.JsonSwitch) { Description = "Print the output as JSON." };
         var command = new Command("show",
             "Lists the authorities and certificates in a directory, with their expiration dates.") { directory, json };
         command.SetAction(parsed => actions.Show(Of(parsed, directory), parsed.GetValue(json)));

@@ -14,6 +14,7 @@ internal static class BenchmarksCommandLine
     {
         ClusterVerb.Command,
         DurableVerb.Command,
+        SoakVerb.Command,
         PairVerb.Tls.Command,
         PairVerb.Telemetry.Command,
         PairVerb.GatewayTelemetry.Command,
@@ -29,7 +30,6 @@ internal static class BenchmarksCommandLine
         KeysVerb.Command,
         ProxyVerb.Command,
         EventsVerb.Command,
-        GoalsVerb.Command,
         NodeVerb.Command,
         ScaleVerb.NodesCommand,
         KestrelVerb.Command,

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.Globalization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Contenders.Orleans;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Reports;
 
@@ -10,57 +10,46 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary><c>durable</c>: requests that are answered when what they changed is in PostgreSQL.</summary>
 internal static class DurableVerb
 {
-    private static readonly Option<string> Contenders = Options.List(
-        "--contenders", "Who takes part, in this order.", Contestants.Names(Contestants.Stored, ","));
+    private const int MaxLatencyMilliseconds = 100;
 
-    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each is started and measured.", 5);
-    private static readonly Option<string> InFlight = Options.List("--in-flight", "The loads.", "1,64,1024");
-    private static readonly Option<double> Seconds = Options.Seconds("--seconds", "How long each load is measured.", 4);
-    private static readonly Option<double> WarmUp = Options.Seconds("--warm-up", "How long each load runs before.", 4);
+    private static readonly LoopOptions Loops = new([MeshContender.Stored, OrleansContender.Stored], inFlight: "1,8,16,64,1024");
+    private static readonly Option<string> Latency = Options.List("--latency", "The milliseconds added to each answer of PostgreSQL.", "0,1,2");
+    private static readonly Option<string> Cold = LoopOptions.CreateLoads("--cold", "The numbers of requests in flight to new keys.", "");
     private static readonly Option<int> Keys = Options.Number("--keys", "How many keys the memory of a key is measured with; 0 for none.", 50_000, least: 0);
-    private static readonly Option<bool> Quick = Options.Flag("--quick", "One round, one second for each load: does it run?");
-    private static readonly Option<FileInfo?> Document = Options.Document();
-    private static readonly Option<bool> SideBySide = Options.SideBySide();
 
     internal static Command Command { get; } = Create();
 
-    internal static async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellation)
-    {
-        var plan = PlanOf(result);
-        var run = new ClusterRun(plan, Console.Error);
-        await run.RunAsync(cancellation);
-        var keys = result.GetValue(Quick) ? Math.Min(1_000, result.GetValue(Keys)) : result.GetValue(Keys);
-        var memory = new KeysRun(keys == 0 ? [] : Contestants.WithStoredKeys, keys, Console.Error);
-        var found = await memory.RunAsync(cancellation);
-        return DurableReport.Of(plan, new Medians(run.Samples), keys, found, [.. run.Faults, .. memory.Faults]);
-    }
-
     private static Command Create()
     {
-        Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.Names(Contestants.Stored, ", ")));
-        InFlight.Validators.Add(Options.All("--in-flight", ClusterVerb.IsLoad, ClusterVerb.Loads));
+        Latency.Validators.Add(Options.All(
+            "--latency",
+            text => int.TryParse(text, out var number) && number is >= 0 and <= MaxLatencyMilliseconds,
+            $"whole numbers from 0 to {MaxLatencyMilliseconds}"));
         var command = new Command("durable", "Three nodes of each contender that keep state in PostgreSQL, asked as fast as they answer.")
         {
-            Contenders, Rounds, InFlight, Seconds, WarmUp, Keys, SideBySide, Quick, Document,
+            Latency, Cold, Keys,
         };
-        command.SetAction(async (result, cancellation) =>
-            Report.Write(await RunAsync(result, cancellation), result.GetValue(Document)));
+        Loops.AddTo(command);
+        command.SetAction(async (result, cancellationToken) =>
+            Report.Write(await RunAsync(result, cancellationToken), result.GetValue(Loops.Document)));
         return command;
     }
 
-    private static Plan PlanOf(ParseResult result)
+    private static async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellationToken)
     {
-        var quick = result.GetValue(Quick);
-        return new Plan(
-            [.. result.GetValue(Contenders)!.Split(',').Select(Contestants.Find)],
-            quick ? 1 : result.GetValue(Rounds),
-            [.. result.GetValue(InFlight)!.Split(',').Select(load => int.Parse(load, CultureInfo.InvariantCulture))],
-            [true],
-            quick ? 1 : result.GetValue(Seconds),
-            quick ? 1 : result.GetValue(WarmUp))
-        {
-            MaxWarmUpPasses = quick ? 1 : 10,
-            IsSideBySide = result.GetValue(SideBySide),
-        };
+        Cell[] loads =
+        [
+            .. Loops.GetInFlight(result).Select(inFlight => new Cell(Inside: true, inFlight)),
+            .. LoopOptions.ParseNumbers(result.GetValue(Cold)).Select(inFlight => new Cell(Inside: true, inFlight) { IsCold = true }),
+        ];
+        var latencies = LoopOptions.ParseNumbers(result.GetValue(Latency));
+        var plan = Loops.CreatePlan(result, latencies.SelectMany(latency => loads.Select(load => load with { LatencyMilliseconds = latency })));
+        var run = new ClusterRun(plan, Console.Error);
+        await run.RunAsync(cancellationToken);
+
+        var keys = result.GetValue(Loops.Quick) ? Math.Min(1_000, result.GetValue(Keys)) : result.GetValue(Keys);
+        var memory = new KeysRun(keys == 0 ? [] : Contestants.WithStoredKeys, keys, Console.Error);
+        var footprints = await memory.RunAsync(cancellationToken);
+        return DurableReport.Of(plan, new Medians(run.Samples), keys, footprints, [.. run.Faults, .. memory.Faults]);
     }
 }

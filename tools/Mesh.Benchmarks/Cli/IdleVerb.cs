@@ -32,7 +32,7 @@ internal static class IdleVerb
 
     private static Command Create()
     {
-        Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.Names(", ")));
+        Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.KnownNames));
         var command = new Command("idle", "Three nodes of each contender that nobody asks anything.")
         {
             Contenders, Rounds, Settle, Seconds, Quick, Document,

@@ -29,7 +29,7 @@ internal static class KeysVerb
 
     private static Command Create()
     {
-        Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.Names(", ")));
+        Contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.KnownNames));
         var command = new Command("keys", "The memory that an active key takes, with an actor each.") { Contenders, Keys, Quick, Document };
         command.SetAction(async (result, cancellation) =>
             Report.Write(await RunAsync(result, cancellation), result.GetValue(Document)));

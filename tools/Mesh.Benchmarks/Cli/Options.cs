@@ -6,10 +6,6 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary>Options that several verbs share.</summary>
 internal static class Options
 {
-    /// <inheritdoc cref="ClosedLoop.Plan.IsSideBySide"/>
-    internal static Option<bool> SideBySide() =>
-        Flag("--side-by-side", "All clusters stay up, and get each load in turn; the caller is inside. For many short rounds.");
-
     /// <summary>A whole number of at least <paramref name="least"/>.</summary>
     internal static Option<int> Number(string name, string description, int value, int least = 1)
     {

@@ -16,28 +16,32 @@ internal sealed class PairVerb
     private readonly Option<FileInfo?> _document = Options.Document();
     private readonly ImmutableArray<IContender> _contenders;
     private readonly string _title;
-    private readonly int _turns;
+    private readonly Option<int>? _switches;
     private readonly ImmutableArray<Cell> _cells;
-    private readonly Func<Medians, IEnumerable<Goal>> _judge;
 
     private PairVerb(
         string name,
         string description,
         string title,
         ImmutableArray<IContender> contenders,
-        Func<Medians, IEnumerable<Goal>> judge,
         int rounds = 7,
         double seconds = 4,
         double warmUp = 2,
-        int turns = 0,
+        int switches = 0,
         params ReadOnlySpan<Cell> cells)
     {
         _rounds = Options.Number("--rounds", "How often each is started and measured.", rounds);
         _seconds = Options.Seconds("--seconds", "How long each load is measured.", seconds);
         _warmUp = Options.Seconds("--warm-up", "How long each load runs before.", warmUp);
-        (_title, _contenders, _judge, _turns) = (title, contenders, judge, turns);
+        (_title, _contenders) = (title, contenders);
         _cells = cells.IsEmpty ? [new(Inside: true, 64), new(Inside: true, 1_024)] : [.. cells];
         Command = new Command(name, description) { _rounds, _seconds, _warmUp, _quick, _document };
+        if (switches > 0)
+        {
+            _switches = Options.Number("--switches", "How often telemetry is switched off and on after each start.", switches);
+            Command.Add(_switches);
+        }
+
         Command.SetAction(async (result, cancellation) => Report.Write(await RunAsync(result, cancellation), result.GetValue(_document)));
     }
 
@@ -46,8 +50,7 @@ internal sealed class PairVerb
         "tls",
         "Three nodes without and with TLS between them, asked as fast as they answer.",
         "Three nodes, without and with TLS between them",
-        Contestants.UnderTls,
-        Goals.JudgeTls);
+        Contestants.UnderTls);
 
     /// <summary><c>telemetry</c>: measures the cost of metrics and traces.</summary>
     internal static PairVerb Telemetry { get; } = new(
@@ -55,9 +58,8 @@ internal sealed class PairVerb
         "Three nodes without and with metrics and traces, asked as fast as they answer.",
         "Three nodes, without and with metrics and traces",
         Contestants.WithTelemetry,
-        Goals.JudgeTelemetry,
         rounds: 3,
-        turns: 20,
+        switches: 20,
         warmUp: 20); // code that only one request in a hundred runs is recompiled for a while
 
     /// <summary><c>gateway-telemetry</c>: measures the same for callers over HTTP.</summary>
@@ -66,31 +68,29 @@ internal sealed class PairVerb
         "Three nodes without and with metrics and traces, asked over HTTP as fast as they answer.",
         "Three nodes over HTTP, without and with metrics and traces",
         Contestants.GatewayWithTelemetry,
-        Goals.JudgeGatewayTelemetry,
         rounds: 3,
-        turns: 20,
+        switches: 20,
         warmUp: 60, // a node has more code than the runtime alone, and compiles it for a minute
         cells: new Cell(Inside: false, 64));
 
     internal Command Command { get; }
 
-    internal async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellation)
+    private async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellation)
     {
         var quick = result.GetValue(_quick);
         var plan = new Plan(
             _contenders,
+            _cells,
             quick ? 1 : result.GetValue(_rounds),
-            [.. _cells.Select(cell => cell.InFlight)],
-            [_cells[0].Inside],
             quick ? 1 : result.GetValue(_seconds),
             quick ? 1 : result.GetValue(_warmUp))
         {
-            Turns = quick ? Math.Min(1, _turns) : _turns,
+            Interleaving = _switches is null ? Interleaving.Restarts : Interleaving.TelemetrySwitch,
+            Rounds = quick || _switches is null ? 1 : result.GetValue(_switches),
             MaxWarmUpPasses = quick ? 1 : 3,
         };
         var run = new ClusterRun(plan, Console.Error);
         await run.RunAsync(cancellation);
-        var medians = new Medians(run.Samples);
-        return ClusterReport.Of(_title, plan, medians, [.. _judge(medians)], run.Faults);
+        return ClusterReport.Of(_title, plan, new Medians(run.Samples), run.Faults);
     }
 }

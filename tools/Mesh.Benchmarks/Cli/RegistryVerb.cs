@@ -33,7 +33,7 @@ internal static class RegistryVerb
             ? new RegistryPlan(100, 10, 2)
             : new RegistryPlan(result.GetValue(Instances), result.GetValue(Upstreams), result.GetValue(Idle));
         var figures = await new RegistryRun(plan, Console.Error).RunAsync(cancellation);
-        return new Findings([.. Lines(plan, figures)], [], IsWhole: true);
+        return new Findings([.. Lines(plan, figures)], IsWhole: true);
     }
 
     private static IEnumerable<string> Lines(RegistryPlan plan, RegistryFigures figures) =>

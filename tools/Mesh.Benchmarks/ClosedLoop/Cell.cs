@@ -5,6 +5,13 @@ namespace Mesh.Benchmarks.ClosedLoop;
 /// <param name="InFlight">How many requests are in flight at any time.</param>
 internal readonly record struct Cell(bool Inside, int InFlight)
 {
+    /// <summary>The delay that is added to each answer of PostgreSQL; null if the benchmark has no database.</summary>
+    public int? LatencyMilliseconds { get; init; }
+
+    /// <summary>Whether each request goes to a new key, which is not in memory.</summary>
+    public bool IsCold { get; init; }
+
     public override string ToString() =>
-        $"caller {(Inside ? "inside" : "outside")}, {InFlight:N0} in flight";
+        $"{(LatencyMilliseconds is { } latency ? $"{latency} ms, " : "")}{InFlight:N0} in flight"
+        + $"{(Inside ? "" : ", caller outside")}{(IsCold ? ", cold keys" : "")}";
 }

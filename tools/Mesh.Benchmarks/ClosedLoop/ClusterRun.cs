@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
 using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.ClosedLoop;
 
-/// <summary>Runs a <see cref="Plan"/>. Contenders take turns in each round, so that a noisy machine affects all of them.</summary>
+/// <summary>Runs a <see cref="Plan"/>. Contenders take turns, so that a noisy machine affects all of them.</summary>
 /// <param name="plan">What to measure.</param>
 /// <param name="progress">Receives each figure when it has been measured.</param>
 internal sealed class ClusterRun(Plan plan, TextWriter progress)
 {
-    private static readonly TimeSpan Slack = TimeSpan.FromSeconds(30);
-
     private readonly List<Sample> _samples = [];
     private readonly List<string> _faults = [];
 
@@ -20,160 +19,124 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
     /// <summary>What went wrong so far, as sentences.</summary>
     internal ImmutableArray<string> Faults => [.. _faults];
 
-    /// <summary>Measures all contenders. One that fails is reported, and is missing from its round.</summary>
-    internal async Task RunAsync(CancellationToken cancellation)
-    {
-        if (plan.IsSideBySide)
-        {
-            await RunSideBySideAsync(cancellation);
-            return;
-        }
+    private bool HasDatabase => plan.Cells.Any(cell => cell.LatencyMilliseconds is not null);
 
-        for (var round = 1; round <= plan.Rounds; round++)
+    /// <summary>Measures all contenders. A contender that fails is reported, and is missing from its run.</summary>
+    internal async Task RunAsync(CancellationToken cancellationToken)
+    {
+        ImmutableArray<IContender>[] batches = plan.Interleaving == Interleaving.Restarts
+            ? [.. plan.Contenders.Select(contender => ImmutableArray.Create(contender))]
+            : [plan.Contenders];
+        for (var run = 1; run <= plan.Runs; run++)
         {
-            foreach (var contender in plan.Turns > 0 ? plan.Contenders[^1..] : plan.Contenders)
+            foreach (var contenders in batches)
             {
-                cancellation.ThrowIfCancellationRequested();
+                cancellationToken.ThrowIfCancellationRequested();
                 try
                 {
-                    await (plan.Turns > 0 ? SwitchAsync(contender, round, cancellation) : RunAsync(contender, round, cancellation));
+                    await (plan.Interleaving == Interleaving.TelemetrySwitch
+                        ? RunWithSwitchAsync(run, cancellationToken)
+                        : RunTogetherAsync(contenders, run, cancellationToken));
                 }
-                catch (NodeFailedException fault)
+                catch (NodeFailedException exception)
                 {
-                    Note($"round {round}: {fault.Message}");
+                    AddFault($"run {run}: {exception.Message}");
                 }
             }
         }
     }
 
-    private async Task RunAsync(IContender contender, int round, CancellationToken cancellation)
-    {
-        await using var cluster = await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout);
-        foreach (var inside in plan.Callers)
-        {
-            // The outside caller starts only when its turn comes: it would cost processor time before that.
-            var caller = inside ? cluster.Nodes[0] : await cluster.StartCallerAsync();
-            await WarmUpAsync(cluster, caller, cancellation);
-            foreach (var inFlight in plan.InFlight)
-            {
-                var cell = new Cell(inside, inFlight);
-                var figures = await LoopAsync(cluster, caller, inFlight, plan.Seconds, cancellation);
-                _samples.Add(new Sample(contender.Name, cell, round, figures));
-                ReportFigures(contender, round, cell, figures);
-            }
-        }
-    }
+    private static async Task<LoadedCluster> StartCallerAsync(ContenderCluster cluster, bool inside) =>
+        new(cluster, inside ? cluster.Nodes[0] : await cluster.StartCallerAsync());
 
-    /// <summary>Ends with the first node that fails. The order of the contenders alternates.</summary>
-    private async Task RunSideBySideAsync(CancellationToken cancellation)
+    /// <summary>Starts the clusters of some contenders, and measures them in turn.</summary>
+    private async Task RunTogetherAsync(ImmutableArray<IContender> contenders, int run, CancellationToken cancellationToken)
     {
-        var started = new List<(IContender Contender, ContenderCluster Cluster)>();
+        var clusters = new List<ContenderCluster>();
         try
         {
-            foreach (var contender in plan.Contenders)
+            foreach (var contender in contenders)
             {
-                var cluster = await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout);
-                started.Add((contender, cluster));
-                await WarmUpAsync(cluster, cluster.Nodes[0], cancellation);
+                clusters.Add(await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout));
             }
 
-            for (var round = 1; round <= plan.Rounds; round++, started.Reverse())
+            // An outside caller starts only when its loads begin, because it uses processor time while it is idle.
+            foreach (var cells in plan.Cells.GroupBy(cell => cell.Inside))
             {
-                foreach (var (inFlight, (contender, cluster)) in plan.InFlight.SelectMany(load => started.Select(one => (load, one))))
+                var loaded = await Task.WhenAll(clusters.Select(cluster => StartCallerAsync(cluster, inside: cells.Key)));
+                await WarmUpAsync(loaded, cells, cancellationToken);
+                var order = contenders.Zip(loaded).ToList();
+                for (var round = 1; round <= plan.Rounds; round++, order.Reverse())
                 {
-                    var figures = await LoopAsync(cluster, cluster.Nodes[0], inFlight, plan.Seconds, cancellation);
-                    var cell = new Cell(true, inFlight);
-                    _samples.Add(new Sample(contender.Name, cell, round, figures));
-                    ReportFigures(contender, round, cell, figures);
+                    foreach (var (cell, (contender, cluster)) in cells.SelectMany(cell => order.Select(turn => (cell, turn))))
+                    {
+                        Add(new(contender.Name, cell, run, round, await cluster.MeasureAsync(cell, plan.Seconds, cancellationToken)));
+                    }
                 }
             }
-        }
-        catch (NodeFailedException fault)
-        {
-            Note(fault.Message);
         }
         finally
         {
-            await Task.WhenAll(started.Select(one => one.Cluster.DisposeAsync().AsTask()));
+            if (HasDatabase)
+            {
+                PostgresServer.SetLatency(TimeSpan.Zero);
+            }
+
+            await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));
         }
     }
 
-    /// <summary>Measures the same nodes without and with telemetry in turn. The order alternates.</summary>
-    private async Task SwitchAsync(IContender contender, int round, CancellationToken cancellation)
+    private async Task WarmUpAsync(LoadedCluster[] clusters, IEnumerable<Cell> cells, CancellationToken cancellationToken)
     {
-        await using var cluster = await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout);
-        var inside = plan.Callers[0];
-        var caller = inside ? cluster.Nodes[0] : await cluster.StartCallerAsync();
-        foreach (var isOn in (bool[])[false, true])
+        if (HasDatabase) // with a database, the warm-up is too slow to reach every key by chance
         {
-            await SwitchAsync(cluster, isOn, cancellation);
-            await WarmUpAsync(cluster, caller, cancellation);
+            foreach (var cluster in clusters)
+            {
+                await cluster.LoadKeysAsync(cancellationToken);
+            }
         }
 
-        for (var turn = 0; turn < plan.Turns; turn++)
+        await LoadedCluster.WarmUpAsync(clusters, cells, plan, cancellationToken);
+    }
+
+    /// <summary>Measures the same nodes without and with telemetry. The order alternates.</summary>
+    private async Task RunWithSwitchAsync(int run, CancellationToken cancellationToken)
+    {
+        await using var started = await ContenderCluster.StartAsync(plan.Contenders[^1], Plan.Nodes, Plan.Timeout);
+        var cluster = await StartCallerAsync(started, plan.Cells[0].Inside);
+        bool[] switches = [false, true];
+        foreach (var isOn in switches)
         {
-            foreach (var (inFlight, isOn) in plan.InFlight.SelectMany(inFlight => new[] { (inFlight, turn % 2 == 1), (inFlight, turn % 2 == 0) }))
+            await cluster.SwitchTelemetryAsync(isOn, cancellationToken);
+            await WarmUpAsync([cluster], plan.Cells, cancellationToken);
+        }
+
+        for (var round = 1; round <= plan.Rounds; round++, Array.Reverse(switches))
+        {
+            foreach (var (cell, isOn) in plan.Cells.SelectMany(cell => switches.Select(isOn => (cell, isOn))))
             {
-                await SwitchAsync(cluster, isOn, cancellation);
-                await LoopAsync(cluster, caller, inFlight, Plan.SettleSeconds, cancellation);
-                var cell = new Cell(inside, inFlight);
-                var figures = await LoopAsync(cluster, caller, inFlight, plan.Seconds, cancellation);
-                var measured = plan.Contenders[isOn ? ^1 : 0];
-                _samples.Add(new Sample(measured.Name, cell, ((round - 1) * plan.Turns) + turn + 1, figures));
-                ReportFigures(measured, round, cell, figures);
+                await cluster.SwitchTelemetryAsync(isOn, cancellationToken);
+                await cluster.MeasureAsync(cell, Plan.SettleSeconds, cancellationToken);
+                var figures = await cluster.MeasureAsync(cell, plan.Seconds, cancellationToken);
+                Add(new(plan.Contenders[isOn ? ^1 : 0].Name, cell, run, round, figures));
             }
         }
     }
 
-    private static async Task SwitchAsync(ContenderCluster cluster, bool isOn, CancellationToken cancellation) => await Task.WhenAll(
-        cluster.Nodes.Select(node => node.AskAsync<NodeHasFinished>(new SwitchTelemetry(isOn), Slack).WaitAsync(cancellation)));
-
-    /// <summary>
-    /// Runs all loads, the largest first because code that runs most often is compiled best, until the compiler is quiet: meanwhile it
-    /// takes processor time, and the slowest requests show its pauses.
-    /// </summary>
-    private async Task WarmUpAsync(ContenderCluster cluster, NodeProcess caller, CancellationToken cancellation)
+    private void Add(Sample sample)
     {
-        var (before, compiled) = (0L, 0L);
-        for (var pass = 0; pass == 0 || (pass < plan.MaxWarmUpPasses && compiled - before > Plan.QuietMethods); pass++)
-        {
-            foreach (var inFlight in plan.InFlight.OrderDescending())
-            {
-                await LoopAsync(cluster, caller, inFlight, plan.WarmUpSeconds, cancellation);
-            }
-
-            (before, compiled) = (compiled, await CompiledAsync(cluster, caller, cancellation));
-        }
-    }
-
-    private static async Task<long> CompiledAsync(ContenderCluster cluster, NodeProcess caller, CancellationToken cancellation)
-    {
-        var counts = await Task.WhenAll(cluster.Nodes.Append(caller).Distinct()
-            .Select(node => node.AskAsync<CompiledMethods>(new CountCompiled(), Slack).WaitAsync(cancellation)));
-        return counts.Sum(count => count.Count);
-    }
-
-    private static Task<LoopFigures> LoopAsync(
-        ContenderCluster cluster, NodeProcess caller, int inFlight, double seconds, CancellationToken cancellation)
-    {
-        var command = new RunClosedLoop(inFlight, seconds, [.. cluster.Nodes.Select(node => node.Id)], caller.Id);
-        return caller.AskAsync<LoopFigures>(command, TimeSpan.FromSeconds(seconds) + Plan.Timeout + Slack)
-            .WaitAsync(cancellation);
-    }
-
-    private void ReportFigures(IContender contender, int round, Cell cell, LoopFigures figures)
-    {
+        _samples.Add(sample);
+        var (label, figures) = ($"run {sample.Run}, round {sample.Round}: {sample.Contender}, {sample.Cell}", sample.Figures);
         progress.WriteLine(
-            $"round {round} of {plan.Rounds}: {contender.Name}, {cell}: {figures.PerSecond:N0}/s,"
-            + $" p50 {figures.P50:N0} us, p99 {figures.P99:N0} us, {figures.ProcessorSeconds:N2} CPU s/100k,"
-            + $" {figures.AllocatedBytes:N0} B, {figures.PeakMegabytes:N0} MB");
+            $"{label}: {figures.PerSecond:N0}/s, p50 {figures.P50:N0} us, p99 {figures.P99:N0} us,"
+            + $" CPU {figures.NodeMicroseconds:N1} + {figures.DatabaseMicroseconds:N1} us, {figures.PeakMegabytes:N0} MB");
         if (figures.Failed > 0)
         {
-            Note($"round {round}: {contender.Name}, {cell}: {figures.Failed:N0} requests failed ({figures.Fault})");
+            AddFault($"{label}: {figures.Failed:N0} requests failed ({figures.Fault})");
         }
     }
 
-    private void Note(string fault)
+    private void AddFault(string fault)
     {
         _faults.Add(fault);
         progress.WriteLine(fault);

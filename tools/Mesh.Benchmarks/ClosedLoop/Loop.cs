@@ -22,7 +22,8 @@ internal sealed class Loop(Loops all, int number)
             var isAnswered = false;
             try
             {
-                isAnswered = isAnswer(await send(keys.Next(), Workload.Payload));
+                var key = all.ColdKeyPrefix is { } prefix ? $"{prefix}-{number}-{count.Answered + count.Failed}" : keys.Next();
+                isAnswered = isAnswer(await send(key, Workload.Payload));
             }
             catch (Exception fault)
             {

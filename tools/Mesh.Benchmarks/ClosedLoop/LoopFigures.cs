@@ -27,6 +27,12 @@ internal sealed record LoopFigures(
     /// </summary>
     public double OtherProcessors { get; init; }
 
+    /// <summary>The processor time of PostgreSQL for each request; 0 without a database.</summary>
+    public double DatabaseMicroseconds { get; init; }
+
+    /// <summary>The processor time of all nodes and the caller for each request.</summary>
+    internal double NodeMicroseconds => ProcessorSeconds * 10;
+
     /// <summary>The first failure; null if nothing failed.</summary>
     public string? Fault { get; init; }
 

@@ -13,9 +13,11 @@ internal sealed class Loops
     /// <param name="node">The node that sends the requests.</param>
     /// <param name="inFlight">How many loops to start.</param>
     /// <param name="latencies">Records the latency of each request, including the last ones.</param>
-    internal Loops(IContenderNode node, int inFlight, Latencies latencies)
+    /// <param name="coldKeyPrefix">See <see cref="RunClosedLoop.ColdKeyPrefix"/>.</param>
+    internal Loops(IContenderNode node, int inFlight, Latencies latencies, string? coldKeyPrefix = null)
     {
         Latencies = latencies;
+        ColdKeyPrefix = coldKeyPrefix;
         _all = Task.WhenAll(Enumerable.Range(1, inFlight)
             .Select(number => Task.Run(() => node.LoopAsync(new Loop(this, number)))));
     }
@@ -27,6 +29,9 @@ internal sealed class Loops
     internal string? Fault => _fault;
 
     internal Latencies Latencies { get; }
+
+    /// <inheritdoc cref="RunClosedLoop.ColdKeyPrefix"/>
+    internal string? ColdKeyPrefix { get; }
 
     internal void Stop() => _isOver = true;
 

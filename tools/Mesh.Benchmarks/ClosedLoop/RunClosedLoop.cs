@@ -15,6 +15,12 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
     // Shared by all runs, so that the threads' histograms exist when a window begins.
     private static readonly Latencies Latencies = new();
 
+    /// <summary>If set, each request goes to a new key that begins with this text.</summary>
+    public string? ColdKeyPrefix { get; init; }
+
+    /// <summary>The id of PostgreSQL's main process; null without a database.</summary>
+    public int? DatabaseProcess { get; init; }
+
     internal override Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation) =>
         Task.Factory.StartNew(
             () => Measure(node, cancellation),
@@ -31,24 +37,29 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
             Footprint.ForgetPeak(process);
         }
 
+        var database = GetDatabaseSeconds();
         var machine = Footprint.MachineSeconds();
         var processor = Footprint.ProcessorSeconds(processes);
         var allocated = GC.GetTotalAllocatedBytes();
         var began = Stopwatch.GetTimestamp();
-        var loops = new Loops(node, InFlight, Latencies);
+        var loops = new Loops(node, InFlight, Latencies, ColdKeyPrefix);
         cancellation.WaitHandle.WaitOne(TimeSpan.FromSeconds(Seconds));
         loops.Stop();
         var elapsed = Stopwatch.GetElapsedTime(began);
         processor = Footprint.ProcessorSeconds(processes) - processor;
         machine = Footprint.MachineSeconds() - machine;
+        database = GetDatabaseSeconds() - database;
         allocated = GC.GetTotalAllocatedBytes() - allocated;
         var peak = Nodes.Max(Footprint.PeakBytes);
 
         var count = loops.CountAsync().GetAwaiter().GetResult();
         return LoopFigures.Of(count, elapsed, Latencies.Percentiles(50, 99, 99.9), processor, allocated, peak) with
         {
-            OtherProcessors = Math.Max(0, (machine - processor) / elapsed.TotalSeconds),
+            OtherProcessors = Math.Max(0, (machine - processor - database) / elapsed.TotalSeconds),
+            DatabaseMicroseconds = database * 1e6 / Math.Max(count.Answered, 1),
             Fault = loops.Fault,
         };
     }
+
+    private double GetDatabaseSeconds() => DatabaseProcess is { } process ? Footprint.FamilySeconds(process) : 0;
 }

@@ -11,4 +11,11 @@ internal readonly record struct Spread(double Median, double Least, double Most)
         var median = sorted.Length % 2 == 1 ? sorted[middle] : (sorted[middle - 1] + sorted[middle]) / 2;
         return new Spread(median, sorted[0], sorted[^1]);
     }
+
+    /// <summary>Formats the range, or a single value if both ends look the same.</summary>
+    internal string ToRange(string format)
+    {
+        var (least, most) = (Least.ToString(format, null), Most.ToString(format, null));
+        return least == most ? least : $"{least} to {most}";
+    }
 }

@@ -12,6 +12,22 @@ internal static class Contestants
 {
     private static readonly string[] Others = ["mesh", "sockets", "postgres"];
 
+    /// <summary>Contenders that do the same work, or that differ in one feature.</summary>
+    private static readonly (string Contender, string Other)[] Pairs =
+    [
+        ("mesh", "akka-router"),
+        ("mesh-keyed", "orleans"),
+        ("mesh-typed", "orleans-typed"),
+        ("mesh-typed-state", "orleans-typed-state"),
+        ("mesh-stored", "orleans-stored"),
+        ("mesh-stored", "postgres"),
+        ("mesh-stored-reads", "mesh-memory-reads"),
+        ("mesh-stored-reads", "mesh-unconfirmed-reads"),
+        ("mesh-tls", "mesh"),
+        ("mesh-observed", "mesh"),
+        ("mesh-gateway-observed", "mesh-gateway"),
+    ];
+
     /// <summary>Services that take bytes.</summary>
     private static readonly ImmutableArray<IContender> Bytes =
     [
@@ -73,7 +89,7 @@ internal static class Contestants
     internal static ImmutableArray<IContender> WithListeners { get; } =
         [MeshContender.Events, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
-    private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.TypedAsMessagePack, .. Stored];
+    private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)
@@ -82,23 +98,26 @@ internal static class Contestants
     /// <exception cref="ArgumentException">There is no contender of this name. The message lists those that exist.</exception>
     internal static IContender Find(string name) =>
         Known.FirstOrDefault(contender => contender.Name == name)
-        ?? throw new ArgumentException($"There is no contender '{name}'; there are {Names(Known, ", ")}.");
+        ?? throw new ArgumentException($"There is no contender '{name}'; there are {KnownNames}.");
 
     /// <summary>Whether there is a contender of this name.</summary>
     internal static bool IsKnown(string name) => Known.Any(contender => contender.Name == name);
 
-    /// <summary>The names of the contenders that are measured in closed loops.</summary>
-    internal static string Names(string separator) => Names(All, separator);
+    /// <summary>The names of all contenders, for an error message.</summary>
+    internal static string KnownNames => Names(Known, ", ");
 
     /// <summary>The names of these contenders.</summary>
     internal static string Names(IEnumerable<IContender> contenders, string separator) =>
         string.Join(separator, contenders.Select(contender => contender.Name));
 
-    /// <summary>Whether this is one of the peers with which the goals compare Mesh, and neither Mesh nor the physical limit.</summary>
+    /// <summary>Returns the pairs among these contenders that a report compares.</summary>
+    internal static IEnumerable<(string Contender, string Other)> FindPairs(ImmutableArray<string> names) =>
+        Pairs.Concat(names.Select(name => (Contender: name, Other: name + FormerBuild.Suffix)))
+            .Where(pair => names.Contains(pair.Contender) && names.Contains(pair.Other));
+
+    /// <summary>Whether a contender's requests carry records instead of bytes.</summary>
+    internal static bool TakesRecords(IContender contender) => WithRecords.Contains((contender as FormerBuild)?.Present ?? contender);
+
+    /// <summary>Whether this is another product, and neither Mesh nor the physical limit.</summary>
     internal static bool IsPeer(string name) => !Others.Any(other => name.StartsWith(other, StringComparison.Ordinal));
-
-    /// <summary>Whether this is such a peer for a certain contender: both take bytes, or both take records.</summary>
-    internal static bool IsPeerOf(string name, string contender) => IsPeer(name) && TakesRecords(name) == TakesRecords(contender);
-
-    private static bool TakesRecords(string name) => WithRecords.Any(contender => contender.Name == name);
 }

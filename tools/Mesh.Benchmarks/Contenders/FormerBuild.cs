@@ -7,8 +7,11 @@ namespace Mesh.Benchmarks.Contenders;
 /// <param name="Folder">Where the other build has its <c>Mesh.Benchmarks.dll</c>.</param>
 internal sealed record FormerBuild(IContender Present, DirectoryInfo Folder) : IContender
 {
+    /// <summary>What the name has in addition to that of the present contender.</summary>
+    internal const string Suffix = "-former";
+
     /// <inheritdoc/>
-    public string Name => $"{Present.Name}-former";
+    public string Name => Present.Name + Suffix;
 
     /// <inheritdoc/>
     public string Description => $"{Present.Name} of the build in {Folder.Name}";

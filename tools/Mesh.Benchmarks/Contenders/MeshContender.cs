@@ -155,6 +155,18 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add));
 
+    /// <summary>Stored changes with messages, reminders and events.</summary>
+    internal static MeshContender Soak { get; } = new(
+        "mesh-soak",
+        "each call changes state in PostgreSQL; of ten calls, one also sends a message, one sets a reminder of 3 s, and one publishes an event",
+        mesh => mesh.AddService<IMixedWork, MixedWorkService>().AddService<IReceiver, ReceiverService>(),
+        (host, place) => new TypedNode(
+            host, place, static (mesh, key, options) => mesh.Get<IMixedWork>(key, options).AddAsync(Order.Sample, key), idempotent: null),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+    };
+
     /// <summary>Events without a store.</summary>
     internal static MeshContender Events { get; } = new(
         "mesh-events",

@@ -21,7 +21,7 @@ internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int R
         {
             await pass();
             var compiled = (await cluster.AskAllAsync<CompiledMethods>(new CountCompiled(), Burst.Patience)).Sum(count => count.Count);
-            if (compiled - before <= Plan.QuietMethods || watch.Elapsed >= WarmUp)
+            if (compiled - before <= LoadedCluster.QuietMethods || watch.Elapsed >= WarmUp)
             {
                 return compiled - before;
             }

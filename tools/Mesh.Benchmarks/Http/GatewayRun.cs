@@ -31,7 +31,7 @@ internal sealed class GatewayRun(GatewayPlan plan, ImmutableArray<HttpServer> se
         await using var process = await HttpServerProcess.StartAsync(server);
         await LoopAsync(process, plan.WarmUpSeconds, cancellation);
         var figures = await LoopAsync(process, plan.Seconds, cancellation);
-        _samples.Add(new Sample(server.Name, plan.Cell, round, figures));
+        _samples.Add(new Sample(server.Name, plan.Cell, Run: round, Round: 1, figures));
         progress.WriteLine($"round {round} of {plan.Rounds}: {server.Name}: {figures}");
         if (figures.Failed > 0)
         {

@@ -27,6 +27,9 @@ internal sealed class ContenderCluster : IAsyncDisposable
     /// <summary>The processes that host keys.</summary>
     internal ImmutableArray<NodeProcess> Nodes { get; }
 
+    /// <summary>The place of the first node.</summary>
+    internal ContenderPlace Place => _place;
+
     /// <summary>Starts the nodes at the same time, and completes when all are ready.</summary>
     /// <exception cref="NodeFailedException">A node did not become ready.</exception>
     internal static async Task<ContenderCluster> StartAsync(

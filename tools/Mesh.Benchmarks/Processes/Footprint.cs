@@ -13,6 +13,17 @@ internal static class Footprint
     internal static double ProcessorSeconds(ImmutableArray<int> processes) =>
         processes.Sum(id => Of(id, process => process.TotalProcessorTime.TotalSeconds));
 
+    /// <summary>The processor time of a process and its children, including those that have exited, in seconds. Linux only.</summary>
+    internal static double FamilySeconds(int parent)
+    {
+        // After the name in parentheses, the 14th and 15th field are the times of the children that have exited.
+        var status = File.ReadAllText($"/proc/{parent}/stat");
+        var exitedTicks = status[(status.LastIndexOf(')') + 2)..].Split(' ')[13..15]
+            .Sum(ticks => double.Parse(ticks, CultureInfo.InvariantCulture));
+        var children = File.ReadAllText($"/proc/{parent}/task/{parent}/children").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return (exitedTicks / TicksPerSecond) + children.Append($"{parent}").Sum(GetScheduledSeconds);
+    }
+
     /// <summary>The highest resident memory of a process since <see cref="ForgetPeak"/>, in bytes.</summary>
     internal static long PeakBytes(int process) => Of(process, found => found.PeakWorkingSet64);
 
@@ -52,6 +63,19 @@ internal static class Footprint
         var ticks = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries)[1..9];
         return ticks.Where((_, at) => at is not (3 or 4)).Sum(tick => double.Parse(tick, CultureInfo.InvariantCulture))
             / TicksPerSecond;
+    }
+
+    /// <summary>Reads nanoseconds, because ticks are too coarse for a sum over a hundred processes.</summary>
+    private static double GetScheduledSeconds(string process)
+    {
+        try
+        {
+            return double.Parse(File.ReadAllText($"/proc/{process}/schedstat").Split(' ')[0], CultureInfo.InvariantCulture) / 1e9;
+        }
+        catch (IOException)
+        {
+            return 0; // it has just exited
+        }
     }
 
     private static long SwitchesOf(string thread)

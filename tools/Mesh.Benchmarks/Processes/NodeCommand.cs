@@ -4,6 +4,7 @@ using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Keys;
+using Mesh.Benchmarks.Soak;
 
 namespace Mesh.Benchmarks.Processes;
 
@@ -12,6 +13,8 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(RunOpenLoop), "open-loop")]
 [JsonDerivedType(typeof(SwitchTelemetry), "switch-telemetry")]
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
+[JsonDerivedType(typeof(LoadKeys), "load-keys")]
+[JsonDerivedType(typeof(MeasureLiveHeap), "measure-live-heap")]
 [JsonDerivedType(typeof(ActivateKeys), "activate-keys")]
 [JsonDerivedType(typeof(MeasureHeap), "measure-heap")]
 [JsonDerivedType(typeof(AddListeners), "add-listeners")]

@@ -1,35 +1,40 @@
 using System.Collections.Immutable;
 using Mesh.Benchmarks.ClosedLoop;
+using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Contenders.Postgres;
 
 namespace Mesh.Benchmarks.Reports;
 
-/// <summary>A run of <c>cluster</c> or <c>tls</c> as a document.</summary>
+/// <summary>The result of a <see cref="Plan"/> as a document.</summary>
 internal static class ClusterReport
 {
-    internal static Findings Of(string title, Plan plan, Medians medians, ImmutableArray<Goal> goals, ImmutableArray<string> faults) =>
-        new([.. Lines(title, plan, medians, goals, faults)], goals, faults.IsEmpty);
+    /// <param name="title">The document's title.</param>
+    /// <param name="plan">What was measured.</param>
+    /// <param name="medians">The results.</param>
+    /// <param name="faults">What went wrong.</param>
+    /// <param name="notes">Further items for the list that describes the setup.</param>
+    internal static Findings Of(string title, Plan plan, Medians medians, ImmutableArray<string> faults, params IEnumerable<string> notes) => new(
+        [
+            $"# {title}",
+            "",
+            .. Surroundings.Lines(),
+            $"- load: closed loop, {Workload.KeyCount:N0} keys, {DescribePayload(plan)}; {Plan.Nodes} nodes on loopback",
+            "- caller: one of the nodes"
+                + (plan.Cells.All(cell => cell.Inside) ? "" : ", or where the load says \"caller outside\", a process that hosts no keys"),
+            $"- method: {plan.Method}; a range is from the lowest to the highest run",
+            .. notes,
+            "",
+            .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
+            "",
+            .. ComparisonTable.Lines(medians),
+            .. LoopTable.Lines(medians),
+            .. Report.Faults(faults),
+        ],
+        faults.IsEmpty);
 
-    private static IEnumerable<string> Lines(
-        string title, Plan plan, Medians medians, ImmutableArray<Goal> goals, ImmutableArray<string> faults) =>
-    [
-        $"# {title}",
-        "",
-        .. Surroundings.Lines(),
-        $"- load: {Workload.KeyCount:N0} keys, {Workload.PayloadBytes} bytes echoed; {Plan.Nodes} nodes on loopback;"
-            + $" {Turns(plan)}; warm-up {plan.WarmUpSeconds} s for each"
-            + $" load, then {plan.Seconds} s for each; results are medians, and goals use the median ratio per round",
-        "- an inside caller runs in one of the nodes, and an outside caller is a separate process that hosts no keys,"
-            + " started for its measurement; CPU time covers all nodes and the caller, and allocations cover the caller's process",
-        "",
-        .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
-        "",
-        .. GoalTable.Lines(goals),
-        .. medians.Cells.SelectMany(cell => LoopTable.Lines(medians, cell)),
-        .. Report.Faults(faults),
-    ];
-
-    private static string Turns(Plan plan) => plan.Turns > 0
-        ? $"{plan.Rounds} starts of the same nodes, {plan.Turns} rounds each, with the garbage collector of Mesh.Node; telemetry switched off and on"
-            + $" in turn, {Plan.SettleSeconds} s before each measurement"
-        : plan.Order;
+    private static string DescribePayload(Plan plan) => string.Join(" or ", plan.Contenders
+        .Select(contender => Contestants.TakesRecords(contender)
+            ? $"a record of {PreparedUpdate.StateBytes} bytes as JSON"
+            : $"{Workload.PayloadBytes} bytes echoed")
+        .Distinct());
 }

@@ -8,30 +8,22 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>durable</c> as a document.</summary>
 internal static class DurableReport
 {
+    /// <summary>The list item that describes PostgreSQL.</summary>
+    internal static string DatabaseLine =>
+        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) and without TLS, on the same machine as the"
+        + " nodes; the milliseconds in a load are added to each of its answers";
+
     internal static Findings Of(Plan plan, Medians medians, int keys, ImmutableArray<KeyFootprint> memory, ImmutableArray<string> faults)
     {
-        ImmutableArray<Goal> goals = [.. Goals.JudgeDurable(medians)];
-        return new Findings(
-            [
-                "# State in PostgreSQL, closed loop",
-                "",
-                .. Surroundings.Lines(),
-                $"- database: {PostgresServer.Version}, as it is installed (synchronous_commit = on), without TLS, on the same machine and disk as all"
-                    + " nodes; a database for each start",
-                $"- load: {Workload.KeyCount:N0} keys, a record of {PreparedUpdate.StateBytes} bytes of JSON; {Plan.Nodes} nodes on loopback, the caller in one"
-                    + $" of them; {plan.Order}; warm-up {plan.WarmUpSeconds} s for each load, then"
-                    + $" {plan.Seconds} s for each; results are medians, and goals use the median ratio per round",
-                "- CPU is of the nodes, without the database, whose part is in \"others' processors\"; bytes are of the caller's process",
-                "",
-                .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
-                "",
-                .. GoalTable.Lines(goals),
-                .. medians.Cells.SelectMany(cell => LoopTable.Lines(medians, cell)),
-                .. memory.IsEmpty ? [] : Memory(keys, memory),
-                .. Report.Faults(faults),
-            ],
-            goals,
-            faults.IsEmpty);
+        var loops = ClusterReport.Of(
+            "Stored state in PostgreSQL",
+            plan,
+            medians,
+            faults,
+            DatabaseLine,
+            "- keys: all keys are loaded before the warm-up; with \"cold keys\", each request goes to a new key",
+            "- CPU time: the ratio includes PostgreSQL's time");
+        return loops with { Lines = [.. loops.Lines, .. memory.IsEmpty ? [] : Memory(keys, memory)] };
     }
 
     private static IEnumerable<string> Memory(int keys, ImmutableArray<KeyFootprint> memory) =>

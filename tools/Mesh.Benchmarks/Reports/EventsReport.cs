@@ -45,7 +45,6 @@ internal static class EventsReport
             .. Guarantees,
             .. Report.Faults(faults),
         ],
-        [],
         faults.Count == 0);
 
     private static IEnumerable<string> Subscribers(IReadOnlyList<SubscriberFigures> found) =>

@@ -7,8 +7,6 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>failover</c> as a document.</summary>
 internal static class FailoverReport
 {
-    private const string Handlers = "mesh";
-
     private static readonly string[] Columns =
     [
         "contender", "tuning", "fault", "failed [min-max]", "of requests", "last failure after s",
@@ -16,18 +14,10 @@ internal static class FailoverReport
         "before: failed", "before: longest ms", "before: pauses ms", "rounds",
     ];
 
-    internal static Findings Of(
-        FailoverPlan plan, ImmutableArray<FailoverSample> samples, ImmutableArray<string> faults)
-    {
-        ImmutableArray<Goal> goals = [.. plan.Faults.Select(fault => GoalOf(samples, fault))];
-        return new Findings([.. Lines(plan, samples, goals, faults)], goals, faults.IsEmpty);
-    }
+    internal static Findings Of(FailoverPlan plan, ImmutableArray<FailoverSample> samples, ImmutableArray<string> faults) =>
+        new([.. Lines(plan, samples, faults)], faults.IsEmpty);
 
-    private static IEnumerable<string> Lines(
-        FailoverPlan plan,
-        ImmutableArray<FailoverSample> samples,
-        ImmutableArray<Goal> goals,
-        ImmutableArray<string> faults)
+    private static IEnumerable<string> Lines(FailoverPlan plan, ImmutableArray<FailoverSample> samples, ImmutableArray<string> faults)
     {
         var cases = samples.ToLookup(sample => sample.Case, sample => sample.Figures);
         return
@@ -46,7 +36,6 @@ internal static class FailoverReport
             "",
             .. plan.Contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
             "",
-            .. GoalTable.Lines(goals),
             .. Report.Head(Columns),
             .. cases.Select(one => Row(one.Key, [.. one])),
             "",
@@ -57,18 +46,6 @@ internal static class FailoverReport
             "",
             .. Report.Faults(faults),
         ];
-    }
-
-    private static Goal GoalOf(ImmutableArray<FailoverSample> samples, NodeFault fault)
-    {
-        var found = samples
-            .Where(sample => sample.Case.Contender.Name == Handlers && sample.Case.Fault == fault)
-            .ToArray();
-        return Goal.NoMore(
-            $"{Handlers}: failed after {NodeFaults.NameOf(fault)}, all rounds",
-            0,
-            found.Length == 0 ? null : found.Sum(sample => sample.Figures.Failed),
-            "requests");
     }
 
     private static string Row(FailoverCase one, ImmutableArray<OpenLoopFigures> rounds)

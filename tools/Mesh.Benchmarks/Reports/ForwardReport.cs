@@ -8,16 +8,9 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>forward</c> as a document.</summary>
 internal static class ForwardReport
 {
-    private const double GoalRatio = 0.8;
-
     internal static Findings Of(
         GatewayPlan plan, ImmutableArray<HttpServer> servers, Medians medians, ImmutableArray<string> faults)
     {
-        var goal = Goal.AtLeast(
-            "mesh-forward: requests/s",
-            GoalRatio,
-            medians.Ratio(ForwardServers.Mesh, ForwardServers.Yarp, plan.Cell, figures => figures.PerSecond),
-            ForwardServers.Yarp);
         return new Findings(
             [
                 "# HTTP/1.1 forwarding through one node",
@@ -25,17 +18,16 @@ internal static class ForwardReport
                 .. Surroundings.Lines(),
                 $"- load: {plan.Connections} connections kept alive, one request in flight on each, {Workload.PayloadBytes} bytes echoed by"
                     + $" three Kestrel processes behind each forwarder; {plan.Rounds} rounds, forwarders in turn, with new processes each time;"
-                    + $" warm-up {plan.WarmUpSeconds} s, then {plan.Seconds} s; results are medians, and goals use the median ratio per round",
+                    + $" warm-up {plan.WarmUpSeconds} s, then {plan.Seconds} s",
                 "",
                 .. servers.Select(server => $"- **{server.Name}**: {server.Description}"),
                 "",
-                .. GoalTable.Lines([goal]),
-                .. LoopTable.Lines(medians, plan.Cell),
+                .. ComparisonTable.Lines(medians, ForwardServers.Mesh, ForwardServers.Yarp),
+                .. LoopTable.Lines(medians),
                 Added(plan, medians),
                 "",
                 .. Report.Faults(faults),
             ],
-            [goal],
             faults.IsEmpty);
     }
 

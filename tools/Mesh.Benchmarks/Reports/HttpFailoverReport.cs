@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Failover;
 using Mesh.Benchmarks.Forwarding;
 
@@ -8,12 +7,9 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>http-failover</c> as a document.</summary>
 internal static class HttpFailoverReport
 {
-    private const string Mesh = "mesh";
-
     internal static Findings Of(
         HttpFailoverPlan plan, ImmutableArray<HttpFailoverSample> samples, ImmutableArray<string> faults)
     {
-        Goal[] goals = [.. plan.Cases.Select(what => GoalOf(what, samples))];
         return new Findings(
             [
                 "# HTTP failover with Mesh, nginx and HAProxy",
@@ -28,23 +24,10 @@ internal static class HttpFailoverReport
                     ? $"- **{proxy.Name}**: {proxy.Description}"
                     : $"- **{proxy.Name}**: not installed on this machine, not measured"),
                 "",
-                .. GoalTable.Lines(goals),
                 .. plan.Cases.SelectMany(what => Table(what, samples)),
                 .. Report.Faults(faults),
             ],
-            [.. goals],
             faults.IsEmpty);
-    }
-
-    private static Goal GoalOf(HttpFailoverCase what, ImmutableArray<HttpFailoverSample> samples)
-    {
-        var failed = samples.Where(sample => sample.Case == what).ToDictionary(sample => sample.Proxy, sample => sample.Figures.Failed);
-        var peers = failed.Where(one => one.Key != Mesh).ToArray();
-        bool? isMet = failed.TryGetValue(Mesh, out var own) && peers.Length > 0
-            ? peers.All(peer => own < peer.Value || (own == 0 && peer.Value == 0))
-            : null;
-        return new Goal(
-            $"{what}: failed requests", "fewer than each peer, or none", string.Join(", ", failed.Select(one => $"{one.Key} {one.Value:N0}")), isMet);
     }
 
     private static IEnumerable<string> Table(HttpFailoverCase what, ImmutableArray<HttpFailoverSample> samples) =>

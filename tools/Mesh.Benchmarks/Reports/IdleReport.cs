@@ -8,18 +8,9 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>idle</c> as a document.</summary>
 internal static class IdleReport
 {
-    private const string Mesh = "mesh";
-    private const double GoalProcessor = 1;
-    private const double GoalSwitches = 100;
-
     internal static Findings Of(
         string load, ImmutableArray<IContender> contenders, ILookup<string, IdleFigures> found, ImmutableArray<string> faults)
     {
-        ImmutableArray<Goal> goals =
-        [
-            Goal.NoMore($"{Mesh}: an idle node's processor time", GoalProcessor, Median(found[Mesh], figures => figures.Processor), "% of one"),
-            Goal.NoMore($"{Mesh}: an idle node's context switches", GoalSwitches, Median(found[Mesh], figures => figures.Switches), "a second"),
-        ];
         return new Findings(
             [
                 "# Resource use of three idle nodes",
@@ -29,13 +20,11 @@ internal static class IdleReport
                 "",
                 .. contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
                 "",
-                .. GoalTable.Lines(goals),
                 .. Report.Head("contender", "% of a processor", "context switches/s", "MB", "rounds"),
                 .. found.Select(Row),
                 "",
                 .. Report.Faults(faults),
             ],
-            goals,
             faults.IsEmpty);
     }
 

@@ -2,46 +2,49 @@ using Mesh.Benchmarks.ClosedLoop;
 
 namespace Mesh.Benchmarks.Reports;
 
-/// <summary>The figures of all contenders under one load.</summary>
+/// <summary>The figures of all contenders under all loads.</summary>
 internal static class LoopTable
 {
-    private static readonly string[] Columns =
+    private static readonly Column DatabaseColumn = new("PostgreSQL's CPU µs per request", figures => figures.DatabaseMicroseconds, "N0");
+
+    private static readonly Column[] Columns =
     [
-        "contender", "requests/s [min-max]", "ratio to best competitor", "p50 µs", "p99 µs", "p99.9 µs", "failed",
-        "CPU s per 100,000", "B per request", "peak MB of a node", "CPUs used by other processes", "rounds",
+        new("requests/s", figures => figures.PerSecond, "N0"),
+        new("p50 µs", figures => figures.P50, "N0"),
+        new("p99 µs", figures => figures.P99, "N0"),
+        new("nodes' CPU µs per request", figures => figures.NodeMicroseconds, "N1"),
+        DatabaseColumn,
+        new("caller's bytes per request", figures => figures.AllocatedBytes, "N0"),
+        new("peak MB of a node", figures => figures.PeakMegabytes, "N0"),
+        new("CPUs used by other processes", figures => figures.OtherProcessors, "N2"),
     ];
 
-    internal static IEnumerable<string> Lines(Medians medians, Cell cell) =>
-    [
-        $"## {Title($"{cell}")}",
-        "",
-        .. Report.Head(Columns),
-        .. medians.Contenders.Where(contender => medians.RoundsOf(contender, cell) > 0)
-            .Select(contender => Row(medians, contender, cell)),
-        "",
-    ];
-
-    private static string Title(string text) => $"{char.ToUpperInvariant(text[0])}{text[1..]}";
-
-    private static string Row(Medians medians, string contender, Cell cell)
+    internal static IEnumerable<string> Lines(Medians medians)
     {
-        var rate = medians.Of(contender, cell, figures => figures.PerSecond)!.Value;
-        var best = medians.MostOfPeers(contender, cell, figures => figures.PerSecond);
-        return Report.Row(
-            contender,
-            $"{rate.Median:N0} [{rate.Least:N0}-{rate.Most:N0}]",
-            best > 0 ? $"{rate.Median / best:N2}" : "-",
-            Median(figures => figures.P50, "N0"),
-            Median(figures => figures.P99, "N0"),
-            Median(figures => figures.P999, "N0"),
-            Median(figures => figures.Failed, "N0"),
-            Median(figures => figures.ProcessorSeconds, "N3"),
-            Median(figures => figures.AllocatedBytes, "N0"),
-            Median(figures => figures.PeakMegabytes, "N0"),
-            Median(figures => figures.OtherProcessors, "N2"),
-            $"{medians.RoundsOf(contender, cell)}");
-
-        string Median(Func<LoopFigures, double> figure, string format) =>
-            medians.Of(contender, cell, figure)!.Value.Median.ToString(format, null);
+        var hasDatabase = medians.Cells.Any(cell => cell.LatencyMilliseconds is not null);
+        Column[] columns = [.. Columns.Where(column => hasDatabase || column != DatabaseColumn)];
+        var rows =
+            from cell in medians.Cells
+            from contender in medians.Contenders
+            where medians.Of(contender, cell, figures => figures.PerSecond) is not null
+            select Report.Row(
+            [
+                $"{cell}",
+                contender,
+                .. columns.Select(column => medians.Of(contender, cell, column.Figure)!.Value.Median.ToString(column.Format, null)),
+                $"{medians.CountFailed(contender, cell):N0}",
+            ]);
+        return
+        [
+            "## All figures",
+            "",
+            "Each figure is the median of the runs. Failed requests are the total.",
+            "",
+            .. Report.Head(["load", "contender", .. columns.Select(column => column.Title), "failed"]),
+            .. rows,
+            "",
+        ];
     }
+
+    private sealed record Column(string Title, Func<LoopFigures, double> Figure, string Format);
 }

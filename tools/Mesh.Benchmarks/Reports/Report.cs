@@ -4,7 +4,7 @@ namespace Mesh.Benchmarks.Reports;
 internal static class Report
 {
     /// <summary>Writes findings.</summary>
-    /// <returns>The process's exit code. A missed goal is a finding, not a failure.</returns>
+    /// <returns>The process's exit code.</returns>
     internal static int Write(Findings findings, FileInfo? document)
     {
         var text = string.Concat(findings.Lines.Select(line => line + "\n"));

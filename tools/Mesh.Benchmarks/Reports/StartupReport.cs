@@ -7,23 +7,10 @@ namespace Mesh.Benchmarks.Reports;
 /// <summary>A run of <c>startup</c> as a document.</summary>
 internal static class StartupReport
 {
-    private const double GoalSeconds = 1.5;
+    internal static Findings Of(int rounds, ImmutableArray<StartUp> all, IReadOnlyDictionary<string, Spread> seconds) =>
+        new([.. Lines(rounds, all, seconds)], IsWhole: true);
 
-    internal static Findings Of(int rounds, ImmutableArray<StartUp> all, IReadOnlyDictionary<string, Spread> seconds)
-    {
-        ImmutableArray<Goal> goals =
-        [
-            Goal.NoMore("mesh-gateway: first request served", GoalSeconds, seconds[StartUp.Node.Name].Median, "s"),
-            Goal.NoMore("mesh-embedded: first requests served", GoalSeconds, seconds[StartUp.Embedded.Name].Median, "s"),
-        ];
-        return new Findings([.. Lines(rounds, all, seconds, goals)], goals, IsWhole: true);
-    }
-
-    private static IEnumerable<string> Lines(
-        int rounds,
-        ImmutableArray<StartUp> all,
-        IReadOnlyDictionary<string, Spread> seconds,
-        ImmutableArray<Goal> goals) =>
+    private static IEnumerable<string> Lines(int rounds, ImmutableArray<StartUp> all, IReadOnlyDictionary<string, Spread> seconds) =>
     [
         "# Startup time until the first reply",
         "",
@@ -32,7 +19,6 @@ internal static class StartupReport
         "",
         .. all.Select(one => $"- **{one.Name}**: {one.Description}"),
         "",
-        .. GoalTable.Lines(goals),
         .. Report.Head("what", "seconds [min-max]"),
         .. all.Select(one => Report.Row(one.Name, Text(seconds[one.Name]))),
     ];

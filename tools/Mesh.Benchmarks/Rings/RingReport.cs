@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using BenchmarkDotNet.Reports;
-using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Reports;
 
 namespace Mesh.Benchmarks.Rings;
@@ -10,9 +8,6 @@ namespace Mesh.Benchmarks.Rings;
 internal static class RingReport
 {
     private const string None = "–";
-    private const string GoalName = "ring: owner of a short key, 1,000 nodes × 256";
-    private const int GoalNodes = 1_000;
-    private const double GoalNanoseconds = 30;
 
     private static readonly int[] Sizes = [10, 100, 1_000, 10_000];
 
@@ -35,29 +30,21 @@ internal static class RingReport
         (nameof(ChangeBenchmarks.AkkaAdd), "Akka: add one node"),
     ];
 
-    /// <summary>Returns the table and the goals. Empty cells were not measured.</summary>
+    /// <summary>Returns the table. Empty cells were not measured.</summary>
     internal static Findings Of(IReadOnlyCollection<Summary> summaries, bool isWhole)
     {
         BenchmarkReport[] reports = [.. summaries.SelectMany(summary => summary.Reports)];
-        var lookup = Find(reports, nameof(LookupBenchmarks.Owner), GoalNodes);
-        ImmutableArray<Goal> goals =
-        [
-            Goal.NoMore($"{GoalName}: time", GoalNanoseconds, lookup?.ResultStatistics?.Median, "ns"),
-            Goal.NoMore($"{GoalName}: allocated", 0, lookup is null ? null : AllocatedBytes(lookup), "B"),
-        ];
         return new Findings(
             [
                 "# Ring lookups and changes",
                 "",
                 .. Surroundings.Lines(),
                 "- the ring has 256 points per node, or 128 with 10,000 nodes; the table shows the mean time and allocation"
-                    + " per operation, and the goals use the median",
+                    + " per operation",
                 "",
-                .. GoalTable.Lines(goals),
                 .. Report.Head(["nodes", .. Sizes.Select(size => $"{size:N0}")]),
                 .. Rows.Select(row => Report.Row([row.Words, .. Sizes.Select(size => Cell(Find(reports, row.Method, size)))])),
             ],
-            goals,
             isWhole);
     }
 

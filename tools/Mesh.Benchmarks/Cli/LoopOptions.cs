@@ -1,0 +1,101 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Globalization;
+using Mesh.Benchmarks.ClosedLoop;
+using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Processes;
+
+namespace Mesh.Benchmarks.Cli;
+
+/// <summary>The options that <c>cluster</c> and <c>durable</c> share.</summary>
+internal sealed class LoopOptions
+{
+    private const int MaxInFlight = 10_000;
+
+    private readonly Option<string> _contenders;
+    private readonly Option<string> _inFlight;
+    private readonly Option<int> _runs = Options.Number("--runs", "With --side-by-side: how often all clusters are started.", 3);
+    private readonly Option<int> _rounds = Options.Number("--rounds", "How often each load is measured.", 5);
+    private readonly Option<double> _seconds = Options.Seconds("--seconds", "How long each load is measured.", 4);
+    private readonly Option<double> _warmUp = Options.Seconds("--warm-up", "How long each load runs in each pass of the warm-up.", 2);
+
+    private readonly Option<DirectoryInfo?> _former = new("--former")
+    {
+        Description = "The folder of another build of this program. Each contender of Mesh also runs in that build.",
+        HelpName = "FOLDER",
+    };
+
+    /// <param name="contenders">The default contenders.</param>
+    /// <param name="inFlight">The default loads.</param>
+    internal LoopOptions(IEnumerable<IContender> contenders, string inFlight)
+    {
+        _contenders = Options.List("--contenders", "The contenders, in this order.", Contestants.Names(contenders, ","));
+        _contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.KnownNames));
+        _inFlight = CreateLoads("--in-flight", "The numbers of requests in flight.", inFlight);
+        _former.Validators.Add(given =>
+        {
+            if (given.GetValueOrDefault<DirectoryInfo>() is var folder && !File.Exists(Path.Combine(folder.FullName, LocalProgram.File)))
+            {
+                given.AddError($"--former is {folder}; it must be a folder that contains {LocalProgram.File}.");
+            }
+        });
+        _runs.Validators.Add(given =>
+        {
+            if (!given.Implicit && !given.GetValue(SideBySide))
+            {
+                given.AddError("--runs needs --side-by-side. Without that option, each of the --rounds starts new processes.");
+            }
+        });
+    }
+
+    internal Option<bool> SideBySide { get; } =
+        Options.Flag("--side-by-side", "All clusters stay up, and get each load in turn. By default, the caller is inside. For many short rounds.");
+
+    internal Option<bool> Quick { get; } = Options.Flag("--quick", "One round, one second for each load: does it run?");
+
+    internal Option<FileInfo?> Document { get; } = Options.Document();
+
+    /// <summary>Creates an option for numbers of requests in flight.</summary>
+    internal static Option<string> CreateLoads(string name, string description, string loads)
+    {
+        var option = Options.List(name, description, loads);
+        option.Validators.Add(Options.All(
+            name, text => int.TryParse(text, out var number) && number is >= 1 and <= MaxInFlight, $"whole numbers from 1 to {MaxInFlight:N0}"));
+        return option;
+    }
+
+    /// <summary>Parses a validated list of numbers, which may be empty.</summary>
+    internal static int[] ParseNumbers(string? list) =>
+        [.. (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
+
+    internal void AddTo(Command command)
+    {
+        foreach (var option in (Option[])[_contenders, _inFlight, SideBySide, _runs, _rounds, _seconds, _warmUp, _former, Quick, Document])
+        {
+            command.Add(option);
+        }
+    }
+
+    internal int[] GetInFlight(ParseResult result) => ParseNumbers(result.GetValue(_inFlight));
+
+    internal Plan CreatePlan(ParseResult result, IEnumerable<Cell> cells)
+    {
+        var plan = new Plan(GetContenders(result), [.. cells], result.GetValue(_rounds), result.GetValue(_seconds), result.GetValue(_warmUp));
+        if (result.GetValue(SideBySide))
+        {
+            plan = plan with { Interleaving = Interleaving.SideBySide, Runs = result.GetValue(_runs), Rounds = result.GetValue(_rounds) };
+        }
+
+        return result.GetValue(Quick) ? plan with { Runs = 1, Rounds = 1, Seconds = 1, WarmUpSeconds = 1, MaxWarmUpPasses = 1 } : plan;
+    }
+
+    private ImmutableArray<IContender> GetContenders(ParseResult result)
+    {
+        var former = result.GetValue(_former);
+        return
+        [
+            .. result.GetValue(_contenders)!.Split(',').Select(Contestants.Find).SelectMany<IContender, IContender>(
+                contender => former is not null && contender is MeshContender ? [contender, new FormerBuild(contender, former)] : [contender]),
+        ];
+    }
+}

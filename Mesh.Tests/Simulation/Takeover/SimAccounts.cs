@@ -41,15 +41,18 @@ internal sealed class SimAccounts
         Keys.ApplyView(view);
         if (Keys.Rings is var rings && rings != before)
         {
-            _ = StopMovedAsync(rings);
+            _stopped = StopMovedAsync(rings, _stopped);
         }
     }
 
-    private async Task StopMovedAsync(int rings)
+    /// <remarks>
+    /// Each call awaits the previous call, so that no task is awaited twice. The runtime resumes a task's second awaiter on the thread pool,
+    /// which is outside the simulation.
+    /// </remarks>
+    private async Task StopMovedAsync(int rings, Task previous)
     {
         var moved = _host.Activations.Where(key => Keys.OwnershipAt(key.Value.Position) == KeyOwnership.NotOwner).Select(key => key.Key).ToArray();
-        _stopped = Task.WhenAll([_stopped, .. moved.Select(_holders.StopAsync)]);
-        await _stopped;
+        await Task.WhenAll([previous, .. moved.Select(_holders.StopAsync)]);
         Keys.ReportWorkStopped(rings);
     }
 

@@ -138,13 +138,28 @@ internal sealed class BankBook(RepeatingCaller caller)
     {
         var before = _told.Of(key);
         var answer = await CallAsync(key, "show", new { }, id: null, turn).ConfigureAwait(false);
-        var report = answer.Read<AccountReport>();
-        if (_told.Add(before, report.Account, SourceOf(answer)) is { } old)
-        {
-            _old.Enqueue(old);
-        }
+        return CheckFreshness(before, answer);
+    }
 
-        return report;
+    /// <summary>
+    /// Reads the accounts that paid last through one gateway, even if the gateway is not ready, and checks that no answer is stale.
+    /// A read that gets no answer is not repeated.
+    /// </summary>
+    internal async Task ShowLatestPayersAsync(Uri gateway)
+    {
+        const int Reads = 60;
+        using var direct = new RepeatingCaller([gateway]);
+        var payers = _payments.Where(payment => payment.Number > 0).TakeLast(Reads).Select(payment => payment.From);
+        await Task.WhenAll(payers.Select(async key =>
+        {
+            var before = _told.Of(key);
+            var read = new Call("account", key, "show", new { }) { GiveUpAfter = TimeSpan.FromSeconds(5) };
+            var answer = await direct.CallAsync(read).ConfigureAwait(false);
+            if (answer.IsReplied)
+            {
+                CheckFreshness(before, answer);
+            }
+        })).ConfigureAwait(false);
     }
 
     /// <summary>Returns all accounts by key.</summary>
@@ -161,6 +176,17 @@ internal sealed class BankBook(RepeatingCaller caller)
 
     private static Task ForEachAsync(ImmutableArray<string> keys, Func<string, Task> act) => Parallel.ForEachAsync(
         keys, new ParallelOptions { MaxDegreeOfParallelism = AtATime }, async (key, _) => await act(key).ConfigureAwait(false));
+
+    private AccountReport CheckFreshness(ToldNumbers.Snapshot before, CallResult answer)
+    {
+        var report = answer.Read<AccountReport>();
+        if (_told.Add(before, report.Account, SourceOf(answer)) is { } old)
+        {
+            _old.Enqueue(old);
+        }
+
+        return report;
+    }
 
     private Task<CallResult> OpenAsync(string key, double remindEvery) =>
         CallAsync(key, "open", new { cents = Opening, remindEvery }, $"open-{key}", key.Length);

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Faults.Bank;
 using Mesh.Faults.Databases;
 using Mesh.Faults.Processes;
 using Mesh.Faults.Records;
@@ -39,7 +40,7 @@ internal static class PausedMachineScenarios
         });
 
         var bank = new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, IsAlwaysAnswered = false };
-        await bank.RunAsync(async _ =>
+        await bank.RunAsync(async book =>
         {
             var until = Monotonic.Now + lasts.Nanoseconds();
             var (random, pauses, answered) = (new Random(context.Seed), new List<string>(), new List<TimeSpan?>());
@@ -50,7 +51,7 @@ internal static class PausedMachineScenarios
                     var seconds = Math.Round(least + (random.NextDouble() * (most - least)), 1);
                     FaultyNode[] paused = [.. Enumerable.Range(random.Next(Nodes), machines).Select(number => cluster.Nodes[number % Nodes])];
                     pauses.Add($"{string.Join(" and ", paused.Select(node => node.Name))} for {seconds} s");
-                    await Task.WhenAll(paused.Select(node => context.FreezeAsync(node, seconds)));
+                    await Task.WhenAll(paused.Select(node => PauseAndReadAsync(context, book, node, seconds)));
                     answered.AddRange(await Task.WhenAll(paused.Select(node => AnswersAsync(context, node))));
                     await cluster.AgreeWithinAsync(WholeWithin, cluster.Nodes);
                 }
@@ -62,6 +63,19 @@ internal static class PausedMachineScenarios
                 "requests through a woken node are answered", AnswersWithin, answered.Contains(null) ? null : answered.Max());
         });
         context.PromiseStrict(await context.CheckAsync(cluster, await counters.EndAsync()));
+    }
+
+    /// <summary>Pauses a node, and sends it reads of recently changed accounts shortly before it resumes.</summary>
+    /// <remarks>
+    /// A resumed node can answer from outdated memory only until it hears from its peers, a few milliseconds later. The other callers avoid
+    /// a gateway that is not ready, so they rarely reach the node in that time. These reads are already waiting in its sockets.
+    /// </remarks>
+    private static async Task PauseAndReadAsync(ScenarioContext context, BankBook book, FaultyNode node, double seconds)
+    {
+        const double ReadsWaitFor = 0.3;
+        var pause = context.FreezeAsync(node, seconds);
+        await context.DelayAsync(seconds - ReadsWaitFor);
+        await Task.WhenAll(pause, book.ShowLatestPayersAsync(node.Address.Gateway));
     }
 
     /// <summary>

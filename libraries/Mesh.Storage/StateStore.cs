@@ -11,7 +11,8 @@ namespace Mesh.Storage;
 /// </remarks>
 internal sealed class StateStore : IAsyncDisposable
 {
-    private const int Readers = 2, Takers = 2; // a pool has connections for these beside those of claims and commits
+    // The default pool has a connection for each of these, for each group of commits, and for a background job.
+    private const int Readers = 2, Claimers = 2, Takers = 2;
 
     private static readonly TimeSpan ReplyRemovalInterval = TimeSpan.FromMinutes(1);
 
@@ -35,7 +36,8 @@ internal sealed class StateStore : IAsyncDisposable
         (_database, _options) = (database, options);
         Jobs = new JobMonitor(options.Clock);
         _readers = NewSemaphore(Readers);
-        _claims = new GroupRunner(group => ClaimEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
+        _claims = new GroupRunner(
+            group => ClaimEntry.RunAsync(database, group), Math.Min(Claimers, database.Writers), options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(
             group => CommitEntry.RunAsync(database, group, options.Together), database.Writers, options.MaxWaiting, options.Clock);
         _takes = new GroupRunner(
@@ -171,7 +173,7 @@ internal sealed class StateStore : IAsyncDisposable
         giveUp);
 
     /// <summary>
-    /// Returns the messages that are ready in a key's mailbox, in order: at most 16 messages and 256 KiB. Only for keys that the caller has
+    /// Returns the messages that are ready in a key's mailbox, in order, as a <see cref="MailboxBatch"/>. Only for keys that the caller has
     /// claimed. Each counts as begun from now on.
     /// </summary>
     /// <param name="key">The key.</param>

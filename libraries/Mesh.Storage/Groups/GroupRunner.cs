@@ -1,21 +1,15 @@
 namespace Mesh.Storage.Groups;
 
-/// <summary>Runs what waits, group by group. After a failure a group is tried again, until its entries give up.</summary>
-/// <remarks>
-/// Entries that arrive while a group runs share the next one: few large groups cost less than many small ones. Another group runs
-/// concurrently only if the running one takes long, or if a full group waits.
-/// </remarks>
+/// <summary>Runs the waiting entries in groups. After a failure, a group is retried until its entries reach their deadlines.</summary>
+/// <remarks>The <see cref="GroupPolicy"/> decides whether entries that arrive while a group runs start another group.</remarks>
 /// <param name="attempt">Runs a group once, and answers those callers whose entries are decided.</param>
-/// <param name="workers">The most groups that run concurrently.</param>
+/// <param name="maxGroups">The maximum number of concurrent groups.</param>
 /// <param name="maxWaiting">How many entries may wait.</param>
-/// <param name="clock">The clock of the pauses, and of groups that take long.</param>
-internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int workers, int maxWaiting, TimeProvider clock)
+/// <param name="clock">Times the groups and the pauses.</param>
+internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int maxGroups, int maxWaiting, TimeProvider clock)
     : IAsyncDisposable
 {
     private const string Busy = "the store is busy";
-
-    /// <summary>Entries that wait this long behind a group get another worker. It is more than a group takes on a busy machine.</summary>
-    private static readonly TimeSpan ExtraWorkerDelay = TimeSpan.FromMilliseconds(20);
 
     /// <summary>
     /// An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.
@@ -29,42 +23,38 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
 
     private readonly Lock _lock = new();
     private readonly GroupQueue _queue = new();
+    private readonly GroupPolicy _policy = new(maxGroups);
+    private readonly List<RunningGroup> _running = []; // oldest first; not empty while entries are waiting
     private readonly CancellationTokenSource _closing = new();
     private readonly TaskCompletionSource _idle = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string _obstacle = Busy;
-    private int _working;
-    private long _began; // start of the last group
-    private ITimer? _extraWorkerTimer;
-    private bool _isExtraWorkerDue;
+    private int _runningEntries;
+    private ITimer? _slowGroupTimer;
+    private bool _isSlowGroupTimerSet;
     private bool _isClosed;
 
-    /// <summary>Queues an entry, and starts on it if nothing is under way, or if it fills a group.</summary>
+    /// <summary>Queues an entry, and starts a group if the policy allows one.</summary>
     public void Add(GroupEntry entry)
     {
         string? obstacle;
+        RunningGroup? started = null;
         lock (_lock)
         {
             obstacle = Obstacle(entry);
             if (obstacle is null)
             {
                 _queue.Add(entry);
-                if (_working == workers || (_working > 0 && _queue.Count < GroupQueue.MaxKeys))
-                {
-                    ScheduleExtraWorker();
-                    return;
-                }
-
-                _working++;
+                started = TryStartGroup(isRetry: false);
             }
         }
 
-        if (obstacle is null)
-        {
-            _ = WorkAsync();
-        }
-        else
+        if (obstacle is not null)
         {
             entry.Abandon(obstacle); // not under the lock: its caller may resume inline
+        }
+        else if (started is not null)
+        {
+            _ = WorkAsync(started);
         }
     }
 
@@ -97,7 +87,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             }
 
             _isClosed = true;
-            if (_working == 0)
+            if (_running.Count == 0)
             {
                 _idle.TrySetResult();
             }
@@ -105,9 +95,9 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
 
         await _closing.CancelAsync().ConfigureAwait(false);
         await _idle.Task.WaitAsync(CloseTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (_extraWorkerTimer is not null)
+        if (_slowGroupTimer is not null)
         {
-            await _extraWorkerTimer.DisposeAsync().ConfigureAwait(false);
+            await _slowGroupTimer.DisposeAsync().ConfigureAwait(false);
         }
 
         _closing.Dispose();
@@ -128,51 +118,60 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         : _queue.Count >= maxWaiting ? $"{maxWaiting} operations are already waiting for the store, and {_obstacle}"
         : null;
 
-    /// <summary>Schedules another worker for the waiting entries, if the limit allows one. Call it under the lock.</summary>
-    private void ScheduleExtraWorker()
+    /// <summary>Takes a group from the queue, and counts it as running. Returns null if no group starts now. Call it under the lock.</summary>
+    /// <param name="isRetry">Whether the caller's previous group failed. It then continues in any case, so that its pauses keep growing.</param>
+    private RunningGroup? TryStartGroup(bool isRetry)
     {
-        if (_working < workers && !_isExtraWorkerDue && !_isClosed)
+        var now = clock.GetTimestamp();
+        var youngestAge = _running is [.., var youngest] ? clock.GetElapsedTime(youngest.StartedAt, now) : TimeSpan.Zero;
+        RunningGroup? started = null;
+        if (isRetry ? _queue.Count > 0 : _policy.ShouldStart(new GroupLoad(_queue.Count, _running.Count, _runningEntries, youngestAge)))
         {
-            _isExtraWorkerDue = true;
-            _extraWorkerTimer ??= NewTimer();
-            _extraWorkerTimer.Change(ExtraWorkerDelay, Timeout.InfiniteTimeSpan);
+            started = new RunningGroup(_queue.Take(), now);
+            _running.Add(started);
+            _runningEntries += started.Entries.Count;
         }
+
+        if (_queue.Count > 0 && _policy.HasRoom(_running.Count) && !_isSlowGroupTimerSet && !_isClosed)
+        {
+            _isSlowGroupTimerSet = true;
+            _slowGroupTimer ??= NewTimer();
+            _slowGroupTimer.Change(GroupPolicy.SlowGroup, Timeout.InfiniteTimeSpan);
+        }
+
+        return started;
     }
 
     private ITimer NewTimer()
     {
         // Otherwise the timer would belong to this request's trace.
         using var isolated = ExecutionContext.IsFlowSuppressed() ? default : ExecutionContext.SuppressFlow();
-        return clock.CreateTimer(_ => StartExtraWorker(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        return clock.CreateTimer(_ => OnSlowGroupTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    private void StartExtraWorker()
+    private void OnSlowGroupTimer()
     {
+        RunningGroup? started;
         lock (_lock)
         {
-            _isExtraWorkerDue = false;
-            if (_queue.Count == 0 || _working == workers)
-            {
-                return;
-            }
-
-            if (clock.GetElapsedTime(_began) < ExtraWorkerDelay) // groups make progress: the next one takes the waiting entries
-            {
-                ScheduleExtraWorker();
-                return;
-            }
-
-            _working++;
+            _isSlowGroupTimerSet = false;
+            started = TryStartGroup(isRetry: false);
         }
 
-        _ = WorkAsync();
+        if (started is not null)
+        {
+            _ = WorkAsync(started);
+        }
     }
 
-    private async Task WorkAsync()
+    /// <summary>Runs a group, and then further groups for as long as the policy allows.</summary>
+    private async Task WorkAsync(RunningGroup first)
     {
         var pause = new Pause();
-        while (Next() is { } group)
+        for (var running = first; running is not null;)
         {
+            var group = running.Entries;
+            var hasFailed = false;
             try
             {
                 await RunAsync(group).ConfigureAwait(false);
@@ -181,6 +180,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             }
             catch (DatabaseException failure)
             {
+                hasFailed = true;
                 Return(group, failure.Message);
                 AbandonAllIfClosed(failure.Message);
                 await Task.Delay(pause.Next(), clock, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -192,6 +192,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                     entry.Fail(mistake);
                 }
             }
+
+            running = EndGroup(running, hasFailed);
         }
     }
 
@@ -213,23 +215,25 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         }
     }
 
-    private List<GroupEntry>? Next()
+    /// <summary>Ends a group, and returns the group that runs in its place, if any.</summary>
+    private RunningGroup? EndGroup(RunningGroup ended, bool hasFailed)
     {
         lock (_lock)
         {
-            if (_queue.Take() is { Count: > 0 } group)
+            _running.Remove(ended);
+            _runningEntries -= ended.Entries.Count;
+            if (!hasFailed)
             {
-                _began = clock.GetTimestamp();
-                return group;
+                _policy.RecordDuration(clock.GetElapsedTime(ended.StartedAt));
             }
 
-            _working--;
-            if (_isClosed && _working == 0)
+            var next = TryStartGroup(isRetry: hasFailed);
+            if (_isClosed && _running.Count == 0)
             {
                 _idle.TrySetResult();
             }
 
-            return null;
+            return next;
         }
     }
 
@@ -279,4 +283,6 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
 
         abandoned.ForEach(entry => entry.Abandon(obstacle));
     }
+
+    private sealed record RunningGroup(List<GroupEntry> Entries, long StartedAt);
 }

@@ -6,8 +6,8 @@ namespace Mesh.Storage.Postgres;
 internal static class PostgresConnectionString
 {
     /// <summary>
-    /// The store uses at most 9 connections at a time, and export and import two more. Firewalls and balancers drop idle connections, some
-    /// silently. The server ends statements after 5 s by itself.
+    /// The store uses at most 11 connections at a time. During an export or an import, which uses two, operations may take turns.
+    /// Firewalls and load balancers drop idle connections, some silently. The server ends statements after 5 s by itself.
     /// </summary>
     private const string Defaults =
         "Application Name=mesh;Maximum Pool Size=11;Connection Idle Lifetime=30;Timeout=5;Command Timeout=6;Keepalive=15;";

@@ -26,7 +26,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     public bool MustExist { get; init; }
 
     /// <inheritdoc/>
-    public int Writers => 2; // more would make smaller groups, which cost more each
+    public int Writers => 4; // what the default pool has left beside claims, mailboxes and reads
 
     /// <inheritdoc/>
     public long LostConnections => _connections.Lost;

@@ -9,7 +9,7 @@ public sealed class GroupRunnerTests : IAsyncDisposable
     private readonly List<(string Keys, TaskCompletionSource End)> _groups = [];
     private readonly GroupRunner _runner;
 
-    public GroupRunnerTests() => _runner = new GroupRunner(RunAsync, workers: 2, maxWaiting: 100, _clock);
+    public GroupRunnerTests() => _runner = new GroupRunner(RunAsync, maxGroups: 2, maxWaiting: 100, _clock);
 
     [Fact]
     public void WhatComesWhileAGroupIsUnderWaySharesTheNextOne()
@@ -46,17 +46,61 @@ public sealed class GroupRunnerTests : IAsyncDisposable
     }
 
     [Fact]
-    public void GroupsThatGoOnQuicklyStayOneAfterTheOther()
+    public void Add_GroupsSpendTheirTimeInQueues_RunsOneGroupAtATimeUntilOneIsSlow()
     {
+        RunGroup("first", milliseconds: 0);
         Add("a", "b");
         _clock.Advance(TimeSpan.FromMilliseconds(16));
-        End(0);
+        End(1);
         Add("c");
         _clock.Advance(TimeSpan.FromMilliseconds(16));
-        Assert.Equal("a, b", Groups);
+        Assert.Equal("first, a, b", Groups);
 
         _clock.Advance(TimeSpan.FromMilliseconds(20));
-        Assert.Equal("a, b, c", Groups);
+        Assert.Equal("first, a, b, c", Groups);
+    }
+
+    [Fact]
+    public void Add_GroupsSpendTheirTimeInTheNetwork_StartsASecondGroupAtOnce()
+    {
+        RunGroup("first", milliseconds: 2);
+
+        Add("a", "b", "c", "d");
+        Assert.Equal("first, a, b", Groups);
+
+        _clock.Advance(TimeSpan.FromMilliseconds(2));
+        End(1);
+        Assert.Equal("first, a, b, c d", Groups);
+    }
+
+    [Fact]
+    public void EndGroup_TooFewEntriesAreWaiting_LeavesThemUntilTheRunningGroupIsSlow()
+    {
+        RunGroup("first", milliseconds: 2);
+        Add("a", "b", "c", "d", "e");
+        _clock.Advance(TimeSpan.FromMilliseconds(2));
+        End(1);
+        Add("f");
+
+        End(2);
+        Assert.Equal("first, a, b, c d e", Groups);
+
+        _clock.Advance(GroupPolicy.SlowGroup);
+        Assert.Equal("first, a, b, c d e, f", Groups);
+    }
+
+    [Fact]
+    public void Add_TheOnlyGroupPausesAfterAFailure_WaitsForTheRetry()
+    {
+        SynchronizationContext.SetSynchronizationContext(null);
+        Add("a");
+        _groups[0].End.SetException(new DatabaseException(DatabaseFault.NotReached, "the server is down"));
+
+        Add("b");
+        Assert.Equal("a", Groups);
+
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.Equal("a, a b", Groups);
     }
 
     [Fact]
@@ -92,6 +136,13 @@ public sealed class GroupRunnerTests : IAsyncDisposable
         {
             _runner.Add(new Entry(key));
         }
+    }
+
+    private void RunGroup(string key, int milliseconds)
+    {
+        Add(key);
+        _clock.Advance(TimeSpan.FromMilliseconds(milliseconds));
+        End(_groups.Count - 1);
     }
 
     /// <summary>Ends a group. When it returns, the next one has begun.</summary>

@@ -10,7 +10,7 @@ internal static class DurableReport
 {
     /// <summary>The list item that describes PostgreSQL.</summary>
     internal static string DatabaseLine =>
-        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) and without TLS, on the same machine as the"
+        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS, on the same machine as the"
         + " nodes; the milliseconds in a load are added to each of its answers";
 
     internal static Findings Of(Plan plan, Medians medians, int keys, ImmutableArray<KeyFootprint> memory, ImmutableArray<string> faults)

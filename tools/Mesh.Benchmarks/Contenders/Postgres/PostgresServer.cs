@@ -73,6 +73,7 @@ internal static class PostgresServer
             "sh", "-c", Script, directory,
             .. Unprivileged, "env", $"LD_PRELOAD={library}", $"ANSWER_DELAY_FILE={_delayFile}",
             Path.Combine(Binaries, "postgres"), "-D", data, "-k", directory, "-c", "listen_addresses=127.0.0.1", "-p", port,
+            "-c", "max_connections=300", // side by side, the pools of all contenders exceed the default of 100
         ]));
         Run("timeout", "60", "sh", "-c", "until \"$0\" -q -h 127.0.0.1 -p \"$1\"; do sleep 0.1; done", Path.Combine(Binaries, "pg_isready"), port);
         ProcessId = int.Parse(File.ReadLines(Path.Combine(data, "postmaster.pid")).First(), CultureInfo.InvariantCulture);

@@ -104,16 +104,16 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
-    public async Task ABatchHasAtMost256KiBUnlessItsFirstMessageHasMore()
+    public async Task TakeAsync_LargeMessages_EndsWithTheMessageThatReaches256KiB()
     {
-        var (large, quarter) = (Body(300_000), Body(65_536));
-        await SendAsync("ben", [large, quarter, quarter, quarter, quarter, quarter]);
+        var (small, large, quarter) = (Body(10), Body(300_000), Body(65_536));
+        await SendAsync("ben", [small, large, quarter, quarter, quarter, quarter, quarter]);
 
-        foreach (var expected in new[] { 1, 4, 1, 0 })
+        foreach (var expected in new[] { (2, false), (4, false), (1, true), (0, true) })
         {
             var messages = await Store.TakeAsync(Key("ben"), default);
 
-            Assert.Equal(expected, messages.Count);
+            Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages)));
             await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Select(one => one.Name)] }, default);
         }
 

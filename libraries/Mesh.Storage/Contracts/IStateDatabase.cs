@@ -53,8 +53,8 @@ internal interface IStateDatabase : IAsyncDisposable
     Task ReleaseAsync(DurableKey key, long claim);
 
     /// <summary>
-    /// Returns the messages that are ready in each mailbox, by number: at most 16 messages, and no more than 256 KiB unless the first one
-    /// alone has more. Postponed messages come again when they are due, parked ones don't.
+    /// Returns the messages that are ready in each mailbox, by number, within the limits of <see cref="MailboxBatch"/>. A postponed
+    /// message is ready when it is due. A parked message is never ready.
     /// </summary>
     /// <remarks>
     /// Counts one unknown end for each message that has none yet, since it may crash its process. For the others, the node that runs them

@@ -7,9 +7,6 @@ namespace Mesh.Storage.Memory;
 /// </summary>
 internal sealed partial record MemoryTables
 {
-    private const int MaxTaken = 16;
-    private const int MaxBytesTaken = 256 * 1024;
-
     private ImmutableDictionary<DurableKey, StoredRow> Rows { get; init; } = ImmutableDictionary<DurableKey, StoredRow>.Empty;
 
     /// <summary>The messages of each key that has any, by number.</summary>
@@ -75,15 +72,14 @@ internal sealed partial record MemoryTables
     {
         var mailbox = MailOf(key);
         var (messages, bytes) = (new List<StoredMessage>(), 0L);
-        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(MaxTaken))
+        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(MailboxBatch.MaxMessages))
         {
+            messages.Add(mail.Message);
             bytes += mail.Message.Body.Length;
-            if (messages.Count > 0 && bytes > MaxBytesTaken)
+            if (bytes >= MailboxBatch.FullBytes)
             {
                 break;
             }
-
-            messages.Add(mail.Message);
         }
 
         var counted = messages.Where(message => message.Tries >= 0).Aggregate(this, (tables, message) => tables.Change(

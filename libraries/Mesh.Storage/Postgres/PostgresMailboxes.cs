@@ -18,7 +18,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
                       (select seq, method, body, tries, id from mesh_message
                         where service = k.service and key = k.key and parked and due <= $3 order by due limit 16)) as waiting
             ) m
-           where m.place = 1 or (m.place <= 16 and m.bytes <= 262144)
+           where m.place <= 16 and m.bytes - octet_length(m.body::text) < 262144
         ), counted as (
           update mesh_message m set tries = m.tries - 100 from found
            where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])

@@ -17,7 +17,7 @@ internal static class SqliteMailboxes
                 union all
                 select * from (select seq, method, body, tries, id from mesh_message
                   where service = $0 and key = $1 and parked and due <= $2 order by due limit 16)))
-             where place = 1 or (place <= 16 and bytes <= 262144) order by seq
+             where place <= 16 and bytes - length(cast(body as blob)) < 262144 order by seq
             """,
             row => ReadMessage(row, 0),
             mailbox.Service, mailbox.Key, now.ToUnixTimeMilliseconds());

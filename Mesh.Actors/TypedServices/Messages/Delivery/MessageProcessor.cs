@@ -23,6 +23,11 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Runs a batch of messages and commits it. Returns null if no message is ready, or if a suspect has to wait.</summary>
     public async Task<CommitResult?> ProcessBatchAsync(LoadedState<TState> loaded, RunningTurn turn, StoreDeadline deadline)
     {
+        if (turn.HasEmptiedMailbox)
+        {
+            return null;
+        }
+
         var messages = await _mailbox.TakeAsync(deadline).ConfigureAwait(false);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedMessage>(0);
@@ -38,6 +43,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         if (result.Outcome == CommitOutcome.Committed)
         {
             _mailbox.OnConsumed(changes.Consumed);
+            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count && MailboxBatch.IsComplete(messages)
+                && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {

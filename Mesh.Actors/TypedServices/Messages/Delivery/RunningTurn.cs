@@ -17,6 +17,12 @@ internal sealed class RunningTurn(
     private bool _lastCallTimedOut;
     private bool _lastCallWasHandedOver; // cancelled because the key is moving
 
+    /// <summary>
+    /// Whether the turn has processed every message that was ready at its last read of the mailbox. Another read is then unnecessary,
+    /// because the notification of a later message starts another turn.
+    /// </summary>
+    public bool HasEmptiedMailbox { get; set; }
+
     /// <summary>Whether the node interrupted the last call, so that its failure does not count. A timeout always counts.</summary>
     public bool WasInterrupted => (cancellationToken.IsCancellationRequested || _lastCallWasHandedOver) && !_lastCallTimedOut;
 

@@ -1,0 +1,62 @@
+using Mesh.Storage;
+
+namespace Mesh.Tests.TypedServices.Durable;
+
+/// <summary>Counts the database round trips of each kind of work. Decision 22 lists the same numbers.</summary>
+public sealed class RoundTripTests : MailTest
+{
+    [Fact]
+    public async Task Call_KeyIsNotInMemory_ClaimsAndCommits() => Assert.Equal(2, await CountRoundTripsAsync(() => DepositAsync(Receiver)));
+
+    [Fact]
+    public async Task Call_KeyIsInMemory_OnlyCommits()
+    {
+        await DepositAsync(Receiver);
+
+        Assert.Equal(1, await CountRoundTripsAsync(() => DepositAsync(Receiver)));
+    }
+
+    [Fact]
+    public async Task MailboxTurn_OneBatchOfMessages_ReadsOnceAndCommits()
+    {
+        await DepositAsync(Receiver);
+        await PayAsync(2, 3);
+
+        Assert.Equal(2, await CountRoundTripsAsync(() => Receiver.Look()));
+        Assert.Equal("\"6: 1 2 3\"", await Receiver.Ask("show"));
+    }
+
+    [Fact]
+    public async Task MailboxTurn_MoreMessagesThanOneBatch_ProcessesAllOfThem()
+    {
+        await DepositAsync(Receiver);
+        await PayAsync([.. Enumerable.Repeat(1, MailboxBatch.MaxMessages + 1)]);
+
+        Assert.Equal(4, await CountRoundTripsAsync(() => Receiver.Look()));
+        Assert.StartsWith($"\"{MailboxBatch.MaxMessages + 2}:", await Receiver.Ask("show"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task MailboxTurn_DueReminder_RecordsTheStartAndCommitsAndReadsTheMailbox()
+    {
+        await Receiver.Ask("save", """{"cents":7,"inSeconds":60}""");
+        Rig.Clock.Advance(TimeSpan.FromSeconds(60));
+
+        Assert.Equal(3, await CountRoundTripsAsync(() => Receiver.Look()));
+        Assert.Equal("\"7: 7\"", await Receiver.Ask("show"));
+    }
+
+    private static Task<string> DepositAsync(Account account) => account.Ask("deposit", """{"cents":1}""");
+
+    private async Task<int> CountRoundTripsAsync(Func<Task> work)
+    {
+        var roundTrips = 0;
+        Rig.Database.Before = () =>
+        {
+            Interlocked.Increment(ref roundTrips);
+            return Task.CompletedTask;
+        };
+        await work();
+        return roundTrips;
+    }
+}

@@ -11,8 +11,7 @@ namespace Mesh.Storage;
 /// </remarks>
 internal sealed class StateStore : IAsyncDisposable
 {
-    // The default pool has a connection for each of these, for each group of commits, and for a background job.
-    private const int Readers = 2, Claimers = 2, Takers = 2;
+    private const int Readers = 2, Claimers = 2, Takers = 2; // the default pool has connections for these beside those of commits
 
     private static readonly TimeSpan ReplyRemovalInterval = TimeSpan.FromMinutes(1);
 

@@ -2,7 +2,7 @@ using Mesh.Storage;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>Counts the database round trips of each kind of work. Decision 22 lists the same numbers.</summary>
+/// <summary>Counts the database round trips of a call, a message and a reminder. An event is one call and two messages.</summary>
 public sealed class RoundTripTests : MailTest
 {
     [Fact]
@@ -34,6 +34,25 @@ public sealed class RoundTripTests : MailTest
 
         Assert.Equal(4, await CountRoundTripsAsync(() => Receiver.Look()));
         Assert.StartsWith($"\"{MailboxBatch.MaxMessages + 2}:", await Receiver.Ask("show"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task MailboxTurn_MessageArrivesAfterTheRead_GetsANotificationAndTheNextTurn()
+    {
+        await PayAsync(1);
+        var notified = new TaskCompletionSource<DurableKey>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Rig.OnDeposit = (cents, _) =>
+        {
+            Rig.OnNotice = key => Task.FromResult(notified.TrySetResult(key));
+            return cents == 1 ? PayAsync(2) : Task.CompletedTask;
+        };
+
+        await Receiver.Look();
+        Assert.Equal("\"1: 1\"", await Receiver.Ask("show"));
+        Assert.Equal("b", (await notified.Task.WaitAsync(TimeSpan.FromSeconds(30))).Key);
+
+        await Receiver.Look();
+        Assert.Equal("\"3: 1 2\"", await Receiver.Ask("show"));
     }
 
     [Fact]

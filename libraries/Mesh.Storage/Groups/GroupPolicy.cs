@@ -77,6 +77,9 @@ internal sealed class GroupPolicy(int maxGroups)
         Limit = (int)Math.Clamp(Gain * fastest.Ticks / queuedTicks, 1, maxGroups);
     }
 
+    /// <summary>Lowers the limit to one until the database answers again, so that new entries wait for the retry.</summary>
+    public void RecordFailure() => Limit = 1;
+
     private static TimeSpan Min(TimeSpan first, TimeSpan second) => first < second ? first : second;
 }
 

@@ -44,7 +44,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             if (obstacle is null)
             {
                 _queue.Add(entry);
-                started = TryStartGroup(isRetry: false);
+                started = TryStartGroup(ignoresPolicy: false);
             }
         }
 
@@ -119,13 +119,12 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         : null;
 
     /// <summary>Takes a group from the queue, and counts it as running. Returns null if no group starts now. Call it under the lock.</summary>
-    /// <param name="isRetry">Whether the caller's previous group failed. It then continues in any case, so that its pauses keep growing.</param>
-    private RunningGroup? TryStartGroup(bool isRetry)
+    private RunningGroup? TryStartGroup(bool ignoresPolicy)
     {
         var now = clock.GetTimestamp();
         var youngestAge = _running is [.., var youngest] ? clock.GetElapsedTime(youngest.StartedAt, now) : TimeSpan.Zero;
         RunningGroup? started = null;
-        if (isRetry ? _queue.Count > 0 : _policy.ShouldStart(new GroupLoad(_queue.Count, _running.Count, _runningEntries, youngestAge)))
+        if (ignoresPolicy ? _queue.Count > 0 : _policy.ShouldStart(new GroupLoad(_queue.Count, _running.Count, _runningEntries, youngestAge)))
         {
             started = new RunningGroup(_queue.Take(), now);
             _running.Add(started);
@@ -155,7 +154,7 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
         lock (_lock)
         {
             _isSlowGroupTimerSet = false;
-            started = TryStartGroup(isRetry: false);
+            started = TryStartGroup(ignoresPolicy: false);
         }
 
         if (started is not null)
@@ -181,6 +180,11 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
             catch (DatabaseException failure)
             {
                 hasFailed = true;
+                lock (_lock)
+                {
+                    _policy.RecordFailure();
+                }
+
                 Return(group, failure.Message);
                 AbandonAllIfClosed(failure.Message);
                 await Task.Delay(pause.Next(), clock, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -227,7 +231,8 @@ internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt,
                 _policy.RecordDuration(clock.GetElapsedTime(ended.StartedAt));
             }
 
-            var next = TryStartGroup(isRetry: hasFailed);
+            // A retry stays with its worker, so that the pauses keep growing. After closing, no timer would start a waiting entry.
+            var next = TryStartGroup(ignoresPolicy: hasFailed || _isClosed);
             if (_isClosed && _running.Count == 0)
             {
                 _idle.TrySetResult();

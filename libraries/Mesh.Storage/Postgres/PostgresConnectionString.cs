@@ -6,7 +6,7 @@ namespace Mesh.Storage.Postgres;
 internal static class PostgresConnectionString
 {
     /// <summary>
-    /// The store uses at most 11 connections at a time. During an export or an import, which uses two, operations may take turns.
+    /// Requests use at most 10 connections at a time. Background jobs, exports and imports take turns with them if the pool is exhausted.
     /// Firewalls and load balancers drop idle connections, some silently. The server ends statements after 5 s by itself.
     /// </summary>
     private const string Defaults =

@@ -24,7 +24,8 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString), Gssapi.KeepsDefault);
-            var (most, idleLifetime) = (settings.MaxPoolSize, TimeSpan.FromSeconds(settings.ConnectionIdleLifetime));
+            PoolSize = settings.MaxPoolSize;
+            var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
             _source = new PostgresSource(settings, target, access);
             (settings.MinPoolSize, settings.MaxPoolSize) = (0, 2); // requests may have taken one
@@ -32,7 +33,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             _reserved = new ReservedConnection(_reserve.ConnectAsync, OnCut);
             var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later
-            _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, most, idleLifetime);
+            _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, PoolSize, idleLifetime);
         }
         catch (ArgumentException fault) // not passed on: it may repeat what was given, and with it a password
         {
@@ -41,6 +42,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
                 + $"{fault.Message}");
         }
     }
+
+    /// <summary>The maximum number of connections for requests.</summary>
+    public int PoolSize { get; }
 
     /// <summary>How often the server answered again after a connection was lost, or could not be made.</summary>
     public long Lost => Volatile.Read(ref _lost);

@@ -6,6 +6,9 @@ namespace Mesh.Storage.Postgres;
 /// <summary>Durable keys in PostgreSQL, which any number of processes may share.</summary>
 internal sealed class PostgresDatabase : IStateDatabase
 {
+    private const int MinWriters = 2, MaxWriters = 4;
+    private const int ConnectionsForOtherWork = 7; // two each for claims, mailboxes and reads, and one for background jobs
+
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
     private readonly string[][] _commits; // by group, first without the replies of older nodes
@@ -26,7 +29,8 @@ internal sealed class PostgresDatabase : IStateDatabase
     public bool MustExist { get; init; }
 
     /// <inheritdoc/>
-    public int Writers => 4; // what the default pool has left beside claims, mailboxes and reads
+    /// <remarks>A small pool keeps connections for reads, which must continue while commits wait for a standby.</remarks>
+    public int Writers => Math.Clamp(_connections.PoolSize - ConnectionsForOtherWork, MinWriters, MaxWriters);
 
     /// <inheritdoc/>
     public long LostConnections => _connections.Lost;

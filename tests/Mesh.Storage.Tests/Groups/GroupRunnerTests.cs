@@ -48,16 +48,22 @@ public sealed class GroupRunnerTests : IAsyncDisposable
     [Fact]
     public void Add_GroupsSpendTheirTimeInQueues_RunsOneGroupAtATimeUntilOneIsSlow()
     {
-        RunGroup("first", milliseconds: 0);
+        RunGroup("fast", milliseconds: 1);
+        for (var group = 0; group < 8; group++)
+        {
+            RunGroup("queued", milliseconds: 16);
+        }
+
+        _groups.Clear();
         Add("a", "b");
         _clock.Advance(TimeSpan.FromMilliseconds(16));
-        End(1);
+        End(0);
         Add("c");
         _clock.Advance(TimeSpan.FromMilliseconds(16));
-        Assert.Equal("first, a, b", Groups);
+        Assert.Equal("a, b", Groups);
 
         _clock.Advance(TimeSpan.FromMilliseconds(20));
-        Assert.Equal("first, a, b, c", Groups);
+        Assert.Equal("a, b, c", Groups);
     }
 
     [Fact]
@@ -92,15 +98,33 @@ public sealed class GroupRunnerTests : IAsyncDisposable
     [Fact]
     public void Add_TheOnlyGroupPausesAfterAFailure_WaitsForTheRetry()
     {
-        SynchronizationContext.SetSynchronizationContext(null);
+        RunGroup("first", milliseconds: 2);
         Add("a");
-        _groups[0].End.SetException(new DatabaseException(DatabaseFault.NotReached, "the server is down"));
+        _groups[1].End.SetException(new DatabaseException(DatabaseFault.NotReached, "the server is down"));
 
         Add("b");
-        Assert.Equal("a", Groups);
+        Assert.Equal("first, a", Groups);
 
         _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal("a, a b", Groups);
+        Assert.Equal("first, a, a b", Groups);
+    }
+
+    [Fact]
+    public async Task DisposeAsync_EntriesWaitForTheirShare_RunsThemWhenAGroupEnds()
+    {
+        RunGroup("first", milliseconds: 2);
+        Add("a", "b", "c", "d", "e");
+        _clock.Advance(TimeSpan.FromMilliseconds(2));
+        End(1);
+        Add("f");
+
+        var closing = _runner.DisposeAsync();
+        End(2);
+        Assert.Equal("first, a, b, c d e, f", Groups);
+
+        End(3);
+        End(4);
+        await closing;
     }
 
     [Fact]

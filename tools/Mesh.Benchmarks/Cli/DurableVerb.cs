@@ -30,6 +30,14 @@ internal static class DurableVerb
             Latency, Cold, Keys,
         };
         Loops.AddTo(command);
+        command.Validators.Add(given =>
+        {
+            if (given.GetResult(Cold) is { Implicit: false } && given.Children.All(option => !option.Errors.Any())
+                && Loops.GetContenderNames(given).Except([MeshContender.Stored.Name, OrleansContender.Stored.Name]).FirstOrDefault() is { } other)
+            {
+                given.AddError($"--cold cannot be used with {other}, which needs existing keys. Measure that contender separately.");
+            }
+        });
         command.SetAction(async (result, cancellationToken) =>
             Report.Write(await RunAsync(result, cancellationToken), result.GetValue(Loops.Document)));
         return command;

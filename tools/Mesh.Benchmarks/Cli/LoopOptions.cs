@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using System.Globalization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
@@ -21,7 +22,8 @@ internal sealed class LoopOptions
 
     private readonly Option<DirectoryInfo?> _former = new("--former")
     {
-        Description = "The folder of another build of this program. Each contender of Mesh also runs in that build.",
+        Description = "The folder of another build of this program. Each contender of Mesh also runs in that build."
+            + " For durable, that build must have the soak command.",
         HelpName = "FOLDER",
     };
 
@@ -76,6 +78,8 @@ internal sealed class LoopOptions
         }
     }
 
+    internal string[] GetContenderNames(CommandResult result) => result.GetValue(_contenders)!.Split(',');
+
     internal int[] GetInFlight(ParseResult result) => ParseNumbers(result.GetValue(_inFlight));
 
     internal Plan CreatePlan(ParseResult result, IEnumerable<Cell> cells)
@@ -94,7 +98,7 @@ internal sealed class LoopOptions
         var former = result.GetValue(_former);
         return
         [
-            .. result.GetValue(_contenders)!.Split(',').Select(Contestants.Find).SelectMany<IContender, IContender>(
+            .. GetContenderNames(result.CommandResult).Select(Contestants.Find).SelectMany<IContender, IContender>(
                 contender => former is not null && contender is MeshContender ? [contender, new FormerBuild(contender, former)] : [contender]),
         ];
     }

@@ -6,7 +6,6 @@ namespace Mesh.Benchmarks.ClosedLoop;
 /// <param name="PerSecond">Requests answered per second.</param>
 /// <param name="P50">The median latency in microseconds.</param>
 /// <param name="P99">The 99th percentile of the latency in microseconds.</param>
-/// <param name="P999">The 99.9th percentile of the latency in microseconds.</param>
 /// <param name="Failed">Requests that were not answered with the payload.</param>
 /// <param name="ProcessorSeconds">Processor time per 100,000 requests, over all nodes and the caller.</param>
 /// <param name="AllocatedBytes">Bytes allocated per request in the caller's process.</param>
@@ -15,7 +14,6 @@ internal sealed record LoopFigures(
     double PerSecond,
     double P50,
     double P99,
-    double P999,
     long Failed,
     double ProcessorSeconds,
     double AllocatedBytes,
@@ -44,7 +42,6 @@ internal sealed record LoopFigures(
             count.Answered / elapsed.TotalSeconds,
             percentiles[0],
             percentiles[1],
-            percentiles[2],
             count.Failed,
             processor / answered * 100_000,
             (double)allocated / answered,

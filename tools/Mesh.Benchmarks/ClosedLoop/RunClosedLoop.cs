@@ -53,7 +53,7 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
         var peak = Nodes.Max(Footprint.PeakBytes);
 
         var count = loops.CountAsync().GetAwaiter().GetResult();
-        return LoopFigures.Of(count, elapsed, Latencies.Percentiles(50, 99, 99.9), processor, allocated, peak) with
+        return LoopFigures.Of(count, elapsed, Latencies.Percentiles(50, 99), processor, allocated, peak) with
         {
             OtherProcessors = Math.Max(0, (machine - processor - database) / elapsed.TotalSeconds),
             DatabaseMicroseconds = database * 1e6 / Math.Max(count.Answered, 1),

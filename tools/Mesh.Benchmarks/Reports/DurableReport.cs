@@ -10,8 +10,8 @@ internal static class DurableReport
 {
     /// <summary>The list item that describes PostgreSQL.</summary>
     internal static string DatabaseLine =>
-        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS, on the same machine as the"
-        + " nodes; the milliseconds in a load are added to each of its answers";
+        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS,"
+        + " on the same machine as the nodes; the milliseconds in a load are added to each of its answers";
 
     internal static Findings Of(Plan plan, Medians medians, int keys, ImmutableArray<KeyFootprint> memory, ImmutableArray<string> faults)
     {
@@ -22,7 +22,8 @@ internal static class DurableReport
             faults,
             DatabaseLine,
             "- keys: all keys are loaded before the warm-up; with \"cold keys\", each request goes to a new key",
-            "- CPU time: the ratio includes PostgreSQL's time");
+            "- CPU time: the ratio includes PostgreSQL's time"
+                + (plan.Interleaving == Interleaving.SideBySide ? ", with the background work that the idle clusters cause in the shared server" : ""));
         return loops with { Lines = [.. loops.Lines, .. memory.IsEmpty ? [] : Memory(keys, memory)] };
     }
 

@@ -32,8 +32,8 @@ internal static class DurableVerb
         Loops.AddTo(command);
         command.Validators.Add(given =>
         {
-            if (given.GetResult(Cold) is { Implicit: false } && given.Children.All(option => !option.Errors.Any())
-                && Loops.GetContenderNames(given).Except([MeshContender.Stored.Name, OrleansContender.Stored.Name]).FirstOrDefault() is { } other)
+            if (given.GetResult(Cold) is { Implicit: false }
+                && Loops.GetExplicitContenders(given).Except([MeshContender.Stored.Name, OrleansContender.Stored.Name]).FirstOrDefault() is { } other)
             {
                 given.AddError($"--cold cannot be used with {other}, which needs existing keys. Measure that contender separately.");
             }

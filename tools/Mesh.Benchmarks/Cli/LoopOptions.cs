@@ -78,7 +78,9 @@ internal sealed class LoopOptions
         }
     }
 
-    internal string[] GetContenderNames(CommandResult result) => result.GetValue(_contenders)!.Split(',');
+    /// <summary>Returns the contenders that the command line names. A validator runs before default values are added.</summary>
+    internal IEnumerable<string> GetExplicitContenders(CommandResult result) =>
+        result.GetResult(_contenders)?.Tokens.SelectMany(token => token.Value.Split(',')) ?? [];
 
     internal int[] GetInFlight(ParseResult result) => ParseNumbers(result.GetValue(_inFlight));
 
@@ -98,7 +100,7 @@ internal sealed class LoopOptions
         var former = result.GetValue(_former);
         return
         [
-            .. GetContenderNames(result.CommandResult).Select(Contestants.Find).SelectMany<IContender, IContender>(
+            .. result.GetValue(_contenders)!.Split(',').Select(Contestants.Find).SelectMany<IContender, IContender>(
                 contender => former is not null && contender is MeshContender ? [contender, new FormerBuild(contender, former)] : [contender]),
         ];
     }

@@ -60,7 +60,8 @@ internal sealed class HttpServerProcess : IAsyncDisposable
             _process.Kill();
         }
 
-        await _process.WaitForExitAsync();
+        // With a timeout, the call does not also wait for the end of the output, which a killed process does not always signal.
+        await Task.Run(() => _process.WaitForExit(Patience));
         _process.Dispose();
     }
 

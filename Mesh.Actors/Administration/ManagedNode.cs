@@ -37,6 +37,9 @@ internal sealed class ManagedNode
     /// <summary>The voters, as this node has agreed to them.</summary>
     public required VoterRegister Voters { get; init; }
 
+    /// <summary>What the node knows from the node table; null unless it runs in replica mode.</summary>
+    public NodeDirectory? Directory { get; init; }
+
     /// <summary>Makes this node drain, leave the cluster and end with <see cref="ExitCode.Removed"/>, to be started again. Takes the reason.</summary>
     public required Action<string> Restart { get; init; }
 

@@ -32,7 +32,7 @@ internal sealed class ActorSystemSettings(
             runtime.Options with { StoreId = IsClosed ? null : EnterStore() }, runtime.Services.All.Select(host => host.Definition.Name), dataPort, deployment.Hocon);
         string[] changes =
         [
-            runtime.Node.Safeguards.GuardedForming ? string.Empty : "akka.cluster.role.voter.min-nr-of-members = 1",
+            runtime.Node.Safeguards.GuardedForming || runtime.Options.Node.IsReplica ? string.Empty : "akka.cluster.role.voter.min-nr-of-members = 1",
             substitutes?.Hocon ?? string.Empty,
             IsClosed ? Closed : string.Empty,
         ];

@@ -10,11 +10,15 @@ internal sealed record ListeningPort(string HostKey, string Host, string PortKey
     /// <summary>The address to listen on.</summary>
     internal IPEndPoint EndPoint => new(IPAddress.Parse(Host), Port);
 
-    /// <summary>Those of a node without its gateway.</summary>
+    /// <summary>Those of a node without its gateway, except for the ports that a replica chooses itself.</summary>
     internal static ImmutableArray<ListeningPort> Of(MeshOptions options) =>
+        [.. GetAll(options).Where(port => !options.FlexiblePorts.Contains(port.PortKey))];
+
+    /// <summary>Returns all ports of a node without its gateway.</summary>
+    internal static ImmutableArray<ListeningPort> GetAll(MeshOptions options) =>
     [
-        new("mesh.node.bind-hostname", options.Node.BindHostname, "mesh.node.port", options.Node.Port),
-        new("mesh.node.bind-hostname", options.Node.BindHostname, "mesh.node.data-port", options.Node.DataPort),
-        new("petabridge.cmd.host", options.Pbm.Host, "petabridge.cmd.port", options.Pbm.Port),
+        new("mesh.node.bind-hostname", options.Node.BindHostname, ClusterOptionsReader.Port, options.Node.Port),
+        new("mesh.node.bind-hostname", options.Node.BindHostname, ClusterOptionsReader.DataPort, options.Node.DataPort),
+        new("petabridge.cmd.host", options.Pbm.Host, ClusterOptionsReader.PbmPort, options.Pbm.Port),
     ];
 }

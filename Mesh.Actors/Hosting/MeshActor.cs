@@ -148,11 +148,22 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
             {
                 Database = _runtime.Store is { Connection.IsOpen: true } store ? store.Store.Id : null,
             };
-            var usesTls = _runtime.Plane.Identity is not null;
-            Context.ActorOf(
-                Props.Create(() => new BootstrapActor(_runtime, _runtime.Node, self, _runtime.Voters, options.Formation, usesTls)),
-                BootstrapActor.Name);
+            Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);
         }
+    }
+
+    private Props GetBootstrapProps(JoiningNode self)
+    {
+        var formation = _runtime.Options.Formation;
+        if (_runtime.Directory is not { } directory)
+        {
+            var usesTls = _runtime.Plane.Identity is not null;
+            return Props.Create(() => new BootstrapActor(_runtime, _runtime.Node, self, _runtime.Voters, formation, usesTls));
+        }
+
+        Func<IClusterControl, ReplicaBootstrap> create = control => new(_runtime, control, directory, _runtime.Node, self, formation.GiveUpAfter);
+        Action<int, string> leave = _runtime.Lifecycle.LeaveFor;
+        return Props.Create(() => new ReplicaBootstrapActor(create, leave));
     }
 
     /// <summary>The current alarms of one feature, of the lease, or of <see cref="RaisedAlarms"/>.</summary>

@@ -1,6 +1,7 @@
 using System.Reflection;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
+using Mesh.Hosting;
 using Mesh.Primitives;
 
 namespace Mesh;
@@ -15,6 +16,9 @@ public sealed partial class MeshBuilder
 
     /// <summary>Whether the node's configuration is complete: code then adds services and their settings alone.</summary>
     internal bool IsConfigured { get; init; }
+
+    /// <summary>The random number in the default name of a replica.</summary>
+    internal int NameSuffix { get; set; } = NodeEnvironment.CreateNameSuffix();
 
     /// <summary>The files, lowest precedence first.</summary>
     internal IReadOnlyList<(string Path, bool IsOptional)> Files => _files;

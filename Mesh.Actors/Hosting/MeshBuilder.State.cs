@@ -6,6 +6,8 @@ namespace Mesh;
 /// <content>Where the state of typed services is stored.</content>
 public sealed partial class MeshBuilder
 {
+    private const string StateKey = "mesh.state.postgres";
+
     /// <summary>What the last call of <c>UsePostgres</c> has supplied besides a connection string; null for nothing.</summary>
     internal PostgresRegistration? Postgres { get; private set; }
 
@@ -19,7 +21,7 @@ public sealed partial class MeshBuilder
     /// </param>
     /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
     /// <exception cref="ArgumentNullException">The connection string is null.</exception>
-    public MeshBuilder UsePostgres(string connectionString) => SetPostgres(connectionString, registration: null);
+    public MeshBuilder UsePostgres(string connectionString) => SetPostgres(StateKey, connectionString, registration: null);
 
     /// <summary>Stores the state of typed services in PostgreSQL, with a password that changes, such as a token of RDS IAM or Entra ID.</summary>
     /// <param name="connectionString">An Npgsql connection string without a password. <c>mesh.state.postgres</c> overrides it.</param>
@@ -32,7 +34,7 @@ public sealed partial class MeshBuilder
     {
         ArgumentNullException.ThrowIfNull(passwordProvider);
 
-        return SetPostgres(connectionString, new() { PasswordProvider = passwordProvider });
+        return SetPostgres(StateKey, connectionString, new() { PasswordProvider = passwordProvider });
     }
 
     /// <summary>Stores the state of typed services in PostgreSQL, through a data source of the application.</summary>
@@ -55,12 +57,45 @@ public sealed partial class MeshBuilder
     {
         ArgumentNullException.ThrowIfNull(getDataSource);
 
-        return SetPostgres(PostgresRegistration.DataSourcePlaceholder, new() { GetDataSource = getDataSource });
+        return SetPostgres(StateKey, PostgresRegistration.DataSourcePlaceholder, new() { GetDataSource = getDataSource });
     }
 
-    private MeshBuilder SetPostgres(string connectionString, PostgresRegistration? registration)
+    /// <summary>
+    /// Runs the node in replica mode. Nodes that use the same PostgreSQL database find each other there and form a cluster, without seeds,
+    /// fixed names or certificate files. The database also stores the <see cref="IState{T}"/> of typed services.
+    /// </summary>
+    /// <param name="connectionString">
+    /// An Npgsql connection string, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. <c>mesh.cluster.postgres</c> in the
+    /// deployment's configuration overrides this value.
+    /// </param>
+    /// <remarks>In replica mode, reads of stored state need the database, and every service with strict affinity must store its state.</remarks>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
+    /// <exception cref="ArgumentNullException">The connection string is null.</exception>
+    public MeshBuilder UsePostgresCluster(string connectionString) =>
+        SetPostgres(ClusterOptionsReader.Postgres, connectionString, registration: null);
+
+    /// <summary>Runs the node in replica mode, with a password that changes. See <see cref="UsePostgresCluster(string)"/>.</summary>
+    /// <param name="connectionString">An Npgsql connection string without a password. <c>mesh.cluster.postgres</c> overrides it.</param>
+    /// <param name="passwordProvider">See <see cref="UsePostgres(string, Func{CancellationToken, ValueTask{string}})"/>.</param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
+    public MeshBuilder UsePostgresCluster(string connectionString, Func<CancellationToken, ValueTask<string>> passwordProvider)
     {
-        Set("mesh.state.postgres", connectionString ?? throw new ArgumentNullException(
+        ArgumentNullException.ThrowIfNull(passwordProvider);
+        return SetPostgres(ClusterOptionsReader.Postgres, connectionString, new() { PasswordProvider = passwordProvider });
+    }
+
+    /// <summary>Runs the node in replica mode, with a data source from the container. See <see cref="UsePostgresCluster(string)"/>.</summary>
+    /// <param name="getDataSource">Returns the data source, once at startup. See <see cref="UsePostgres(NpgsqlDataSource)"/>.</param>
+    /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
+    public MeshBuilder UsePostgresCluster(Func<IServiceProvider, NpgsqlDataSource> getDataSource)
+    {
+        ArgumentNullException.ThrowIfNull(getDataSource);
+        return SetPostgres(ClusterOptionsReader.Postgres, PostgresRegistration.DataSourcePlaceholder, new() { GetDataSource = getDataSource });
+    }
+
+    private MeshBuilder SetPostgres(string key, string connectionString, PostgresRegistration? registration)
+    {
+        Set(key, connectionString ?? throw new ArgumentNullException(
             nameof(connectionString),
             "The connection string is null. Pass a connection string such as \"Host=db;Database=shop;Username=shop\"."));
         Postgres = registration;

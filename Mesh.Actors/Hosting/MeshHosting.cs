@@ -96,7 +96,8 @@ public static class MeshHosting
     {
         builder.UseRegistrations(new ServiceRegistrations(services));
         var hocon = deployment.Hocon;
-        var (read, faults) = MeshOptionsReader.Read(hocon);
+        var (read, faults) = MeshOptionsReader.Read(
+            hocon, Environment.GetEnvironmentVariable, NodeEnvironment.OfThisMachine with { NameSuffix = builder.NameSuffix });
         if (!faults.IsEmpty || builder.Faults.Count > 0)
         {
             throw new MeshConfigurationException([.. faults, .. builder.Faults]);
@@ -110,13 +111,14 @@ public static class MeshHosting
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.MissingStores(builder.Typed),
             .. options.TopicFaults(builder.Typed),
+            .. ReplicaHosting.ValidateServices(options, safeguards),
         ];
         if (!unfit.IsEmpty)
         {
             throw new MeshConfigurationException(unfit);
         }
 
-        options = options with { Node = WithStoredVoters(options.Node) };
+        options = options.Node.IsReplica ? options : options with { Node = WithStoredVoters(options.Node) };
         if (!NodeOptionsReader.IsLoopback(options.Node.Hostname)) // it was checked with the seeds, and the stored voters may be this node alone
         {
             options = options with { Formation = options.Formation with { Alone = false } };
@@ -139,7 +141,9 @@ public static class MeshHosting
         }
 
         services.TryAddSingleton(TimeProvider.System);
-        services.AddSingleton(_ => FormerCluster.Judge(options, () => FormerCluster.ConnectionsOfThisMachine(options.Node)));
+        services.AddSingleton(provider => options.Node.IsReplica && provider.GetService<HeldPorts>() is { } ports
+            ? ReplicaHosting.ChoosePorts(options, ports)
+            : FormerCluster.Judge(options, () => FormerCluster.ConnectionsOfThisMachine(options.Node)));
         services.AddSingleton(new TokenStore(options.Tokens));
         services.AddSingleton(options.Drain);
         services.AddSingleton(safeguards);
@@ -172,7 +176,9 @@ public static class MeshHosting
         services.AddHostedService(provider => provider.GetRequiredService<CertificateWatch>());
         services.AddMeshTelemetry();
         services.AddSingleton(provider => new RemotingSetup(
-            identity, options.Links.MaxConnections, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"))
+            provider.GetRequiredService<MeshRuntime>().Plane.Identity,
+            options.Links.MaxConnections,
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"))
         {
             Disputes = provider.GetRequiredService<MeshRuntime>().Plane.Disputes,
             Ports = provider.GetService<HeldPorts>(),
@@ -188,13 +194,14 @@ public static class MeshHosting
                 ports?.Hold(port.EndPoint);
             }
 
-            return new DataPlaneSocket(new IPEndPoint(IPAddress.Parse(options.Node.BindHostname), options.Node.DataPort), ports);
+            var node = provider.GetRequiredService<MeshOptions>().Node; // a replica may have chosen another port
+            return new DataPlaneSocket(new IPEndPoint(IPAddress.Parse(node.BindHostname), node.DataPort), ports);
         });
         services.AddSingleton<ActorSystemSettings>();
         services.AddHostedService<ConnectionServer>();
         services.AddAkka(AkkaConfig.SystemName, (akka, provider) => akka
             .AddSetup(provider.GetRequiredService<RemotingSetup>())
-            .AddSetup(new VoterSetup(provider.GetRequiredService<MeshRuntime>().Plane.Leases.Voters))
+            .AddSetup(provider.GetRequiredService<MeshRuntime>().DowningSetup)
             .ConfigureLoggers(loggers =>
             {
                 loggers.ClearLoggers();
@@ -263,7 +270,7 @@ public static class MeshHosting
         var (runtime, services) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<ServiceStartup>());
         runtime.Identify(system);
         LogUnread(provider.GetRequiredService<Deployment>(), runtime.Options, provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh"));
-        if (runtime.Plane.Identity is not null)
+        if (runtime.Plane.Identity is { UsesPinning: false })
         {
             TlsPlatform.Current.Report(runtime.Node);
         }

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
 using Akka.Actor;
+using Akka.Actor.Setup;
 using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.Configuration;
@@ -12,6 +13,7 @@ using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Routing;
 using Mesh.Services;
+using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Transport;
 using Mesh.TypedServices;
@@ -64,9 +66,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         var leases = new NodeLeases(options.Node, options.Lease, clock, options.Formation.Alone, safeguards.Lease, trustsClock: !safeguards.ConfirmedReads);
         leases.Confirmations.Ask = Links.AskVoters;
         leases.Confirmations.BeginSoon = new VoterRounds(leases.Confirmations).BeginSoon;
+        Directory = options.Node.IsReplica ? new NodeDirectory(TimeProvider.System, safeguards) : null;
         Plane = new DataPlane(Node, options.DataPlane, leases, new StateGossip(clock), Services)
         {
-            Identity = provider.GetService<TlsIdentity>(),
+            Identity = provider.GetService<TlsIdentity>() ?? (Directory is null ? null : ReplicaHosting.CreateIdentity(options.Node, Directory)),
             Connect = substitutes?.Connect,
         };
         Voters = new VoterRegister(Node, leases, Plane.States, new VoterFile(options.Node.Directory));
@@ -91,6 +94,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             StatusCounts = new MemberStatusCounts(),
             Drain = new Drain(Node, Services, Plane.States, options.Drain, () => State.View.Self is not null),
             Voters = Voters,
+            Directory = Directory,
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),
             Leave = Lifecycle.Leave,
         };
@@ -114,6 +118,12 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     public bool HasServices { get; set; }
 
     public DataPlane Plane { get; }
+
+    /// <summary>What the node knows from the node table; null unless it runs in replica mode.</summary>
+    public NodeDirectory? Directory { get; }
+
+    /// <summary>What decides which side of a network partition keeps running.</summary>
+    public Setup DowningSetup => Directory is null ? new VoterSetup(Plane.Leases.Voters) : new ReplicaSetup(Directory);
 
     public PeerLinks Links { get; } = new();
 
@@ -193,6 +203,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Node.Safeguards)
             {
                 Leases = host.Definition.IsDurable ? Plane.Leases : null,
+                IsAbsent = Directory is null ? null : IsAbsent,
             };
         }
     }
@@ -203,6 +214,27 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         var (identity, shared) = (State.Identity, XxHash3.HashToUInt64(Encoding.UTF8.GetBytes(Options.Shared)));
         Plane.Self = new Hello(Wire.MinVersion, Wire.MaxVersion, cluster.ToString(), identity, identity, shared);
         State.ClusterId = cluster;
+    }
+
+    /// <summary>Returns this node's row in the node table; null before the node may have one.</summary>
+    public NodeRow? DescribeRow()
+    {
+        if (Directory is null)
+        {
+            return NodeRows.DescribeMember(View, ClusterId);
+        }
+
+        if (!HasServices) // other replicas wait for a node that has a row
+        {
+            return null;
+        }
+
+        string[] stored = [.. Options.Services.Where(service => service.IsDurable).Select(service => service.Name)];
+        var unjoined = new NodeRow(State.Identity.ToString(), Plane.Leases.Voters.Own.ToString(), Cluster: null, stored)
+        {
+            CertificateHash = Plane.Identity!.Current.CertificateHash,
+        };
+        return NodeRows.DescribeReplica(unjoined, View, ClusterId, isLeaving: Lifecycle.ShutdownReason is not null);
     }
 
     /// <inheritdoc/>
@@ -225,6 +257,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         _deadlines.Dispose();
         Router.Stop();
     }
+
+    private bool IsAbsent(NodeIdentity peer) =>
+        Node.Safeguards.Applies(ReplicaRule.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));
 
     private IEnumerable<CertificateExpiry> Certificates() => _provider.GetService<CertificateInventory>()?.Certificates ?? [];
 

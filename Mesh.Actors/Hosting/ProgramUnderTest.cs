@@ -20,7 +20,7 @@ internal static class ProgramUnderTest
     /// <summary>What is configured for nodes that others reach. The port is held, see <see cref="HeldPorts"/>.</summary>
     private const string Alone = """
         mesh {
-          node { hostname = "127.0.0.1", bind-hostname = "", port = PORT, data-port = 0, seeds = [], directory = "" }
+          node { hostname = "127.0.0.1", bind-hostname = "", port = PORT, data-port = 0, seeds = ["127.0.0.1:PORT"], directory = "" }
           tls { directory = "", ca = "", certificate = "", key = "" }
           formation.alone = on
           drain.announce = 0ms
@@ -32,13 +32,15 @@ internal static class ProgramUnderTest
     private const string WithoutStorage = """
         mesh {
           state { store = memory, directory = "", local-directory = "", postgres = "" }
+          cluster.postgres = ""
           http.store = ""
           audit.file = ""
         }
         """;
 
     /// <summary>Settings that name a store.</summary>
-    private static readonly string[] Stores = ["directory", "postgres", "local-directory"];
+    private static readonly string[] Stores =
+        ["mesh.state.directory", "mesh.state.postgres", "mesh.state.local-directory", ClusterOptionsReader.Postgres];
 
     /// <summary>Whether a test runs the program that calls this.</summary>
     /// <remarks>
@@ -79,5 +81,5 @@ internal static class ProgramUnderTest
     }
 
     private static bool NamesStore(Config hocon) =>
-        hocon.GetString("mesh.state.store") != "auto" || Stores.Any(setting => hocon.GetString($"mesh.state.{setting}") is { Length: > 0 });
+        hocon.GetString("mesh.state.store") != "auto" || Stores.Any(setting => hocon.GetString(setting) is { Length: > 0 });
 }

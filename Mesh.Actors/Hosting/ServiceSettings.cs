@@ -66,6 +66,12 @@ public sealed class ServiceSettings
     /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder? MessageOrder { get; set; }
 
+    /// <summary>When read-only methods can use stored state without confirming it with the database. Applies only in replica mode.</summary>
+    public StaleReads? StaleReads { get; set; }
+
+    /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
+    public TimeSpan? MaxStaleness { get; set; }
+
     /// <summary>Where the service's <see cref="IState{T}"/> is kept: <c>auto</c> for the node's store, or <c>memory</c>.</summary>
     public string? State { get; set; }
 
@@ -92,6 +98,8 @@ public sealed class ServiceSettings
         ("background-timeout", Text(BackgroundTimeout)),
         ("background-limit", BackgroundLimit?.ToString(CultureInfo.InvariantCulture)),
         ("message-order", MessageOrder?.ToString()),
+        ("stale-reads", StaleReads == Configuration.StaleReads.DuringOutage ? "during-outage" : StaleReads?.ToString()),
+        ("max-staleness", Text(MaxStaleness)),
         ("state", State),
         ("deactivate-timeout", Text(DeactivateTimeout)),
     }.Where(setting => setting.Value is not null).Select(setting => (setting.Key, setting.Value!));

@@ -16,7 +16,7 @@ internal static class StateHosting
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
     internal static MeshOptions WithStore(this MeshOptions options)
     {
-        if (!options.Services.Any(DurableServices.HasState))
+        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica) // a replica needs the node table
         {
             return options with { State = StateOptions.InMemory };
         }
@@ -62,13 +62,14 @@ internal static class StateHosting
             var state = postgres?.ApplyTo(options.State, provider) ?? options.State;
             var connection = new StoreConnection(state, runtime.Node, () => runtime.State.View)
             {
-                GetClusterId = () => runtime.ClusterId,
+                Membership = new(() => runtime.View, runtime.DescribeRow, runtime.Directory),
                 Decorator = provider.GetService<DatabaseDecorator>(),
             };
             runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
             return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
+                ComparesReads = options.ComparesReads && runtime.Node.Safeguards.Applies(ReplicaRule.CompareWithStore),
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),

@@ -35,4 +35,7 @@ public sealed record NodeOptions(
 
     /// <summary>The voters as the node has stored them; null while they are the seeds.</summary>
     internal VoterList? StoredVoters { get; init; }
+
+    /// <summary>Whether the node runs in replica mode: it has no seeds, and finds its cluster through the node table.</summary>
+    internal bool IsReplica { get; init; }
 }

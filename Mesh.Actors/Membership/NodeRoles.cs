@@ -73,6 +73,9 @@ public static class NodeRoles
     /// <summary>The same, followed by a colon and the key that gets the events of all keys of the topic.</summary>
     internal const string AllEventsPrefix = "mesh-all-events:";
 
+    /// <summary>The role of a node in replica mode, whose cluster has no voters.</summary>
+    internal const string Replica = "mesh-mode:replica";
+
     private static readonly ImmutableArray<string> Prefixes =
     [
         StatePrefix, EventsPrefix, AllEventsPrefix,
@@ -82,14 +85,15 @@ public static class NodeRoles
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads or KeyMetadata || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
+        role is Voter or ConfirmsReads or KeyMetadata or Replica
+        || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns whether the node is a voter. Unless the voters were changed, a node is a voter if it is one of its own seeds or has no
-    /// seeds.
+    /// seeds. A node in replica mode is never a voter.
     /// </summary>
     public static bool IsVoter(NodeOptions node) =>
-        Voters.Of(node).Contains(Voters.AddressOf(node));
+        !node.IsReplica && Voters.Of(node).Contains(Voters.AddressOf(node));
 
     /// <summary>Returns all roles of a node, in a fixed order.</summary>
     /// <param name="node">The node.</param>
@@ -107,6 +111,7 @@ public static class NodeRoles
         DataPortPrefix + dataPort,
         .. node.Weight == 1 ? Array.Empty<string>() : [WeightPrefix + node.Weight],
         .. IsVoter(node) ? [Voter] : Array.Empty<string>(),
+        .. node.IsReplica ? [Replica] : Array.Empty<string>(),
         .. services.Order(StringComparer.Ordinal).Select(service => ServicePrefix + service),
         .. keyed.Order(StringComparer.Ordinal).Select(service => KeyedPrefix + service),
         .. strict.Order(StringComparer.Ordinal).Select(service => StrictPrefix + service),

@@ -5,7 +5,7 @@ namespace Mesh.Membership;
 
 /// <summary>
 /// The voters that a node starts with: those that it has stored once they have changed, else the configured seeds, or the node itself if it
-/// has none.
+/// has none. A node in replica mode is thus its own only voter, and its lease never ends.
 /// </summary>
 internal static class Voters
 {

@@ -44,4 +44,10 @@ internal sealed record Safeguards
 
     /// <summary>The safeguards of the store. Only the databases of simulations and of the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
+
+    /// <summary>The rules of replica mode that are switched off.</summary>
+    public ReplicaRule DisabledRules { get; init; }
+
+    /// <summary>Whether a rule of replica mode is switched on.</summary>
+    public bool Applies(ReplicaRule rule) => (DisabledRules & rule) == 0;
 }

@@ -97,6 +97,12 @@ public sealed record ServiceDefinition
     /// <summary>Whether a failed message or event blocks later messages and events for the same key.</summary>
     public MessageOrder MessageOrder { get; init; }
 
+    /// <summary>When read-only methods can use stored state without confirming it with the database. Applies only in replica mode.</summary>
+    public StaleReads StaleReads { get; init; }
+
+    /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
+    public TimeSpan MaxStaleness { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>The <see cref="BackgroundTimeout"/> unless <c>mesh.requests.default-deadline</c> is longer.</summary>
     internal static TimeSpan DefaultBackgroundTimeout => TimeSpan.FromSeconds(20);
 

@@ -20,16 +20,26 @@ internal static class ConfigReport
         var node = plan.Options.Node;
         var voter = NodeRoles.IsVoter(node) ? ", a voter" : string.Empty;
         yield return $"  node      {node.Name}, weight {node.Weight}{voter}";
-        yield return $"  control   {AkkaConfig.AddressOf(new HostPort(node.Hostname, node.Port), plan.Options.Tls.Files is not null)}, "
+        yield return $"  control   {AkkaConfig.AddressOf(new HostPort(node.Hostname, node.Port), plan.Options.Tls.Files is not null || node.IsReplica)}, "
             + $"listening on {node.BindHostname}";
         yield return $"  data      port {(node.DataPort == 0 ? "chosen by the system" : node.DataPort)}";
-        yield return $"  tls       {(plan.Options.Tls.Files is { } files ? files.Certificate : "none")}";
-        yield return $"  seeds     {(node.Seeds.IsEmpty ? "none (single-node cluster)" : string.Join(", ", node.Seeds))}";
+        yield return $"  tls       {(plan.Options.Tls.Files is { } files ? files.Certificate : node.IsReplica ? "a new certificate at each start" : "none")}";
+        yield return $"  seeds     {DescribeSeeds(node)}";
         yield return $"  roles     {(node.Roles.IsEmpty ? "none configured" : string.Join(", ", node.Roles))}";
         yield return $"  services  {string.Join(", ", plan.Options.Services.Select(OfService).DefaultIfEmpty("none"))}";
         yield return $"  state     {OfState(plan.Options.State)}";
         yield return $"  gateway   {plan.Gateway.ListenUrl}";
         yield return $"  pbm       {plan.Options.Pbm.Host}:{plan.Options.Pbm.Port}";
+    }
+
+    private static string DescribeSeeds(NodeOptions node)
+    {
+        if (node.IsReplica)
+        {
+            return "none (replica mode: the node finds its cluster in the database)";
+        }
+
+        return node.Seeds.IsEmpty ? "none (single-node cluster)" : string.Join(", ", node.Seeds);
     }
 
     private static string OfState(StateOptions state) =>

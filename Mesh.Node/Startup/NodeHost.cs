@@ -52,6 +52,7 @@ internal sealed class NodeHost : IAsyncDisposable
             plan.Config,
             mesh =>
             {
+                mesh.NameSuffix = NodeEnvironment.NameSuffixOfThisProcess; // the plan has the same name
                 ServiceFolder.Configure(mesh, builder.Services);
                 extras.AddServices(mesh);
             },

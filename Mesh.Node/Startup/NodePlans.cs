@@ -83,7 +83,7 @@ internal static class NodePlans
     private static Config OfNode(NodePlan first, int number, int nodes)
     {
         var node = first.Options.Node;
-        var seeds = Enumerable.Range(1, Math.Min(nodes, MaxVoters))
+        var seeds = Enumerable.Range(1, node.IsReplica ? 0 : Math.Min(nodes, MaxVoters))
             .Select(seed => $"\"{new HostPort(node.Hostname, PortOf(node.Port, seed))}\"");
         return ConfigurationFactory.ParseString(string.Create(CultureInfo.InvariantCulture, $$"""
             mesh {

@@ -1,6 +1,7 @@
 using Mesh.Primitives;
 using Mesh.Tests.Membership;
 using Mesh.Tests.Simulation.Bank;
+using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Simulation.Takeover;
 using Mesh.Tests.Simulation.Topics;
 using Xunit.Abstractions;
@@ -25,6 +26,9 @@ public sealed class FirstSeedsTests(ITestOutputHelper output)
     [Fact]
     public void PausedMachines_FirstSeeds_GiveNoStaleAnswer() =>
         SeedRange.FastTier.Check(seed => TakeoverRun.RunWithPauses(seed, Safeguards.All), output);
+
+    [Fact]
+    public void Replicas_FirstSeeds_FormOneCluster() => SeedRange.FastTier.Check(ReplicaRun.Run, output);
 
     [Fact]
     public void VoterChanges_FirstSeeds_NeverHaveTwoQuorums() =>

@@ -66,6 +66,20 @@ public static class PeerCheck
                 + string.Join(", ", chain.ChainStatus.Select(status => status.StatusInformation.Trim().TrimEnd('.')).Distinct());
     }
 
+    /// <summary>Returns the reason why a certificate is rejected, or null if its hash is trusted.</summary>
+    internal static string? ValidatePinned(X509Certificate2? certificate, Func<string, bool> isPinned)
+    {
+        if (certificate is null)
+        {
+            return "the peer presented no certificate";
+        }
+
+        return isPinned(TlsMaterial.GetHash(certificate))
+            ? null
+            : $"the peer's certificate ({Shown(certificate.Subject)}) is not listed in the table mesh_node. Either the peer has just started, "
+                + "or it uses another database (mesh.cluster.postgres)";
+    }
+
     /// <summary>At least a minute, and in whole units: the text stays the same for a while, so that it is logged once.</summary>
     private static string Rounded(TimeSpan time) => time switch
     {

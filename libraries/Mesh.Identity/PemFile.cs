@@ -93,7 +93,7 @@ public static class PemFile
     /// Windows and macOS use a key in TLS only if it came with its certificate in PKCS#12, and not from PEM
     /// (dotnet/runtime, "SslStream not working with ephemeral keys"). Done on every system, so that there is one way to test.
     /// </summary>
-    private static X509Certificate2 ForTls(X509Certificate2 pair)
+    internal static X509Certificate2 ForTls(X509Certificate2 pair)
     {
         var password = RandomNumberGenerator.GetHexString(PasswordChars); // macOS reads none without
         return X509CertificateLoader.LoadPkcs12(pair.Export(X509ContentType.Pkcs12, password), password);

@@ -37,6 +37,19 @@ public sealed class TlsIdentity
     /// <summary>Gets the certificate and authorities that were read most recently.</summary>
     public TlsMaterial Current => Volatile.Read(ref _current);
 
+    /// <summary>Whether peers are trusted by the hash of their certificate instead of its issuer.</summary>
+    internal bool UsesPinning => IsPinned is not null;
+
+    private Func<string, bool>? IsPinned { get; init; }
+
+    /// <summary>Creates an identity with a new certificate, which trusts peers by the hash of their certificate (certificate pinning).</summary>
+    /// <param name="subject">The name and roles of this process.</param>
+    /// <param name="isPinned">Takes a <see cref="TlsMaterial.CertificateHash"/>, and returns whether its certificate is trusted now.</param>
+    /// <param name="clock">Dates the certificate. Peers ignore its validity period.</param>
+    /// <remarks>The identity also accepts TLS 1.2, so that replicas can run on a developer's macOS or Windows 10.</remarks>
+    internal static TlsIdentity CreatePinned(CertificateSubject subject, Func<string, bool> isPinned, TimeProvider clock) =>
+        new(new TlsFiles("", "", ""), TlsMaterial.CreateEphemeral(subject, clock.GetUtcNow()), clock) { IsPinned = isPinned };
+
     /// <summary>Replaces the certificate, the authorities, or both.</summary>
     public void Take(TlsMaterial material) => Volatile.Write(ref _current, material);
 
@@ -65,7 +78,7 @@ public sealed class TlsIdentity
             {
                 ServerCertificateContext = check.Material.Context,
                 ClientCertificateRequired = true,
-                EnabledSslProtocols = protocols,
+                EnabledSslProtocols = UsesPinning ? UserProtocols : protocols,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                 RemoteCertificateValidationCallback = check.IsGood,
                 AllowRenegotiation = false,
@@ -101,7 +114,7 @@ public sealed class TlsIdentity
             {
                 TargetHost = string.Empty, // names are Mesh's own, and the callback checks them
                 ClientCertificateContext = check.Material.Context,
-                EnabledSslProtocols = protocols,
+                EnabledSslProtocols = UsesPinning ? UserProtocols : protocols,
                 CertificateRevocationCheckMode = X509RevocationMode.NoCheck,
                 RemoteCertificateValidationCallback = check.IsGood,
                 AllowRenegotiation = false,
@@ -121,7 +134,9 @@ public sealed class TlsIdentity
         {
             var certificate = shown as X509Certificate2;
             var now = identity._clock.GetUtcNow();
-            var fault = PeerCheck.FaultOf(certificate, Material.Authorities, [.. roles], now);
+            var fault = identity.IsPinned is { } isPinned
+                ? PeerCheck.ValidatePinned(certificate, isPinned)
+                : PeerCheck.FaultOf(certificate, Material.Authorities, [.. roles], now);
             _peer = fault is null ? CertificateSubject.Of(certificate!) : null;
             if (_peer is not null && name is not null && !_peer.Allows(name))
             {

@@ -28,6 +28,21 @@ public sealed class TlsMaterial
     /// <summary>Gets the certificate in the form that the TLS handshake uses.</summary>
     public SslStreamCertificateContext Context { get; }
 
+    /// <summary>The SHA-256 hash of <see cref="Own"/>, in lowercase hexadecimal digits.</summary>
+    internal string CertificateHash => GetHash(Own);
+
+    /// <summary>Creates a new key and a certificate that no other party trusts by its issuer. Neither is written to a file.</summary>
+    internal static TlsMaterial CreateEphemeral(CertificateSubject subject, DateTimeOffset now)
+    {
+        var lifetime = TimeSpan.FromDays(3_650);
+        using var authority = CertificateMaker.Authority("Mesh replica", now, lifetime);
+        using var certificate = CertificateMaker.Issue(authority, subject, hosts: [], now, lifetime);
+        return new(PemFile.ForTls(certificate), subject, authorities: [], others: []);
+    }
+
+    /// <inheritdoc cref="CertificateHash"/>
+    internal static string GetHash(X509Certificate certificate) => Convert.ToHexStringLower(certificate.GetCertHash(HashAlgorithmName.SHA256));
+
     /// <summary>Reads the certificate, its key and the authorities from their files.</summary>
     /// <returns>The material and a null error on success. Otherwise, null and a sentence that describes the error.</returns>
     public static (TlsMaterial? Material, string? Fault) Read(TlsFiles files)

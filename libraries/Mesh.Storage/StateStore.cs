@@ -23,6 +23,7 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _claims;
     private readonly GroupRunner _commits;
     private readonly GroupRunner _takes;
+    private readonly GroupRunner _comparisons;
     private readonly FifoSemaphore _readers;
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
@@ -42,6 +43,7 @@ internal sealed class StateStore : IAsyncDisposable
         _takes = new GroupRunner(
             group => TakeEntry.RunAsync(database, group, options.Clock),
             Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
+        _comparisons = new GroupRunner(group => CompareEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
         _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, ReplyRemovalInterval, ReplyRemovalInterval);
     }
@@ -109,6 +111,22 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<StoredState> ReadAsync(DurableKey key, CancellationToken giveUp) =>
         (await ReadRowAsync(key, _database.ReadConfirmedAsync, giveUp).ConfigureAwait(false))?.Stored ?? StoredState.None;
+
+    /// <summary>Does the same as <see cref="ReadAsync"/>, and waits while the store is a standby.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public async Task<StoredState> ReadFromPrimaryAsync(DurableKey key, CancellationToken cancellationToken) =>
+        (await ReadRowAsync(key, _database.ReadFromPrimaryAsync, cancellationToken).ConfigureAwait(false))?.Stored ?? StoredState.None;
+
+    /// <summary>
+    /// Does the same as <see cref="IsCurrentAsync"/>, and waits while the store is a standby. Concurrent calls share a statement, which is
+    /// sent after each of them has begun.
+    /// </summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<bool> CompareWithPrimaryAsync(KeyVersion key, CancellationToken cancellationToken)
+    {
+        var entry = new CompareEntry(key, _options.Resumption, cancellationToken);
+        return RunAsync(_comparisons, entry, entry.Result);
+    }
 
     /// <summary>Stores what a request changed, all or nothing. Other keys that commit at the time share the transaction.</summary>
     /// <param name="commit">The changes.</param>
@@ -248,7 +266,8 @@ internal sealed class StateStore : IAsyncDisposable
     {
         await _removalTimer.DisposeAsync().ConfigureAwait(false);
         await _removal.ConfigureAwait(false);
-        await Task.WhenAll(new[] { _claims, _commits, _takes }.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
+        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons];
+        await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
     }
 

@@ -189,6 +189,29 @@ public abstract class StoreContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Compare_AloneAndInAGroup_NeedsTheSameClaimAndTheSameVersion()
+    {
+        var (anna, ben, carl) = (await ClaimAsync("anna"), await ClaimAsync("ben"), await ClaimAsync("carl"));
+        KeyVersion[] keys = [anna, ben with { Version = 1 }, carl with { Claim = carl.Claim ^ 1 }, anna with { Key = anna.Key with { Key = "dora" } }];
+
+        Assert.Equal([true, false, false, false], await Database.CompareAsync(keys));
+        foreach (var key in keys)
+        {
+            Assert.Equal(key == anna, await Store.CompareWithPrimaryAsync(key, default));
+        }
+    }
+
+    [StoreFact]
+    public async Task ReadFromPrimary_KeyWithAndWithoutARow_ReturnsWhatIsStored()
+    {
+        var anna = await ClaimAsync("anna");
+        await CommitAsync(anna, "1");
+
+        Assert.Equal(1, (await Store.ReadFromPrimaryAsync(anna.Key, default)).Version);
+        Assert.Same(StoredState.None, await Store.ReadFromPrimaryAsync(anna.Key with { Key = "ben" }, default));
+    }
+
+    [StoreFact]
     public async Task AnOwnerLearnsWhetherItsKeyIsCurrent()
     {
         var anna = await ClaimAsync("anna");

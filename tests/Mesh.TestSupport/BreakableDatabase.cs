@@ -31,6 +31,9 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
     /// <summary>Called after each commit that has taken place, before anybody hears of it.</summary>
     public Func<Task> AfterCommit { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Called after each read of a row, before its result is returned.</summary>
+    public Func<Task> AfterRead { get; set; } = () => Task.CompletedTask;
+
     public Task OpenAsync(CancellationToken cancellation) => database.OpenAsync(cancellation);
 
     public async Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys)
@@ -51,7 +54,9 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
     public async Task<StoredRow?> ReadAsync(DurableKey key)
     {
         await Before();
-        return await database.ReadAsync(key);
+        var row = await database.ReadAsync(key);
+        await AfterRead();
+        return row;
     }
 
     public async Task<StoredReply?> FindReplyAsync(Guid id)

@@ -19,6 +19,13 @@ internal static class ClusterJoinCommand
 
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
+        if (context.Services.GetService<ManagedNode>()?.Directory is not null)
+        {
+            throw new CommandFailedException(
+                "This node runs in replica mode, and joins the other nodes that use its database automatically.\n"
+                + "To list those nodes, run: pbm cluster replicas");
+        }
+
         var cluster = ClusterMembers.Of(context);
         if (ClusterMembers.Self(cluster) is { } self)
         {

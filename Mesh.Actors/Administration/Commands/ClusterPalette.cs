@@ -10,6 +10,7 @@ internal static class ClusterPalette
         ClusterShowCommand.Definition,
         ClusterStatusCommand.Definition,
         ClusterLeaderCommand.Definition,
+        ClusterReplicasCommand.Definition,
         ClusterTailCommand.Definition,
         ClusterJoinCommand.Definition,
         ClusterLeaveCommand.Definition,

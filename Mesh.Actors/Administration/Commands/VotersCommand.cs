@@ -39,6 +39,12 @@ internal static class VotersCommand
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var node = context.Services.GetRequiredService<ManagedNode>();
+        if (node.Directory is not null)
+        {
+            throw new CommandFailedException(
+                "This cluster runs in replica mode, which has no voters and needs no quorum. To list its nodes, run: pbm cluster replicas");
+        }
+
         var (change, nodes) = (context.Arguments.Value("change"), context.Arguments.Values("node"));
         return (change, nodes) switch
         {

@@ -30,6 +30,9 @@ internal sealed record ClusterSnapshot(
     /// <summary>Incarnation of the node: event ids and snapshot numbers of two incarnations can't be compared.</summary>
     public string Start { get; init; } = string.Empty;
 
+    /// <summary>Whether the cluster runs in replica mode.</summary>
+    public bool IsReplicaMode { get; init; }
+
     /// <summary>The topics that the node knows.</summary>
     public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
 }

@@ -97,6 +97,7 @@ internal sealed class ClusterSnapshotBuilder
             _events.All())
         {
             Start = facts.Start,
+            IsReplicaMode = facts.View.Self is { IsReplica: true },
             Topics = facts.Topics,
         };
 

@@ -49,7 +49,9 @@ internal sealed record StoreLossFacts(
         && self.Services.Where(self.StoresStateOf).All(service => Others.Any(member => member.StoresStateOf(service) && CanStore(member)));
 
     /// <summary>Whether a majority of voters remains without this node, and without those that may leave for the same reason.</summary>
-    public bool OthersSuffice => Others.Count(member => Voters.IndexOf(member.Address) != Quorum.None && !HasLost(member)) >= Voters.Majority;
+    /// <remarks>Replicas need no majority.</remarks>
+    public bool OthersSuffice => View.Self is { IsReplica: true }
+        || Others.Count(member => Voters.IndexOf(member.Address) != Quorum.None && !HasLost(member)) >= Voters.Majority;
 
     private IEnumerable<MeshMember> Others =>
         View.Members.Where(member => member.Node != View.Self?.Node && member is { Status: MemberStatus.Up, Reachable: true });

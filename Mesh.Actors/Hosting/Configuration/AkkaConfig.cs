@@ -64,6 +64,7 @@ public static class AkkaConfig
             : Config.Empty;
         return ConfigurationFactory.ParseString(OfThisNode(options, [.. services], dataPort, own))
             .WithFallback(EmbeddedConfig.Read("akka-owned.conf"))
+            .WithFallback(options.Node.IsReplica ? EmbeddedConfig.Read("akka-replica.conf") : Config.Empty)
             .WithFallback(EmbeddedConfig.Read("serializers.conf"))
             .WithFallback(own)
             .WithFallback(EmbeddedConfig.Read("akka-defaults.conf"))
@@ -124,7 +125,7 @@ public static class AkkaConfig
               cluster {
                 app-version = {{SettingsTree.Quote(MemberVersion.Write(own.GetString(AppVersion), node.Name))}}
                 roles = {{List([.. NodeRoles.Of(node, services, keyed, strict, dataPort), .. more])}}
-                role.voter.min-nr-of-members = {{Voters.Majority(Voters.Of(node).Length)}}
+                {{(node.IsReplica ? "" : $"role.voter.min-nr-of-members = {Voters.Majority(Voters.Of(node).Length)}")}}
                 distributed-data.durable {{Durable(options.Http.Store)}}
               }
               coordinated-shutdown.phases.before-service-unbind.timeout = {{DrainPhase(options.Drain)}}

@@ -22,6 +22,8 @@ internal static class IneffectiveSettings
         new("expire-after", (service, isGiven) => service.ExpireAfter > TimeSpan.Zero && !service.IsDurable && !isGiven("forget-after"),
             "it applies only to stored state, and this node stores none for the service. For state in memory, set forget-after."),
         new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.IsDurable, OnlyStored),
+        new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
+            "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.IsDurable, OnlyStored),
         new("background-timeout", (service, _) => !HasState(service),
             "it applies only to services that receive messages, events or reminders. For calls, set a deadline."),
@@ -43,7 +45,12 @@ internal static class IneffectiveSettings
     public static IEnumerable<(string Setting, string Why)> Find(IEnumerable<ServiceDefinition> services, SettingsReader settings)
     {
         ServiceDefinition[] offered = [.. services.Where(service => service.Type is not null)];
-        foreach (var rule in Rules)
+        var hasClusterDatabase = settings.Text(ClusterOptionsReader.Postgres).Length > 0;
+        var staleReads = new Rule(
+            "stale-reads",
+            (service, _) => service.StaleReads != StaleReads.Never && !(hasClusterDatabase && service.IsDurable),
+            $"it applies only to stored state with {ClusterOptionsReader.Postgres}. Without that setting, reads come from memory anyway.");
+        foreach (var rule in Rules.Append(staleReads))
         {
             foreach (var service in offered.Where(service => IsGiven(GetPath(service, rule.Key)) && HasNoEffect(rule, service)))
             {

@@ -64,6 +64,12 @@ public sealed record MeshOptions(
     /// <summary>Where the state of typed services is.</summary>
     internal StateOptions State { get; init; } = StateOptions.InMemory;
 
+    /// <inheritdoc cref="NodeStore.ComparesReads"/>
+    internal bool ComparesReads { get; init; }
+
+    /// <summary>The keys of the ports that the node replaces with free ports if they are in use.</summary>
+    internal ImmutableArray<string> FlexiblePorts { get; init; } = [];
+
     /// <summary>How JSON has the types of contracts and state.</summary>
     internal JsonSerializerOptions Json { get; init; } = ContractJson.Options;
 

@@ -90,6 +90,8 @@ public static class MeshOptionsReader
                 settings.Text("mesh.http.store"),
                 DnsServers(settings)),
             State = StateOptionsReader.Read(settings, node, environment, machine),
+            ComparesReads = ClusterOptionsReader.HasDatabase(settings),
+            FlexiblePorts = ClusterOptionsReader.GetFlexiblePorts(settings),
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
             Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),

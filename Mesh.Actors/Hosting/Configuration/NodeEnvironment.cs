@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.NetworkInformation;
 using System.Net.Sockets;
+using System.Security.Cryptography;
 
 namespace Mesh.Hosting;
 
@@ -20,6 +21,15 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
     /// <summary>Whether other machines can only be reached by IPv6.</summary>
     internal bool HasOnlyIPv6 { get; init; }
 
+    /// <summary>Returns the IPv4 addresses of the network interfaces that are not down.</summary>
+    internal Func<IEnumerable<InterfaceAddress>> GetIPv4Addresses { get; init; } = static () => [];
+
+    /// <summary>The random number in the default name of a replica. It stays the same when this process reads its configuration again.</summary>
+    internal int NameSuffix { get; init; } = NameSuffixOfThisProcess;
+
+    /// <inheritdoc cref="NameSuffix"/>
+    internal static int NameSuffixOfThisProcess { get; } = CreateNameSuffix();
+
     /// <summary>The program that is configured.</summary>
     internal RunningProgram Program { get; init; } = RunningProgram.Current;
 
@@ -37,7 +47,11 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
             && !Addresses().Any(own => own.AddressFamily == AddressFamily.InterNetwork && !IPAddress.IsLoopback(own)),
         HasRoutableIPv6 = Socket.OSSupportsIPv6 && Addresses().Any(IsRoutableIPv6),
         Resolve = ResolveWithDns,
+        GetIPv4Addresses = ListIPv4Addresses,
     };
+
+    /// <summary>Returns a new <see cref="NameSuffix"/>, for a node that may share its process with other nodes.</summary>
+    internal static int CreateNameSuffix() => RandomNumberGenerator.GetInt32(1_000_000);
 
     /// <summary>Whether an address is an IPv6 address that other machines can connect to by name.</summary>
     internal static bool IsRoutableIPv6(IPAddress address) =>
@@ -61,6 +75,14 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
         }
     }
 
+    private static IEnumerable<InterfaceAddress> ListIPv4Addresses() =>
+        from network in NetworkInterface.GetAllNetworkInterfaces()
+        where network.OperationalStatus is OperationalStatus.Up or OperationalStatus.Unknown // virtual interfaces often report no status
+        let properties = network.GetIPProperties()
+        from own in properties.UnicastAddresses
+        where own.Address.AddressFamily == AddressFamily.InterNetwork
+        select new InterfaceAddress(own.Address, properties.GatewayAddresses.Any(gateway => !gateway.Address.Equals(IPAddress.Any)));
+
     private static bool IsOfThisMachine(IPAddress address) =>
         IPAddress.IsLoopback(address)
         || Addresses().Contains(address);
@@ -69,3 +91,8 @@ internal sealed record NodeEnvironment(string HostName, Func<IPAddress, bool> Is
         .SelectMany(network => network.GetIPProperties().UnicastAddresses)
         .Select(own => own.Address);
 }
+
+/// <summary>An address of this machine.</summary>
+/// <param name="Address">The address.</param>
+/// <param name="HasGateway">Whether its network interface has a route to other networks.</param>
+internal sealed record InterfaceAddress(IPAddress Address, bool HasGateway);

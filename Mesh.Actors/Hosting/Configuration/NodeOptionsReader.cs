@@ -15,9 +15,10 @@ internal static partial class NodeOptionsReader
 
     internal static NodeOptions Read(SettingsReader settings, NodeEnvironment machine)
     {
-        var hostname = Hostname(settings, machine);
+        var isReplica = ClusterOptionsReader.IsReplica(settings);
+        var hostname = Hostname(settings, machine, isReplica);
         var node = new NodeOptions(
-            Name(settings, machine),
+            Name(settings, isReplica ? ClusterOptionsReader.GetDefaultName(machine) : machine.HostName),
             hostname,
             BindHostname(settings, machine, hostname),
             settings.Number("mesh.node.port", 1, 65_535),
@@ -28,6 +29,7 @@ internal static partial class NodeOptionsReader
         {
             MinThreads = settings.Number("mesh.node.min-threads", 1, 1_024),
             Zone = Zone(settings),
+            IsReplica = isReplica,
         };
         return node with { Hostname = AsInSeeds(new HostPort(node.Hostname, node.Port), node.Seeds) };
     }
@@ -76,11 +78,11 @@ internal static partial class NodeOptionsReader
         return address;
     }
 
-    private static string Name(SettingsReader settings, NodeEnvironment machine)
+    private static string Name(SettingsReader settings, string defaultName)
     {
         const string Path = "mesh.node.name";
         var given = settings.Text(Path);
-        var name = given.Length == 0 ? machine.HostName : given;
+        var name = given.Length == 0 ? defaultName : given;
         if (!NodeIdentity.IsName(name))
         {
             var origin = given.Length == 0 ? "empty, and the default (the host name of this machine) is " : string.Empty;
@@ -90,10 +92,15 @@ internal static partial class NodeOptionsReader
         return name;
     }
 
-    private static string Hostname(SettingsReader settings, NodeEnvironment machine)
+    private static string Hostname(SettingsReader settings, NodeEnvironment machine, bool isReplica)
     {
         const string Path = "mesh.node.hostname";
         var given = settings.Text(Path);
+        if (isReplica && (given.Length == 0 || !settings.IsGiven(Path)))
+        {
+            return ClusterOptionsReader.GetDefaultHostname(machine);
+        }
+
         var hostname = given.Length == 0 ? machine.HostName : given;
         if (!IsHost(hostname))
         {

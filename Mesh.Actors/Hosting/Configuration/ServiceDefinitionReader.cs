@@ -113,6 +113,14 @@ internal static class ServiceDefinitionReader
         MessageOrder = settings.Choice($"{section}.message-order", ["relaxed", "strict"], $"{Defaults}.message-order") == "strict"
             ? MessageOrder.Strict
             : MessageOrder.Relaxed,
+        StaleReads = settings.Choice($"{section}.stale-reads", ["never", "during-outage", "always"], $"{Defaults}.stale-reads") switch
+        {
+            "during-outage" => StaleReads.DuringOutage,
+            "always" => StaleReads.Always,
+            _ => StaleReads.Never,
+        },
+        MaxStaleness = settings.Duration(
+            $"{section}.max-staleness", TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(1), $"{Defaults}.max-staleness"),
         DeactivateTimeout = settings.Duration(
             $"{section}.deactivate-timeout",
             TimeSpan.FromMilliseconds(10),

@@ -21,7 +21,13 @@ internal static class StateOptionsReader
     internal static StateOptions Read(SettingsReader settings, NodeOptions node, Func<string, string?> environment, NodeEnvironment machine)
     {
         var (directory, connection) = (settings.Text(Directory), settings.Text(Postgres));
-        switch (settings.Choice("mesh.state.store", ["auto", "memory", "sqlite", "postgres"]))
+        var store = settings.Choice("mesh.state.store", ["auto", "memory", "sqlite", "postgres"]);
+        if (ClusterOptionsReader.HasDatabase(settings))
+        {
+            return InClusterDatabase(settings, store, directory, connection);
+        }
+
+        switch (store)
         {
             case "memory":
                 return StateOptions.InMemory;
@@ -33,7 +39,7 @@ internal static class StateOptionsReader
                 var found = FindSharedDirectories(node, environment, machine);
                 return Sqlite(settings, found.FirstOrDefault(), ignored: found.ElementAtOrDefault(1));
             case "postgres":
-                return InPostgres(settings, connection);
+                return InPostgres(settings, Postgres, connection);
             case "auto" when directory.Length > 0 && connection.Length > 0:
                 settings.Fault(
                     $"{Directory} and {Postgres} are both set. Remove one of the two settings, or choose the store with mesh.state.store.");
@@ -41,7 +47,7 @@ internal static class StateOptionsReader
             case "auto" when directory.Length > 0:
                 return Sqlite(settings, directory);
             case "auto" when connection.Length > 0:
-                return InPostgres(settings, connection);
+                return InPostgres(settings, Postgres, connection);
             case "auto" when settings.Text(LocalDirectory) is { Length: > 0 } local:
                 return IsOnOneMachine(node) ? Sqlite(settings, local) : StateOptions.Without(NeedDatabase);
             default:
@@ -90,8 +96,33 @@ internal static class StateOptionsReader
         return StateOptions.InMemory;
     }
 
+    /// <summary>Refuses settings that name another store. Ignoring them would make the existing state appear to be lost.</summary>
+    private static StateOptions InClusterDatabase(SettingsReader settings, string store, string directory, string stateConnection)
+    {
+        const string Cluster = ClusterOptionsReader.Postgres;
+        const string Reason = $"because {Cluster} is set, and that database also stores the state";
+        var connection = settings.Text(Cluster);
+        if (store is "memory" or "sqlite")
+        {
+            settings.Fault("mesh.state.store", store, $"auto or postgres, {Reason}");
+        }
+
+        if (directory.Length > 0)
+        {
+            settings.Fault(Directory, Setting.Show(directory), $"empty, {Reason}. To move state from SQLite, export it and import it");
+        }
+
+        if (stateConnection.Length > 0 && stateConnection != connection)
+        {
+            settings.Fault($"{Postgres} and {Cluster} have different connection strings. {Cluster} also names the store, so remove "
+                + $"{Postgres}. In code, replace UsePostgres with UsePostgresCluster.");
+        }
+
+        return InPostgres(settings, Cluster, connection);
+    }
+
     /// <summary>Its faults don't show the connection string, which may have a password.</summary>
-    private static StateOptions InPostgres(SettingsReader settings, string connection)
+    private static StateOptions InPostgres(SettingsReader settings, string key, string connection)
     {
         try
         {
@@ -105,7 +136,7 @@ internal static class StateOptionsReader
             // It is refused below.
         }
 
-        settings.Fault($"{Postgres} is {(connection.Length == 0 ? "empty" : "not a valid Npgsql connection string")}; it must be a "
+        settings.Fault($"{key} is {(connection.Length == 0 ? "empty" : "not a valid Npgsql connection string")}; it must be a "
             + "connection string such as \"Host=db;Database=shop;Username=shop;Password=…\".");
         return StateOptions.InMemory;
     }

@@ -8,7 +8,7 @@ internal sealed class CertificateDisputeFeature(ManagedNode node) : INodeFeature
 {
     public string Name => "certificates";
 
-    public FeatureActor? DescribeActor(FeatureContext context) => node.Plane.Identity is { } identity
+    public FeatureActor? DescribeActor(FeatureContext context) => node.Plane.Identity is { UsesPinning: false } identity
         ? new("disputes", publish => Props.Create(() => new DisputeActor(node.Plane, identity, context.Queries, context.Leave, publish)))
         : null;
 }

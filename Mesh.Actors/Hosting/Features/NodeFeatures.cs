@@ -20,6 +20,7 @@ internal static class NodeFeatures
         new UpstreamsFeature(node, options.UpstreamRouting, services),
         new StoreWatchFeature(node, services),
         new MissingStoreFeature(node),
+        new ReplicaModeFeature(node),
         new PolledAlarms("messages", () => ParkedMessages.AlarmsOf(services.GetService<StoreBacklog>()?.Current ?? [])),
         new PolledAlarms("requests", () => HungRequests.AlarmsOf(node.Context.Name, node.Services.All)),
     ];

@@ -252,9 +252,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
         }
         else if (DuplicateNamePolicy.HolderOf(self, Members) is { } holder)
         {
-            _host.End(
-                ExitCode.BadConfiguration,
-                $"mesh.node.name is {self.Name}; it must be unique, but the node at {Voters.AddressOf(holder.Address)} has the same name.");
+            _host.End(ExitCode.BadConfiguration, DuplicateNamePolicy.Describe(holder));
         }
     }
 

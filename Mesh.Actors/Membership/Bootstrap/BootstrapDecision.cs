@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
@@ -23,5 +24,11 @@ internal abstract record BootstrapDecision
     internal sealed record IsRefused(ImmutableArray<string> Reasons) : BootstrapDecision;
 
     /// <summary>The node did not become Up in the cluster that it joined or formed: end, and restart.</summary>
-    internal sealed record GivesUp(string Why) : BootstrapDecision;
+    internal sealed record GivesUp(string Why) : BootstrapDecision
+    {
+        /// <summary>Returns the decision of a node whose time limit has passed.</summary>
+        public static GivesUp After(TimeSpan limit) => new(
+            $"this node did not become a full member (Up) within {Quantity.Show(limit)} (mesh.formation.give-up-after) of joining or "
+            + "forming a cluster. Check that the nodes can reach each other, and restart this node.");
+    }
 }

@@ -32,4 +32,10 @@ internal static partial class BootstrapLog
         "Replacing an unreachable node: {Asker} is joining with the same name as the unreachable node at {Address}, so the unreachable "
         + "node is marked as Down. No action is needed, unless two machines have the same mesh.node.name.")]
     public static partial void NameTaken(this ILogger log, string asker, string address);
+
+    [LoggerMessage(
+        1104,
+        LogLevel.Information,
+        "Looking for a cluster in the database: {Why}. If this continues, check that the nodes can reach the database and each other.")]
+    public static partial void ReplicaWaitsForCluster(this ILogger log, string why);
 }

@@ -118,10 +118,7 @@ internal sealed record BootstrapState
     /// </summary>
     public BootstrapDecision? Overdue(TimeSpan now) =>
         Attempt is { } attempt && now - attempt.Since >= Rules.Options.GiveUpAfter
-            ? new BootstrapDecision.GivesUp(
-                $"this node did not become a full member (Up) within {Quantity.Show(Rules.Options.GiveUpAfter)} "
-                + "(mesh.formation.give-up-after) of joining or forming a cluster. Check that the nodes can reach each other, and restart "
-                + "this node.")
+            ? BootstrapDecision.GivesUp.After(Rules.Options.GiveUpAfter)
             : null;
 
     /// <summary>

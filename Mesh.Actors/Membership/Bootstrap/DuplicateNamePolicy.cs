@@ -17,6 +17,10 @@ internal static class DuplicateNamePolicy
             && member is { Status: MemberStatus.Up, Reachable: true }
             && (self.Status != MemberStatus.Up || IsBefore(member, self)));
 
+    /// <summary>Returns why a node ends whose name another member owns.</summary>
+    public static string Describe(MeshMember holder) =>
+        $"mesh.node.name is {holder.Name}; it must be unique, but the node at {Voters.AddressOf(holder.Address)} has the same name.";
+
     private static bool IsBefore(MeshMember one, MeshMember other) => one.Incarnation != other.Incarnation
         ? one.Incarnation < other.Incarnation
         : string.CompareOrdinal(one.Address.ToString(), other.Address.ToString()) < 0;

@@ -20,6 +20,9 @@ internal sealed record JoinPolicy(
     bool IsCommitted,
     Func<MeshMember, bool> IsSuspect)
 {
+    /// <summary>Whether both nodes must have the same seeds. False in replica mode.</summary>
+    public bool HasSeeds { get; init; } = true;
+
     /// <returns>The reply, null for none, and the member that the cluster must down because of it.</returns>
     public (BootstrapMessage? Answer, Address? Down) Answer(JoiningNode asker)
     {
@@ -81,7 +84,7 @@ internal sealed record JoinPolicy(
         // different numbers, the node with the older one learns the other.
         var isVoter = asker.Seeds.Contains(asker.Address) || Self.Seeds.Contains(asker.Address);
         var differs = isVoter ? !asker.Seeds.SequenceEqual(Self.Seeds) : !asker.Seeds.ToHashSet().SetEquals(Self.Seeds);
-        if (differs && (asker.List ?? 0) == (Self.List ?? 0))
+        if (HasSeeds && differs && (asker.List ?? 0) == (Self.List ?? 0))
         {
             yield return Self.List > 0
                 ? $"the voters that this node has stored are {List(asker.Seeds)}; they must be {List(Self.Seeds)}, as on {Self}. If \"voters recover\" "

@@ -17,7 +17,18 @@ internal sealed class VoterDowningProvider(ActorSystem system, Cluster cluster) 
     public TimeSpan DownRemovalMargin => _resolver.DownRemovalMargin;
 
     /// <inheritdoc/>
-    public Props DowningActorProps => system.Settings.Setup.Get<VoterSetup>() is { HasValue: true } setup
-        ? Props.Create(() => new DowningActor(setup.Value.Voters, cluster))
-        : _resolver.DowningActorProps;
+    public Props DowningActorProps
+    {
+        get
+        {
+            if (system.Settings.Setup.Get<ReplicaSetup>().HasValue)
+            {
+                return Props.Create(() => new ReplicaDowningActor(cluster));
+            }
+
+            return system.Settings.Setup.Get<VoterSetup>() is { HasValue: true } setup
+                ? Props.Create(() => new DowningActor(setup.Value.Voters, cluster))
+                : _resolver.DowningActorProps;
+        }
+    }
 }

@@ -132,6 +132,13 @@ internal sealed partial record Handover
     }
 
     /// <summary>
+    /// Returns the same as <see cref="RivalsAt"/>. If that is not known, because this node has just joined the ring, returns the key's
+    /// owner and all nodes that the settlement waits for. Returns null if this node is not on the ring.
+    /// </summary>
+    public IEnumerable<NodeIdentity>? GetRivalsOrAwaited(ulong position) =>
+        RivalsAt(position) ?? (_ring.HasSelf && !_hasLeft ? Awaited.Append(_ring.OwnerAt(position)!).Where(node => node != _self) : null);
+
+    /// <summary>
     /// Applies a membership change, or the first membership. If the ring is a different one, this node must stop serving keys
     /// that it does not own there: see <see cref="WithWorkStopped"/>.
     /// </summary>

@@ -27,6 +27,12 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>This node's leases, and what it knows about those of other nodes; null unless the service's state is in a store.</summary>
     public NodeLeases? Leases { get; init; }
 
+    /// <summary>
+    /// In replica mode, returns whether this node's own link finds a node absent; null with seeds. No node answers from memory in that mode,
+    /// so a wrong result costs time but no proof is needed.
+    /// </summary>
+    public Func<NodeIdentity, bool>? IsAbsent { get; init; }
+
     /// <summary>Whether this node may answer for keys that it owns from memory now.</summary>
     public bool MayReadFromMemory => Leases is null || Leases.Own.Reads.EpochAt(_clock.Monotonic()) is not null;
 
@@ -51,7 +57,9 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>
     /// Whether this node may serve a key that it does not own, or has not gained yet: all others that may serve it are silent.
     /// </summary>
-    public bool MayStandInAt(ulong position) => Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
+    public bool MayStandInAt(ulong position) => IsAbsent is { } isAbsent
+        ? State.GetRivalsOrAwaited(position)?.All(isAbsent) == true
+        : Leases is not null && AreRivalsSilentSince(_clock.Monotonic() - Recent, position);
 
     /// <summary>Whether voters have to confirm that this node may answer from memory.</summary>
     public bool NeedsConfirmation => Leases is { Confirmations.IsNeeded: true };
@@ -71,6 +79,11 @@ internal sealed partial class KeyOwnershipGuard
     /// </remarks>
     public async ValueTask<bool> IsTakenAsync(ulong position, CancellationToken giveUp)
     {
+        if (IsAbsent is not null)
+        {
+            return MayServeAt(position);
+        }
+
         var claimedAt = _clock.Monotonic();
         while (OwnershipAt(position) != KeyOwnership.Serve && !AreRivalsSilentSince(claimedAt, position))
         {

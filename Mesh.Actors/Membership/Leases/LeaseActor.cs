@@ -117,6 +117,11 @@ internal sealed class LeaseActor : ReceiveActor, IWithTimers
 
     private void OnLeaseChanged(bool holds)
     {
+        if (_leases.IsReplica)
+        {
+            return; // the lease of a replica is a formality that never ends
+        }
+
         var state = _leases.Own.StateAt(_node.Clock.Monotonic());
         if (holds)
         {

@@ -23,6 +23,7 @@ internal sealed class NodeLeases
         bool trustsClock = false)
     {
         TrustsClock = trustsClock;
+        IsReplica = node.IsReplica;
         _clock = clock;
         Options = options;
         Voters = Quorum.Of(node);
@@ -35,6 +36,9 @@ internal sealed class NodeLeases
     }
 
     public LeaseOptions Options { get; }
+
+    /// <inheritdoc cref="NodeOptions.IsReplica"/>
+    public bool IsReplica { get; }
 
     /// <summary>The nodes whose majority decides.</summary>
     public Quorum Voters { get; }

@@ -63,6 +63,9 @@ internal sealed class SettingsReader(Config config, Config reference)
     /// <summary>Whether the deployment sets this key.</summary>
     internal bool Has(string path) => _given.ContainsKey(path);
 
+    /// <summary>Whether the value of this key does not come from <c>reference.conf</c>, which the configuration may include.</summary>
+    internal bool IsGiven(string path) => Find(path) is { IsDefault: false };
+
     /// <summary>Reads a whole number within an inclusive range.</summary>
     internal int Number(string path, int least, int most, string? orElse = null) =>
         Within(path, $"a whole number from {least} to {most}", Whole, least, most, orElse) ?? least;

@@ -97,6 +97,9 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
     /// <summary>Where it comes from: <c>node.conf, line 3</c> or <c>variable MESH_PORT</c>; null if that is not known.</summary>
     internal string? Origin { get; private init; }
 
+    /// <summary>Whether this text comes from <c>reference.conf</c>.</summary>
+    internal bool IsDefault { get; private init; }
+
     internal static Setting Of(HoconValue value)
     {
         var origin = HoconTree.OriginOf(value);
@@ -108,7 +111,7 @@ internal sealed record Setting(string? Text, ImmutableArray<string>? List, bool 
         // The parser's own IsArray returns false for an empty list.
         return value.Values.Any(element => element.IsArray())
             ? new Setting(null, [.. value.GetArray().Select(entry => entry.GetString() ?? "?")], false) { Origin = origin }
-            : new Setting(value.GetString(), null, false) { Origin = origin };
+            : new Setting(value.GetString(), null, false) { Origin = origin, IsDefault = value.Values is [IPlaced { Origin: null }, ..] };
     }
 
     /// <summary>The value as error messages show it.</summary>

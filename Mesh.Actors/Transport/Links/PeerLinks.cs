@@ -23,6 +23,9 @@ internal sealed class PeerLinks
         set => Volatile.Write(ref _all, value);
     }
 
+    /// <summary>Returns whether a member has been silent for so long that another node may stand in for it; null if it has no link.</summary>
+    public bool? IsAbsent(NodeIdentity peer) => All.TryGetValue(peer, out var link) ? link.EnsureMonitored() && link.IsAbsent : null;
+
     /// <summary>Asks each voter whether it grants this node its lease; returns how many were asked.</summary>
     /// <param name="round">See <see cref="Membership.ReadConfirmations"/>.</param>
     public int AskVoters(long round)

@@ -45,6 +45,29 @@ internal sealed class HeldPorts : IDisposable
         return endpoint.Port;
     }
 
+    /// <summary>Takes a port, or a free port if that one is in use, and returns the port.</summary>
+    /// <remarks>The socket listens at once. Otherwise, another process on Linux could bind the same port.</remarks>
+    /// <exception cref="SocketException">The address cannot be used.</exception>
+    public int HoldPreferredOrFree(IPEndPoint preferred)
+    {
+        Socket? socket = null;
+        try
+        {
+            socket = SocketTransportOptions.CreateDefaultBoundListenSocket(preferred);
+            socket.Listen();
+        }
+        catch (SocketException exception) when (
+            preferred.Port != 0 && exception.SocketErrorCode is SocketError.AddressAlreadyInUse or SocketError.AccessDenied)
+        {
+            socket?.Dispose();
+            return HoldPreferredOrFree(new IPEndPoint(preferred.Address, 0));
+        }
+
+        var endpoint = (IPEndPoint)socket.LocalEndPoint!;
+        _held[endpoint] = socket;
+        return endpoint.Port;
+    }
+
     /// <summary>Hands a port over to the server that listens there.</summary>
     public Socket Take(EndPoint endpoint) =>
         _held.TryRemove(endpoint, out var socket) ? socket : SocketTransportOptions.CreateDefaultBoundListenSocket(endpoint);

@@ -30,7 +30,8 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler
     public RequestKind Classify(ReadOnlySpan<byte> payload) => KeyCalls.Classify(payload) ?? _context.Service.Classify(payload);
 
     /// <inheritdoc/>
-    public bool AnswersFromMemory(RequestKind kind) => kind == RequestKind.ReadOnlyCall && _context.StoredKey.Loaded is not null;
+    public bool AnswersFromMemory(RequestKind kind) =>
+        kind == RequestKind.ReadOnlyCall && !_context.Store.ComparesReads && _context.StoredKey.Loaded is not null;
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch

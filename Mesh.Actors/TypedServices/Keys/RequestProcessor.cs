@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Storage;
 
@@ -65,8 +66,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Runs a read-only method against the last committed state. Thread-safe.</summary>
     public ValueTask<Reply> ReadAsync(in Request request, CancellationToken cancellationToken)
     {
-        var loaded = context.StoredKey.Loaded;
-        if (loaded is not null && (request.IsConfirmed || !context.Served.NeedsConfirmation))
+        if (FindReadableState(request) is { } loaded)
         {
             return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
         }
@@ -89,10 +89,36 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         }
     }
 
+    /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
+    private LoadedState<TState>? FindReadableState(in Request request)
+    {
+        if (!Store.ComparesReads)
+        {
+            return request.IsConfirmed || !context.Served.NeedsConfirmation ? context.StoredKey.Loaded : null;
+        }
+
+        var staleReads = context.Served.Definition.StaleReads;
+        return staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && Store.Health.MayBeLost) ? FindRecentState() : null;
+    }
+
+    private LoadedState<TState>? FindRecentState() => context.StoredKey.FindConfirmedWithin(context.Served.Definition.MaxStaleness);
+
+    /// <summary>Loads the key, or returns its recent state if the store does not answer soon. A health check notices an outage later.</summary>
+    private async Task<LoadedState<TState>?> LoadOrFindRecentStateAsync(Request request)
+    {
+        var timeLeft = request.TimeLeft / 2 < ReadRules.Outage ? request.TimeLeft / 2 : ReadRules.Outage;
+        using var deadline = new StoreDeadline(Store.Clock, timeLeft, context.Stopping);
+        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+        return loaded ?? (rejection.Reason == Reason.StoreUnavailable ? FindRecentState() : null);
+    }
+
     private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping);
-        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        var mayBeStale = Store.ComparesReads && context.Served.Definition.StaleReads == StaleReads.DuringOutage && FindRecentState() is not null;
+        var (loaded, rejection) = mayBeStale && await LoadOrFindRecentStateAsync(request).ConfigureAwait(false) is { } recent
+            ? (recent, default)
+            : await context.LoadAsync(request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
             return rejection;
@@ -146,7 +172,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
     {
         try
         {
-            var isCurrent = request.IsConfirmed
+            var isCurrent = context.IsConfirmed(request)
                 || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)
                 || await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false);
             return isCurrent ? reply : StoreReplies.ClaimLost;

@@ -24,6 +24,7 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
         Connection = connection;
         MaxPayloadBytes = maxPayloadBytes;
         Health = new(connection, node);
+        Primary = new(connection, Health, node);
         Peers = new(connection, node, getView);
         Versions = new(node, getView);
         SweepTakeovers = new(node);
@@ -41,6 +42,8 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     public StoreConnection Connection { get; }
 
     public StoreHealth Health { get; }
+
+    public PrimaryReader Primary { get; }
 
     public StorePeers Peers { get; }
 
@@ -76,6 +79,12 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <summary>How state and arguments are stored.</summary>
     public JsonSerializerOptions Json { get; init; } = ContractJson.Options;
 
+    /// <summary>
+    /// Whether only the store can confirm that a key's state in memory is current (<c>mesh.cluster.postgres</c>). Otherwise, the node's
+    /// lease does.
+    /// </summary>
+    public bool ComparesReads { get; init; }
+
     /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
     public bool HoldsReminders { get; init; }
 
@@ -98,6 +107,9 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
     public bool ReadsAwaitCommits => _node.Safeguards.ReadsAwaitCommits;
+
+    /// <inheritdoc cref="Safeguards.Applies"/>
+    public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
 
     string? ITopicStore.ValidateReceiver(string service) => Peers.ValidateReceiver(service);
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -6,34 +5,17 @@ using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Keeps this node's row in the node table, watches the table for other clusters, and updates <see cref="StoreSharing"/>.</summary>
-/// <remarks>
-/// A node writes its row before it reads the table, so at least one of two clusters sees the other before it claims a key. That cluster
-/// waits for <see cref="NoticeTime"/>. While the table cannot be read, the last status stays, so that reads from memory survive an outage.
-/// </remarks>
+/// <summary>Keeps this node's row in the node table, and reads the table every second.</summary>
 /// <param name="table">The node table.</param>
 /// <param name="jobs">Records failures.</param>
-/// <param name="sharing">Receives the status.</param>
-/// <param name="node">The node's log and alarms.</param>
-/// <param name="getMembership">Returns the members and the id of the cluster.</param>
+/// <param name="sharing">Receives the listings, and decides how the node treats its keys.</param>
+/// <param name="node">The node's safeguards.</param>
+/// <param name="membership">Describes the node, and receives the listings in replica mode.</param>
 /// <param name="clock">Must run at the pace of the database's clock.</param>
 internal sealed class NodeTableWatcher(
-    INodeTable table,
-    JobMonitor jobs,
-    StoreSharing sharing,
-    NodeContext node,
-    Func<(MeshView View, ClusterId? Cluster)> getMembership,
-    TimeProvider clock) : IAsyncDisposable
+    INodeTable table, JobMonitor jobs, SharingMonitor sharing, NodeContext node, TableMembership membership, TimeProvider clock) : IAsyncDisposable
 {
     public static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
-    /// <summary>The time that a running node needs to notice a new row.</summary>
-    public static readonly TimeSpan NoticeTime = 2 * Interval;
-
-    private const string AlarmKind = "store-shared";
-
-    /// <summary>Between two listings that are further apart, another cluster may have started, changed keys, and stopped.</summary>
-    private static readonly TimeSpan MaxGap = NoticeTime + Interval;
 
     private static readonly TimeSpan JoinPollInterval = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan MaxRetryInterval = TimeSpan.FromSeconds(30);
@@ -48,27 +30,21 @@ internal sealed class NodeTableWatcher(
 
     // Monotonic times.
     private TimeSpan _writtenAt;
-    private TimeSpan _announcedAt; // the first write, or the first after the row had become too old to count
     private TimeSpan? _listedAt;
     private TimeSpan _listedWithoutGapSince;
 
-    /// <summary>Starts to watch. Keys are not claimed before the first round has ended.</summary>
+    /// <summary>Starts to watch. Keys are not claimed before the first round in a cluster has ended.</summary>
     public void Start()
     {
-        sharing.Update(SharingStatus.Unknown);
+        sharing.Start();
         _running = RunAsync();
     }
 
-    /// <summary>Runs one round, unless the node has not joined a cluster yet.</summary>
+    /// <summary>Runs one round, unless the node has no row yet.</summary>
     public async Task UpdateAsync()
     {
-        var (view, cluster) = getMembership();
-        if (view.Self is { } member && cluster is { } id)
-        {
-            string[] services = [.. member.Services.Where(member.StoresStateOf)];
-            _self = new(member.Identity.ToString(), Voters.AddressOf(member.Address).ToString(), id.ToString(), services);
-        }
-
+        var view = membership.GetView();
+        _self = membership.DescribeSelf() ?? _self;
         if (_self is not { } self)
         {
             return;
@@ -78,10 +54,10 @@ internal sealed class NodeTableWatcher(
         {
             await jobs.RunAsync(StoreJobs.NodeTable, () => RefreshAsync(self, view)).ConfigureAwait(false);
         }
-        catch (Exception) // JobMonitor reports it
+        catch (Exception exception) // JobMonitor reports it
         {
-            // A node must also serve if its role cannot use the table.
-            sharing.Update(_listedAt is null ? SharingStatus.Alone : sharing.Status with { MustWait = false });
+            membership.Directory?.OnFailed(exception.Message);
+            sharing.OnFailed();
         }
     }
 
@@ -116,46 +92,63 @@ internal sealed class NodeTableWatcher(
         while (!stop.IsCancellationRequested)
         {
             await UpdateAsync().ConfigureAwait(false);
-            var pause = _self is null ? JoinPollInterval : Interval;
-            if (_self is not null && _listedAt is null)
+            var pause = Interval;
+            if (_self is { IsReplica: false } && _listedAt is null)
             {
                 // The table may be missing for good, and each attempt adds an error to the server's log.
                 pause = retryInterval;
                 retryInterval = 2 * retryInterval < MaxRetryInterval ? 2 * retryInterval : MaxRetryInterval;
             }
 
-            await Task.Delay(pause, clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await PauseAsync(pause, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Ends early when the node gets its row or joins a cluster, because the node serves no key before the next round.</summary>
+    private async Task PauseAsync(TimeSpan pause, CancellationToken stop)
+    {
+        if (_self?.Cluster is not null)
+        {
+            await Task.Delay(pause, clock, stop).ConfigureAwait(false);
+            return;
+        }
+
+        var end = clock.Monotonic() + pause;
+        while (clock.Monotonic() < end && IsUnchanged(membership.DescribeSelf(), _self))
+        {
+            await Task.Delay(JoinPollInterval, clock, stop).ConfigureAwait(false);
         }
     }
 
     private async Task<bool> RefreshAsync(NodeRow self, MeshView view)
     {
         await WriteIfDueAsync(self).ConfigureAwait(false);
-        var hasStoringPeers = view.Members.Any(member => member.Node != view.Self?.Node && member.Store is not null);
-        await _unlisted.UpdateAsync(clock.Monotonic(), hasStoringPeers).ConfigureAwait(false);
-
         var now = clock.Monotonic();
         var rows = await table.ListAsync().ConfigureAwait(false);
-        var isFirst = _listedAt is null;
-        var hasGap = isFirst || now - _listedAt > MaxGap;
+
+        // A missing row shows that the table was restored or rolled back, so other rows may be missing as well.
+        var isListed = rows.Any(row => row.Id == self.Id);
+        var hasGap = _listedAt is null || now - _listedAt > NodeDirectory.MaxListingAge || !isListed;
         _listedAt = now;
         _listedWithoutGapSince = hasGap ? now : _listedWithoutGapSince;
+        _writesEachRound = !isListed || new OtherClusters(self, rows).Rows.Count > 0 || rows.Any(row => IsOnOtherSide(row, self));
 
-        // After an outage all rows look old, until their nodes have had time to write them again.
-        var isSettled = now - _listedWithoutGapSince >= OtherClusters.LiveFor;
-        var others = new OtherClusters(self, rows);
-        var previous = isFirst || isSettled || others.Rows.Count == 0 ? SharingStatus.Alone : sharing.Status;
-        var status = new SharingStatus
+        // A replica that is in a cluster has ruled out unlisted nodes before that cluster was formed.
+        var skipsProbe = view.Members.Any(member => member.Node != view.Self?.Node && member.Store is not null)
+            || (self.IsReplica && rows.Any(row => row.Id != self.Id && row.Leader is not null && row.Age < NodeListing.RecentFor));
+        await _unlisted.UpdateAsync(now, skipsProbe).ConfigureAwait(false);
+
+        var readableFor = now - _listedWithoutGapSince;
+        var listing = new NodeListing(self, rows)
         {
-            MustCompare = others.MayExist || _unlisted.MayExist || previous.MustCompare,
-            MustWait = others.MayExist && now - _announcedAt < NoticeTime,
-            StandbyServices = previous.StandbyServices.Union(self.Services.Where(others.RunsMailElsewhere)),
+            ReadableFor = readableFor,
+            IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.Applies(ReplicaRule.WaitUntilSettled),
+            MayHaveUnlistedNodes = _unlisted.MayExist,
         };
-        sharing.Update(status, invalidatesKeys: hasGap);
-        _writesEachRound = others.Rows.Count > 0 || rows.All(row => row.Id != self.Id);
-        UpdateAlarm(status, others.FindRunningNodes(now - _announcedAt));
+        membership.Directory?.Update(listing, now, view);
+        sharing.OnListed(listing, now, view, _unlisted.IsRunning);
 
-        if (isSettled && rows.Any(row => row.Age >= NodeRow.ExpiresAfter))
+        if (listing.IsSettled && rows.Any(row => row.Age >= NodeRow.ExpiresAfter))
         {
             await table.RemoveExpiredAsync().ConfigureAwait(false);
         }
@@ -165,45 +158,27 @@ internal sealed class NodeTableWatcher(
 
     private async Task WriteIfDueAsync(NodeRow self)
     {
-        var age = clock.Monotonic() - _writtenAt;
-        if (!_writesEachRound && _written?.Cluster == self.Cluster && age < OtherClusters.QuietWriteInterval)
+        if (!_writesEachRound && IsUnchanged(self, _written) && clock.Monotonic() - _writtenAt < NodeListing.QuietWriteInterval)
         {
             return;
         }
 
         await table.WriteAsync(self).ConfigureAwait(false);
         _writtenAt = clock.Monotonic();
-        if (_written is null || age >= OtherClusters.RecentFor)
-        {
-            _announcedAt = _writtenAt;
-        }
-
         _written = self;
+        sharing.OnWritten(self, _writtenAt);
     }
 
-    /// <summary>The row that a crashed process has left causes comparisons for a few seconds, but no alarm.</summary>
-    private void UpdateAlarm(SharingStatus status, IEnumerable<NodeRow> running)
-    {
-        const int MaxNames = 5;
-        ImmutableArray<string> names = [.. running.Take(MaxNames).Select(row => $"{row.Id} at {row.Address}")];
-        if (_unlisted.IsRunning)
-        {
-            names = names.Add("a node of Mesh 1.2.2 or earlier");
-        }
+    /// <summary>Only then does any node need to know which rows are live. A node that is in no cluster is on no side, not even its own.</summary>
+    private static bool IsOnOtherSide(NodeRow row, NodeRow self) =>
+        self.IsReplica && row.IsReplica && (row.Cluster is null || !IsUnchanged(row, self));
 
-        if (!names.IsEmpty)
-        {
-            var nodes = string.Join(", ", names);
-            var text = $"Another cluster uses the store of {node.Name}: {nodes}. "
-                + "Give all nodes the same mesh.node.seeds, or give each cluster its own store.";
-            if (node.Alarms.Raise(AlarmKind, node.Name, text))
-            {
-                node.Log.StoreSharedWithAnotherCluster(nodes);
-            }
-        }
-        else if (!status.MustCompare && node.Alarms.Clear(AlarmKind, node.Name))
-        {
-            node.Log.OtherClusterGone();
-        }
-    }
+    private static bool IsUnchanged(NodeRow? row, NodeRow? before) =>
+        row is null == before is null && row?.Cluster == before?.Cluster && row?.Leader == before?.Leader;
 }
+
+/// <summary>What the node table needs from the node's membership.</summary>
+/// <param name="GetView">Returns the members of the cluster.</param>
+/// <param name="DescribeSelf">Returns the node's row; null while the node must not have one.</param>
+/// <param name="Directory">Receives the listings; null unless the node runs in replica mode.</param>
+internal sealed record TableMembership(Func<MeshView> GetView, Func<NodeRow?> DescribeSelf, NodeDirectory? Directory = null);

@@ -43,8 +43,8 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>Whether other clusters use the store.</summary>
     public StoreSharing Sharing { get; } = new();
 
-    /// <summary>Returns the id of this node's cluster, or null before it has one. If this is null, other clusters are not detected.</summary>
-    public Func<ClusterId?>? GetClusterId { get; init; }
+    /// <summary>Describes this node for the node table. If this is null, the node has no row, and does not detect other clusters.</summary>
+    public TableMembership? Membership { get; init; }
 
     /// <summary>Null outside of the fault suite.</summary>
     public DatabaseDecorator? Decorator { get; init; }
@@ -174,14 +174,14 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     /// <summary>The default directory is named after the cluster's seed, so no other cluster uses it.</summary>
     private void WatchForOtherClusters()
     {
-        if (IsDefault || GetClusterId is not { } getClusterId || Store.Nodes is not { } table)
+        if (IsDefault || Membership is not { } membership || Store.Nodes is not { } table)
         {
             return;
         }
 
         lock (_lock)
         {
-            _nodeTable = new(table, Store.Jobs, Sharing, node, () => (getView(), getClusterId()), TimeProvider.System);
+            _nodeTable = new(table, Store.Jobs, new SharingMonitor(Sharing, node), node, membership, TimeProvider.System);
             _nodeTable.Start();
         }
     }

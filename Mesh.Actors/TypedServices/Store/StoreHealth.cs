@@ -19,6 +19,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     private volatile TimedError? _requestError;
     private long _checkStartTicks = long.MaxValue; // MaxValue while no check is running
 
+    /// <summary>Raised after a check has succeeded, with the monotonic time at which the check began.</summary>
+    public event Action<TimeSpan>? CheckSucceeded;
+
     /// <summary>Counts the commits.</summary>
     public CommitCounts Commits { get; } = new();
 
@@ -35,11 +38,13 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     /// <summary>Checks whether the store accepts the writes of requests.</summary>
     public async Task<bool> CheckAsync(CancellationToken cancellationToken)
     {
-        Volatile.Write(ref _checkStartTicks, node.Clock.Monotonic().Ticks);
+        var startedAt = node.Clock.Monotonic();
+        Volatile.Write(ref _checkStartTicks, startedAt.Ticks);
         try
         {
             await connection.Store.Archive.PingAsync(cancellationToken).ConfigureAwait(false);
             _checkError = null;
+            CheckSucceeded?.Invoke(startedAt);
         }
         catch (DatabaseException exception)
         {

@@ -20,13 +20,21 @@ internal static partial class StoreLog
 
     [LoggerMessage(2344, LogLevel.Error, "Another cluster uses this node's store. Its nodes are {Nodes}. Requests are slower until that "
         + "cluster has stopped, because each request checks the store so that it does not use stale state. "
-        + "Give all nodes the same mesh.node.seeds, or give each cluster its own database or schema")]
+        + "To run identical replicas as one cluster, set mesh.cluster.postgres and no seeds. Otherwise, give all nodes the same "
+        + "mesh.node.seeds, or give each cluster its own database or schema")]
     public static partial void StoreSharedWithAnotherCluster(this ILogger log, string nodes);
 
-    [LoggerMessage(2345, LogLevel.Information, "The other cluster has stopped using this node's store. Reads are answered from memory again")]
+    [LoggerMessage(2345, LogLevel.Information, "The other cluster has stopped using this node's store. Requests run at their normal speed again")]
     public static partial void OtherClusterGone(this ILogger log);
 
     [LoggerMessage(2346, LogLevel.Warning, "Found two state files for this application. The node uses the file in {Directory}, and ignores "
         + "the file in {Ignored}. Delete the directory that you do not need, or choose one with mesh.state.directory")]
     public static partial void StateFileIgnored(this ILogger log, string directory, string ignored);
+
+    [LoggerMessage(2347, LogLevel.Error, "The replicas have formed more than one cluster. This node is not in a cluster with {Nodes}. "
+        + "Answers are correct, but slower. Check that the nodes can reach each other on mesh.node.port and mesh.node.data-port")]
+    public static partial void MultipleClusters(this ILogger log, string nodes);
+
+    [LoggerMessage(2348, LogLevel.Information, "The replicas are in one cluster again")]
+    public static partial void OneClusterAgain(this ILogger log);
 }

@@ -21,10 +21,12 @@ internal sealed class UnlistedNodeProbe(INodeTable table)
 
     /// <summary>Counts the checks if the last count is old enough.</summary>
     /// <param name="now">The monotonic time.</param>
-    /// <param name="hasStoringPeers">Whether other members of this cluster use the store. Their checks cannot be told apart.</param>
-    public async Task UpdateAsync(TimeSpan now, bool hasStoringPeers)
+    /// <param name="isRuledOut">
+    /// Whether to stop counting, for example because other members of this cluster use the store, whose checks cannot be told apart.
+    /// </param>
+    public async Task UpdateAsync(TimeSpan now, bool isRuledOut)
     {
-        if (hasStoringPeers)
+        if (isRuledOut)
         {
             (MayExist, IsRunning) = (false, false);
         }

@@ -35,6 +35,8 @@ public sealed partial class MemberTable : ComponentBase
     [Parameter]
     public EventCallback<PageQuery> Go { get; set; }
 
+    private bool IsReplicaMode => Rows.Any(row => row.IsReplica);
+
     private string Note => Rows.Length == All ? Figures.Count(All, "node") : $"{Rows.Length} of {Figures.Count(All, "node")}";
 
     /// <inheritdoc/>

@@ -28,7 +28,7 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
         if (ill is [])
         {
             return snapshot.IsReady
-                ? new(snapshot.Alarms.IsEmpty ? Tone.Well : Tone.Doubtful, AllWell(snapshot.Nodes.Length), [.. alarms])
+                ? new(snapshot.Alarms.IsEmpty ? Tone.Well : Tone.Doubtful, AllWell(snapshot.Nodes.Length, snapshot.IsReplicaMode ? "replica" : "node"), [.. alarms])
                 : new(Tone.Bad, $"This node ({snapshot.Node}) is not accepting requests.", [.. snapshot.NotReady, .. alarms]);
         }
 
@@ -49,12 +49,12 @@ public sealed record Headline(Tone Tone, string Text, ImmutableArray<string> Mor
     private static bool IsClear(ImmutableArray<NodeSnapshot> ill) =>
         ill.Length == 1 || (ill[1].State < ill[0].State && ill[0].State is (NodeCondition.Suspect or NodeCondition.Unreachable));
 
-    private static string AllWell(int nodes) => nodes switch
+    private static string AllWell(int nodes, string noun) => nodes switch
     {
         0 => "This node is not in a cluster yet.",
-        1 => "The only node is healthy.",
-        2 => "Both nodes are healthy.",
-        _ => $"All {nodes} nodes are healthy.",
+        1 => $"The only {noun} is healthy.",
+        2 => $"Both {noun}s are healthy.",
+        _ => $"All {nodes} {noun}s are healthy.",
     };
 
     private static string Summary(ImmutableArray<NodeSnapshot> ill, int all)

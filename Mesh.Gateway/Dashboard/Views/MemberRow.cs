@@ -38,6 +38,9 @@ public sealed record MemberRow(
     string Version,
     string Address)
 {
+    /// <summary>Whether the cluster runs in replica mode, which has no voters.</summary>
+    internal bool IsReplica { get; init; }
+
     /// <summary>Creates the rows of a snapshot, in the order of their names.</summary>
     internal static ImmutableArray<MemberRow> Of(ClusterSnapshot snapshot, RingDrawing? ring, ServiceSnapshot? service)
     {
@@ -47,7 +50,7 @@ public sealed record MemberRow(
         [
             .. snapshot.Nodes.Select(node => places.TryGetValue(node.Name, out var place)
                 ? Of(node, place.Colour, place.Share)
-                : Of(node, null, null)),
+                : Of(node, null, null)).Select(row => row with { IsReplica = snapshot.IsReplicaMode }),
         ];
     }
 

@@ -1,8 +1,11 @@
 using System.Text;
+using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Storage.Memory;
 using Mesh.Storage.Sqlite;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
@@ -19,16 +22,25 @@ internal sealed class DurableRig : IAsyncDisposable
     private readonly NodeStore _store;
     private StateStore _open = null!;
 
-    private DurableRig()
+    private DurableRig(Safeguards? replicaRules, IStoreProvider? provider, TimeProvider clock)
     {
         Database = new(new SqliteDatabase(_directory));
-        var node = new NodeContext("node1", TimeProvider.System, NullLogger.Instance);
-        _store = new(new StateOptions(new SqliteStoreProvider("a file")), node, maxPayloadBytes: 1_000, () => View);
+        var node = new NodeContext("node1", clock, NullLogger.Instance, replicaRules);
+        provider ??= replicaRules is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
+        _store = new(new StateOptions(provider), node, maxPayloadBytes: 1_000, () => View)
+        {
+            ComparesReads = replicaRules?.Applies(ReplicaRule.CompareWithStore) == true,
+        };
     }
 
     public BreakableDatabase Database { get; }
 
     public StoreSharing Sharing => _store.Connection.Sharing;
+
+    public StoreHealth Health => _store.Health;
+
+    /// <summary>The settings of the keys that are activated from now on.</summary>
+    public ServiceDefinition Settings { get; set; } = TestOptions.Of().ServiceDefaults;
 
     /// <summary>The cluster as the node sees it.</summary>
     public MeshView View { get; set; } = MeshView.Empty;
@@ -36,9 +48,12 @@ internal sealed class DurableRig : IAsyncDisposable
     /// <summary>What the method <c>wait</c> waits for.</summary>
     public Func<Task> Inside { get; set; } = () => Task.CompletedTask;
 
-    public static async Task<DurableRig> StartAsync()
+    /// <param name="replicaRules">Runs the key as in replica mode; null for a node with seeds.</param>
+    /// <param name="provider">Decides whether the store has health checks. The state is in an SQLite file in any case.</param>
+    /// <param name="clock">The node's clock; null for the system's.</param>
+    public static async Task<DurableRig> StartAsync(Safeguards? replicaRules = null, IStoreProvider? provider = null, TimeProvider? clock = null)
     {
-        var rig = new DurableRig();
+        var rig = new DurableRig(replicaRules, provider, clock ?? TimeProvider.System);
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = 10_000 }, default);
         rig._store.Connection.Use(rig._open, "here");
         return rig;
@@ -48,9 +63,8 @@ internal sealed class DurableRig : IAsyncDisposable
     public Owner<T> Activate<T>(Func<KeyedHost, Activation, ServedKey>? serve = null, CancellationToken stopping = default)
         where T : class, ICounted, new()
     {
-        var defaults = TestOptions.Of().ServiceDefaults;
         var host = new KeyedHost(
-            defaults with { Name = "counter", Type = typeof(KeyedActor) }, 1_000, TimeProvider.System, new(TimeProvider.System, TimeSpan.FromMinutes(1)));
+            Settings with { Name = "counter", Type = typeof(KeyedActor) }, 1_000, TimeProvider.System, new(TimeProvider.System, TimeSpan.FromMinutes(1)));
         var activation = host.NewActivation("a");
         var served = serve?.Invoke(host, activation) ?? new ServedKey(host, activation);
         return new(host, new(ServiceOf<T>(), _store, new DurableKey("counter", "a"), served, stopping));

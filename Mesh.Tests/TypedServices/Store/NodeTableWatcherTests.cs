@@ -1,6 +1,6 @@
 using Mesh.Membership;
-using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -12,7 +12,7 @@ namespace Mesh.Tests.TypedServices.Durable;
 public sealed class NodeTableWatcherTests
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly FakeNodeTable _table;
+    private readonly MemoryNodeTable _table;
 
     public NodeTableWatcherTests() => _table = new(_clock);
 
@@ -151,7 +151,8 @@ public sealed class NodeTableWatcherTests
         var view = MeshView.Empty with { Self = self, Members = [self] };
         var (context, sharing) = (new NodeContext(name, _clock, NullLogger.Instance), new StoreSharing());
         sharing.Update(SharingStatus.Unknown);
-        var node = new Node(new(_table, new(_clock), sharing, context, () => (view, new ClusterId(cluster)), _clock), sharing, context);
+        var membership = new TableMembership(() => view, () => NodeRows.DescribeMember(view, new ClusterId(cluster)));
+        var node = new Node(new(_table, new(_clock), new(sharing, context), context, membership, _clock), sharing, context);
         await node.Watcher.UpdateAsync();
         return node;
     }
@@ -174,51 +175,5 @@ public sealed class NodeTableWatcherTests
             + (Sharing.Status.MustWait ? ", waits" : "")
             + (Sharing.RunsMail("cart") ? ", mail" : "")
             + (Context.Alarms.All.IsEmpty ? "" : ", alarm");
-    }
-
-    private sealed class FakeNodeTable(TimeProvider clock) : INodeTable
-    {
-        private readonly OrderedDictionary<string, (NodeRow Row, long WrittenAt)> _rows = [];
-
-        public bool IsDown { get; set; }
-
-        public int Writes { get; private set; }
-
-        public long UnlistedChecks { get; set; }
-
-        public Task WriteAsync(NodeRow row)
-        {
-            ThrowIfDown();
-            Writes++;
-            _rows[row.Id] = (row, clock.GetTimestamp());
-            return Task.CompletedTask;
-        }
-
-        public Task<IReadOnlyList<NodeRow>> ListAsync()
-        {
-            ThrowIfDown();
-            return Task.FromResult<IReadOnlyList<NodeRow>>(
-                [.. _rows.Values.Select(entry => entry.Row with { Age = clock.GetElapsedTime(entry.WrittenAt) })]);
-        }
-
-        public Task RemoveAsync(string id) => Task.FromResult(_rows.Remove(id));
-
-        public async Task RemoveExpiredAsync()
-        {
-            foreach (var row in (await ListAsync()).Where(row => row.Age >= NodeRow.ExpiresAfter))
-            {
-                _rows.Remove(row.Id);
-            }
-        }
-
-        public Task<long> CountChecksOfUnlistedNodesAsync() => Task.FromResult(UnlistedChecks);
-
-        private void ThrowIfDown()
-        {
-            if (IsDown)
-            {
-                throw new DatabaseException(DatabaseFault.NotReached, "the database is down");
-            }
-        }
     }
 }

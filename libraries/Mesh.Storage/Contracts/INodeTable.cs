@@ -1,6 +1,6 @@
 namespace Mesh.Storage;
 
-/// <summary>The table <c>mesh_node</c>, through which clusters that use one store notice each other. Each method is one attempt.</summary>
+/// <summary>The table <c>mesh_node</c>, through which replicas find each other, and clusters on one store notice each other. Each method is one attempt.</summary>
 /// <exception cref="DatabaseException">From every method: whatever goes wrong.</exception>
 internal interface INodeTable
 {
@@ -23,13 +23,25 @@ internal interface INodeTable
 /// <summary>A node that uses the store.</summary>
 /// <param name="Id">The node's name and incarnation.</param>
 /// <param name="Address">The host and port of its control plane.</param>
-/// <param name="Cluster">The id of its cluster.</param>
+/// <param name="Cluster">The id of its cluster; null if the node is a replica that has not joined one.</param>
 /// <param name="Services">The services whose state it stores.</param>
-internal sealed record NodeRow(string Id, string Address, string Cluster, IReadOnlyList<string> Services)
+internal sealed record NodeRow(string Id, string Address, string? Cluster, IReadOnlyList<string> Services)
 {
     /// <summary>The age at which other nodes delete a row.</summary>
     public static readonly TimeSpan ExpiresAfter = TimeSpan.FromMinutes(1);
 
     /// <summary>The time since the row was last written, by the database's clock.</summary>
     public TimeSpan Age { get; init; }
+
+    /// <summary>The SHA-256 hash of the node's certificate, in lowercase hexadecimal digits; null if the node has seeds.</summary>
+    public string? CertificateHash { get; init; }
+
+    /// <summary>The address of the cluster leader that the node sees; null if the node has seeds, is in no cluster, or is leaving.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>Whether the node finds its cluster through the table instead of seeds.</summary>
+    public bool IsReplica => CertificateHash is not null;
+
+    /// <summary>Whether the node is a replica that is leaving its cluster.</summary>
+    public bool IsLeaving => IsReplica && Cluster is not null && Leader is null;
 }

@@ -46,6 +46,22 @@ internal interface IStateDatabase : IAsyncDisposable
     /// </summary>
     Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => ReadAsync(key);
 
+    /// <summary>Does the same as <see cref="ReadConfirmedAsync"/>, but fails on a standby, whose rows may be out of date.</summary>
+    Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadConfirmedAsync(key);
+
+    /// <summary>Returns for each key whether its row has the given claim and version. Fails on a standby.</summary>
+    async Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys)
+    {
+        var matches = new bool[keys.Count];
+        for (var index = 0; index < keys.Count; index++)
+        {
+            var key = keys[index];
+            matches[index] = await ReadAsync(key.Key).ConfigureAwait(false) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version;
+        }
+
+        return matches;
+    }
+
     /// <summary>Finds a stored reply, also one that is kept longer: see <see cref="StoredReply.Origin"/>.</summary>
     Task<StoredReply?> FindReplyAsync(Guid id);
 

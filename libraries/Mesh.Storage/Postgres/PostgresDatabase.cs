@@ -7,7 +7,7 @@ namespace Mesh.Storage.Postgres;
 internal sealed class PostgresDatabase : IStateDatabase
 {
     private const int MinWriters = 2, MaxWriters = 4;
-    private const int ConnectionsForOtherWork = 7; // two each for claims, mailboxes and reads, and one for background jobs
+    private const int ConnectionsForOtherWork = 7; // two each for claims, mailboxes and reads or comparisons, and one for background jobs
 
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
@@ -94,6 +94,15 @@ internal sealed class PostgresDatabase : IStateDatabase
         ReadAsync(PostgresStatements.ReadConfirmed, key, seconds: 1); // other reads wait for the connection, and this one can be retried
 
     /// <inheritdoc/>
+    public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => ReadAsync(PostgresStatements.ReadFromPrimary, key, seconds: 1);
+
+    /// <inheritdoc/>
+    public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => _connections.RunAsync(
+        keys.Count == 1 ? PostgresStatements.CompareOne : PostgresStatements.Compare,
+        parameters => Add(parameters, keys),
+        rows => ReadPlacesAsync(rows, keys.Count));
+
+    /// <inheritdoc/>
     public Task<StoredReply?> FindReplyAsync(Guid id) => _replies.FindAsync(id);
 
     /// <inheritdoc/>
@@ -151,6 +160,37 @@ internal sealed class PostgresDatabase : IStateDatabase
         parameters.Add(new NpgsqlParameter<string> { TypedValue = key.Key });
     }
 
+    private static void Add(NpgsqlParameterCollection parameters, IReadOnlyList<KeyVersion> keys)
+    {
+        if (keys is [var only])
+        {
+            Add(parameters, only.Key);
+            parameters.Add(new NpgsqlParameter<long> { TypedValue = only.Claim });
+            parameters.Add(new NpgsqlParameter<long> { TypedValue = only.Version });
+            return;
+        }
+
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Service);
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Key);
+        CommitArrays.Add(parameters, NpgsqlDbType.Bigint, keys, key => key.Claim);
+        CommitArrays.Add(parameters, NpgsqlDbType.Bigint, keys, key => key.Version);
+    }
+
+    /// <summary>Returns for each place of a group whether a row has its number, which starts at 1.</summary>
+    private static async Task<IReadOnlyList<bool>> ReadPlacesAsync(NpgsqlDataReader rows, int count)
+    {
+        var isListed = new bool[count];
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            if (!rows.IsDBNull(0))
+            {
+                isListed[rows.GetInt64(0) - 1] = true;
+            }
+        }
+
+        return isListed;
+    }
+
     /// <summary>Reads the columns from <c>version</c> to <c>wake</c>.</summary>
     internal static StoredState ReadState(NpgsqlDataReader row, int column) => new(
         row.GetInt64(column),
@@ -165,21 +205,11 @@ internal sealed class PostgresDatabase : IStateDatabase
     private Task<StoredRow?> ReadAsync(string sql, DurableKey key, int seconds = 0) => _connections.RunAsync(
         sql,
         parameters => Add(parameters, key),
-        async rows => await rows.ReadAsync().ConfigureAwait(false) ? new StoredRow(rows.GetInt64(0), ReadState(rows, 1)) : null,
+        async rows => await rows.ReadAsync().ConfigureAwait(false) && !rows.IsDBNull(0)
+            ? new StoredRow(rows.GetInt64(0), ReadState(rows, 1))
+            : null,
         seconds);
 
     private Task<IReadOnlyList<bool>> RunAsync(string sql, IReadOnlyList<KeyCommit> commits, CommitGroup group) =>
-        _connections.RunAsync<IReadOnlyList<bool>>(
-            sql,
-            parameters => CommitArrays.Add(parameters, commits, group),
-            async rows =>
-            {
-                var stored = new bool[commits.Count];
-                while (await rows.ReadAsync().ConfigureAwait(false))
-                {
-                    stored[rows.GetInt64(0) - 1] = true;
-                }
-
-                return stored;
-            });
+        _connections.RunAsync(sql, parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
 }

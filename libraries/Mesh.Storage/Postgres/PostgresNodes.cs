@@ -13,9 +13,9 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         execute format($table$ create table if not exists %s.mesh_node ( -- the nodes that use these tables
           id          text primary key,           -- name#incarnation
           address     text not null,
-          certificate bytea,                      -- reserved
+          certificate bytea,                      -- SHA-256; null if the node has seeds
           cluster     text,
-          leader      text,                       -- reserved
+          leader      text,                       -- the cluster leader that the node sees
           services    text[] not null default '{}', -- the services whose state the node stores
           born        timestamptz not null default clock_timestamp(),
           seen        timestamptz not null default clock_timestamp()
@@ -35,13 +35,14 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
 
     private const string Write = $"""
         {Unsynced}
-        insert into mesh_node (id, address, cluster, services) select $1, $2, $3, $4 from unsynced
-            on conflict (id) do update set cluster = excluded.cluster, seen = clock_timestamp()
+        insert into mesh_node (id, address, cluster, services, certificate, leader)
+        select $1, $2, nullif($3, ''), $4, decode(nullif($5, ''), 'hex'), nullif($6, '') from unsynced
+            on conflict (id) do update set cluster = excluded.cluster, leader = excluded.leader, seen = clock_timestamp()
         """;
 
     private const string List = """
-        select id, address, cluster, services, extract(epoch from clock_timestamp() - seen)::float8
-          from mesh_node where cluster is not null order by born, id
+        select id, address, cluster, services, extract(epoch from clock_timestamp() - seen)::float8, encode(certificate, 'hex'), leader
+          from mesh_node order by born, id
         """;
 
     private const string Remove = $"{Unsynced} delete from mesh_node using unsynced where id = $1";
@@ -54,7 +55,8 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     private const string CountChecks = "select count(*) from mesh_reply where digest = 0 and answer = ''";
 
     /// <inheritdoc/>
-    public Task WriteAsync(NodeRow row) => ExecuteAsync(Write, row.Id, row.Address, row.Cluster, row.Services.ToArray());
+    public Task WriteAsync(NodeRow row) =>
+        ExecuteAsync(Write, row.Id, row.Address, row.Cluster ?? "", row.Services.ToArray(), row.CertificateHash ?? "", row.Leader ?? "");
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<NodeRow>> ListAsync() => RunAsync<IReadOnlyList<NodeRow>>(List, [], async rows =>
@@ -62,9 +64,11 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         var nodes = new List<NodeRow>();
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
-            nodes.Add(new(rows.GetString(0), rows.GetString(1), rows.GetString(2), rows.GetFieldValue<string[]>(3))
+            nodes.Add(new(rows.GetString(0), rows.GetString(1), GetText(rows, 2), rows.GetFieldValue<string[]>(3))
             {
                 Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
+                CertificateHash = GetText(rows, 5),
+                Leader = GetText(rows, 6),
             });
         }
 
@@ -80,6 +84,8 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     /// <inheritdoc/>
     public Task<long> CountChecksOfUnlistedNodesAsync() =>
         RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
+
+    private static string? GetText(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);
 
     private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
 

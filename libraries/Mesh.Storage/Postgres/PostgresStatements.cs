@@ -65,6 +65,25 @@ internal static class PostgresStatements
           from mesh_state where service = $1 and key = $2
         """;
 
+    /// <summary>On a standby, this expression raises the same error as a write, so that the connections look for the primary.</summary>
+    private const string FailsOnStandby = "case when pg_is_in_recovery() then txid_current() end";
+
+    /// <summary>Does the same as <see cref="ReadConfirmed"/>, and fails on a standby. Returns a row of nulls if the key has no row.</summary>
+    public const string ReadFromPrimary = $"select r.*, {FailsOnStandby} from (select) one left join ({ReadConfirmed}) r on true";
+
+    /// <summary>Returns the places of the keys whose claim and version hold, and a null. Fails on a standby.</summary>
+    /// <remarks>See <see cref="Commit"/> for <c>= any (array[…])</c>.</remarks>
+    public const string Compare = $"""
+        select i.n from unnest($1, $2, $3, $4) with ordinality as i(service, key, claim, version, n)
+          join mesh_state s on s.service = any (array[i.service]) and s.key = i.key and s.claim = i.claim and s.version = i.version
+        union all select {FailsOnStandby}
+        """;
+
+    /// <summary>Does the same as <see cref="Compare"/> for one key, whose parameters are values instead of arrays.</summary>
+    public const string CompareOne = $"""
+        select (select 1::bigint from mesh_state where service = $1 and key = $2 and claim = $3 and version = $4), {FailsOnStandby}
+        """;
+
     /// <summary>Replies are in the last three tables, and those of nodes that know version 2 of the tables in the first three.</summary>
     private const string OfThisBuild = "slot > 2";
 

@@ -19,7 +19,7 @@ internal sealed class SqliteNodes(SqliteSession writer, SqliteSession reader) : 
     public Task WriteAsync(NodeRow row) => writer.WriteAsync(isDurable: false, session =>
     {
         session.Execute(Create);
-        return session.Execute(Write, row.Id, row.Address, row.Cluster, string.Join(' ', row.Services));
+        return session.Execute(Write, row.Id, row.Address, row.Cluster!, string.Join(' ', row.Services));
     });
 
     /// <inheritdoc/>

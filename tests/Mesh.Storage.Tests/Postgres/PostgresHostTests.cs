@@ -13,6 +13,32 @@ public sealed class PostgresHostTests(PostgresServer server)
     private static readonly DurableKey Anna = new("account", "anna");
 
     [StoreFact]
+    public async Task CompareAndRead_OnAStandby_FailInsteadOfConfirmingOldState()
+    {
+        var primary = new PostgresServer();
+        var standby = new PostgresServer(primary);
+        try
+        {
+            await primary.InitializeAsync();
+            await using var store = await StateStore.OpenAsync(new PostgresDatabase(primary.ConnectionTo("public")), new StoreOptions(), default);
+            var version = new KeyVersion(Anna, (await store.ClaimAsync(Anna, default)).Claim, 0);
+            await standby.InitializeAsync();
+            await using var copy = new PostgresDatabase(standby.ConnectionTo("public") + ";Target Session Attributes=any");
+            var ben = version with { Key = Anna with { Key = "ben" } };
+
+            Assert.NotNull(await copy.ReadAsync(Anna));
+            await Assert.ThrowsAsync<DatabaseException>(() => copy.CompareAsync([version]));
+            await Assert.ThrowsAsync<DatabaseException>(() => copy.CompareAsync([version, ben]));
+            await Assert.ThrowsAsync<DatabaseException>(() => copy.ReadFromPrimaryAsync(ben.Key));
+        }
+        finally
+        {
+            await standby.DisposeAsync();
+            await primary.DisposeAsync();
+        }
+    }
+
+    [StoreFact]
     public async Task TheStoreFollowsAFailover()
     {
         var primary = new PostgresServer();

@@ -27,6 +27,10 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public INodeTable? Nodes => inner.Nodes;
 
+    public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => inner.ReadFromPrimaryAsync(key);
+
+    public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => inner.CompareAsync(keys);
+
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys)
     {
         if (safeguards.Claim)

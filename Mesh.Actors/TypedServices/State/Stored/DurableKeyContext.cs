@@ -50,6 +50,9 @@ internal sealed class DurableKeyContext<TState>
         set => _isRunningMethod = value;
     }
 
+    /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>
+    public bool IsConfirmed(in Request request) => request.IsConfirmed && !Store.ComparesReads;
+
     /// <summary>Returns a working copy of the committed state.</summary>
     public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded) => loaded.BeginChanges(Service.Class, Store);
 
@@ -63,7 +66,7 @@ internal sealed class DurableKeyContext<TState>
             var loaded = StoredKey.Loaded;
 
             // A write needs no confirmation here, because its commit fails if the state in memory is outdated.
-            var needsConfirmation = isReadOnly && !request.IsConfirmed;
+            var needsConfirmation = isReadOnly && !IsConfirmed(request);
             if (loaded is not null && (!needsConfirmation || await StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)))
             {
                 return (loaded, default);

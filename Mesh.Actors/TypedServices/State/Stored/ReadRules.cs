@@ -6,6 +6,9 @@ internal static class ReadRules
     /// <summary>A read waits this long for a commit, and then reads from the store.</summary>
     public static readonly TimeSpan LongCommit = TimeSpan.FromSeconds(1);
 
+    /// <summary>A read that may be stale during an outage waits this long for the store.</summary>
+    public static readonly TimeSpan Outage = TimeSpan.FromSeconds(1);
+
     /// <summary>Returns whether a read may see the state from before the commit.</summary>
     /// <remarks>
     /// A message may reach its receiver before the sender's commit is acknowledged here. A client that reads both keys would then see a

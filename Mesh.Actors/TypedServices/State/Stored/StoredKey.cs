@@ -19,6 +19,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private volatile KeyCommit? _commitInProgress; // the commit in progress, if read-only methods must take it into account
     private long _commitStartedAt; // monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
+    private long _confirmedAt; // monotonic time at which _loaded was last known to be current
     private long _checkCount; // number of checks against the store; written under _storeLock
     private long _lastMatchingCheck; // the number of the last check that found memory and store equal
 
@@ -45,17 +46,26 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// Returns whether a state in memory was the last committed state at some moment after this call. This may need a confirmation from
     /// other nodes, because a node cannot detect that its own clock was paused.
     /// </summary>
-    public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded) =>
-        served.NeedsConfirmation && loaded.LastCheck.HoldsAt(CurrentCheck)
-            ? ConfirmAsync(loaded)
-            : new(loaded.LastCheck.HoldsAt(CurrentCheck));
+    public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded)
+    {
+        if (store.ComparesReads || !loaded.LastCheck.HoldsAt(CurrentCheck))
+        {
+            return new(false);
+        }
+
+        return served.NeedsConfirmation ? ConfirmAsync(loaded) : new(true);
+    }
+
+    /// <summary>Returns the state in memory if the store has confirmed it within a time; otherwise null. The state may be stale.</summary>
+    public LoadedState<T>? FindConfirmedWithin(TimeSpan maxAge) =>
+        store.Clock.Monotonic().Ticks - Volatile.Read(ref _confirmedAt) < maxAge.Ticks ? _loaded : null;
 
     /// <summary>Returns the last committed state, and claims the key if necessary; null if this node has lost the key.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken)
     {
-        var checksBefore = Volatile.Read(ref _checkCount);
+        var checksBefore = store.Applies(ReplicaRule.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -73,11 +83,13 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             }
 
             var now = CurrentCheck; // read before the store is asked, because the conditions may change meanwhile
+            var askedAt = store.Clock.Monotonic().Ticks;
             if (_loaded is { } loaded)
             {
-                if (await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
+                if (await CompareAsync(loaded, cancellationToken).ConfigureAwait(false))
                 {
                     _lastMatchingCheck = check;
+                    Volatile.Write(ref _confirmedAt, askedAt);
                     return _loaded = loaded with { LastCheck = now };
                 }
 
@@ -102,6 +114,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _unreadableClaim = claimed;
                 _loaded = Read(claimed, now);
                 _unreadableClaim = null;
+                Volatile.Write(ref _confirmedAt, askedAt);
             }
 
             return _loaded;
@@ -124,7 +137,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
-        if (store.Connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null)
+        if (store.Connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null
+            && store.Applies(ReplicaRule.ReadWithoutClaim))
         {
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
@@ -188,16 +202,29 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 CommitOutcome.Refused or CommitOutcome.Unavailable => _loaded,
                 _ => null,
             };
+            if (outcome == CommitOutcome.Committed)
+            {
+                Volatile.Write(ref _confirmedAt, startedAt.Ticks);
+            }
+
             _isInDoubt |= outcome == CommitOutcome.InDoubt;
             _commitInProgress = null;
             _storeLock.Release();
         }
     }
 
-    /// <summary>Asks the store whether a state is still the last committed state.</summary>
+    /// <summary>Asks the store whether a state is still the last committed state. If it is not, the next request loads the key again.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken cancellationToken) =>
-        store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
+    public async Task<bool> IsStoredAsync(LoadedState<T> loaded, CancellationToken cancellationToken)
+    {
+        if (await CompareAsync(loaded, cancellationToken).ConfigureAwait(false))
+        {
+            return true;
+        }
+
+        await RefreshAsync(cancellationToken).ConfigureAwait(false);
+        return false;
+    }
 
     /// <summary>Checks whether another writer has changed the key. If so, the next request loads it again.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
@@ -206,7 +233,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (_loaded is { } loaded && !await store.Store.IsCurrentAsync(loaded.Version, cancellationToken).ConfigureAwait(false))
+            if (_loaded is { } loaded && !await CompareAsync(loaded, cancellationToken).ConfigureAwait(false))
             {
                 _loaded = null;
             }
@@ -263,6 +290,10 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
+    private Task<bool> CompareAsync(LoadedState<T> loaded, CancellationToken cancellationToken) => store.ComparesReads
+        ? store.Primary.CompareAsync(loaded.Version, cancellationToken)
+        : store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
+
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
 
@@ -289,7 +320,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
     private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
-        var stored = await store.Store.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        var read = store.ComparesReads ? store.Primary.ReadAsync(key, cancellationToken) : store.Store.ReadAsync(key, cancellationToken);
+        var stored = await read.ConfigureAwait(false);
         store.Health.OnReached();
         return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
     }

@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Net;
+using Mesh.Primitives;
+
+namespace Mesh.Hosting;
+
+/// <summary>Reads <c>mesh.cluster</c>, and supplies the defaults that differ in replica mode.</summary>
+internal static class ClusterOptionsReader
+{
+    public const string Postgres = "mesh.cluster.postgres";
+    public const string Port = "mesh.node.port";
+    public const string DataPort = "mesh.node.data-port";
+    public const string PbmPort = "petabridge.cmd.port";
+
+    private const int MaxNameLength = 63;
+
+    /// <summary>Returns whether <see cref="Postgres"/> is set.</summary>
+    public static bool HasDatabase(SettingsReader settings) => settings.Text(Postgres).Length > 0;
+
+    /// <summary>Returns whether the node runs in replica mode. A node that also has seeds is about to move to that mode.</summary>
+    public static bool IsReplica(SettingsReader settings) => HasDatabase(settings) && settings.List("mesh.node.seeds").IsEmpty;
+
+    /// <summary>Returns the keys of the ports that a replica replaces with free ports if they are in use.</summary>
+    public static ImmutableArray<string> GetFlexiblePorts(SettingsReader settings) =>
+        IsReplica(settings) ? [.. new[] { Port, DataPort, PbmPort }.Where(key => !settings.IsGiven(key))] : [];
+
+    /// <summary>Returns the default name of a replica. Host names can repeat, for example when several replicas run on one machine.</summary>
+    public static string GetDefaultName(NodeEnvironment machine)
+    {
+        var suffix = "-" + machine.NameSuffix.ToString("D6", CultureInfo.InvariantCulture);
+        var host = string.Concat(machine.HostName.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter is '_' or '.' ? letter : '-'));
+        return host[..Math.Min(host.Length, MaxNameLength - suffix.Length)] + suffix;
+    }
+
+    /// <summary>Returns the default address of a replica. On some platforms, the host name does not resolve or is a loopback address.</summary>
+    public static string GetDefaultHostname(NodeEnvironment machine)
+    {
+        var usable = machine.GetIPv4Addresses()
+            .Where(own => !IPAddress.IsLoopback(own.Address) && own.Address.GetAddressBytes() is not [169, 254, ..])
+            .OrderByDescending(own => own.HasGateway);
+        return usable.FirstOrDefault()?.Address.ToString()
+            ?? (machine.HasRoutableIPv6 ? machine.HostName : IPAddress.Loopback.ToString());
+    }
+}

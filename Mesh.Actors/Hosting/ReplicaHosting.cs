@@ -1,0 +1,58 @@
+using System.Net.Sockets;
+using Mesh.Configuration;
+using Mesh.Identity;
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Transport;
+using Mesh.TypedServices;
+
+namespace Mesh.Hosting;
+
+/// <summary>The steps of a node's startup that exist only in replica mode.</summary>
+internal static class ReplicaHosting
+{
+    /// <summary>Returns an error for each service whose guarantee would be weaker in replica mode.</summary>
+    public static IEnumerable<string> ValidateServices(MeshOptions options, Safeguards safeguards)
+    {
+        if (!options.Node.IsReplica || !safeguards.Applies(ReplicaRule.RefuseStrictInMemory))
+        {
+            return [];
+        }
+
+        return options.Services.Where(service => service is { IsStrict: true, IsDurable: false }).Select(service =>
+            $"The service '{service.Name}' keeps its state in memory with strict affinity, which replica mode ({ClusterOptionsReader.Postgres}) "
+            + "cannot guarantee: two nodes could serve the same key. "
+            + (DurableServices.StateOf(service) is null
+                ? $"Keep the state in an IState<T>, or set mesh.services.{service.Name}.affinity = preferred, or use mesh.node.seeds."
+                : $"Set mesh.services.{service.Name}.state = auto, or use mesh.node.seeds."));
+    }
+
+    /// <summary>Creates the certificate of a replica without <c>mesh.tls</c>. It lasts as long as the node runs.</summary>
+    public static TlsIdentity CreateIdentity(NodeOptions node, NodeDirectory directory) =>
+        TlsIdentity.CreatePinned(new CertificateSubject(node.Name, [Roles.Node]), directory.TrustsCertificate, TimeProvider.System);
+
+    /// <summary>Takes the ports that are not configured, and replaces those that are in use with free ports.</summary>
+    /// <exception cref="MeshConfigurationException">The node cannot listen on its address.</exception>
+    public static MeshOptions ChoosePorts(MeshOptions options, HeldPorts held)
+    {
+        var ports = ListeningPort.GetAll(options)
+            .ToDictionary(port => port.PortKey, port => options.FlexiblePorts.Contains(port.PortKey) ? Take(port) : port.Port);
+        return options with
+        {
+            Node = options.Node with { Port = ports[ClusterOptionsReader.Port], DataPort = ports[ClusterOptionsReader.DataPort] },
+            Pbm = options.Pbm with { Port = ports[ClusterOptionsReader.PbmPort] },
+        };
+
+        int Take(ListeningPort port)
+        {
+            try
+            {
+                return held.HoldPreferredOrFree(port.EndPoint);
+            }
+            catch (SocketException exception)
+            {
+                throw new MeshConfigurationException([$"{port.HostKey} is {port.Host}; it must be an address of this machine ({exception.Message})."]);
+            }
+        }
+    }
+}

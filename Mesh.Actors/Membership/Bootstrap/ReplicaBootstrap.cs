@@ -1,0 +1,234 @@
+using Akka.Cluster;
+using Mesh.Configuration;
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.Membership;
+
+/// <summary>
+/// Brings a node in replica mode into the largest cluster, and restarts the node when it is on a smaller side or in a smaller cluster.
+/// Not thread-safe: <see cref="ReplicaBootstrapActor"/> calls it.
+/// </summary>
+/// <param name="host">The node.</param>
+/// <param name="control">Sends messages, and changes the membership.</param>
+/// <param name="directory">The node table.</param>
+/// <param name="node">The node's clock and log.</param>
+/// <param name="self">What the node sends about itself in a query.</param>
+/// <param name="giveUpAfter">See <see cref="FormationOptions.GiveUpAfter"/>.</param>
+internal sealed class ReplicaBootstrap(
+    IBootstrapNode host, IClusterControl control, NodeDirectory directory, NodeContext node, JoiningNode self, TimeSpan giveUpAfter)
+{
+    /// <summary>How often <see cref="Tick"/> must be called.</summary>
+    public static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>How long a node must be on a smaller side, or in a smaller cluster, before it acts. Rows lag behind by a second or two.</summary>
+    public static readonly TimeSpan OutnumberedFor = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Akka needs several replies to join a cluster, and an earlier second attempt would restart the join.</summary>
+    private static readonly TimeSpan JoinInterval = TimeSpan.FromSeconds(1);
+
+    private readonly PauseDetector _pauses = new(TimeSpan.FromSeconds(1));
+    private ReplicaFormation _formation = new(node.Safeguards);
+    private BootstrapDecision? _lastDecision;
+    private bool _isMember; // stays true, because a removed incarnation cannot come back
+
+    // Monotonic times.
+    private TimeSpan? _askedAt;
+    private TimeSpan? _joinSentAt;
+    private TimeSpan? _joiningSince;
+    private TimeSpan? _onSmallerSideSince;
+    private TimeSpan? _inSmallerClusterSince;
+
+    private TimeSpan Now => node.Clock.Monotonic();
+
+    private bool IsMember => _isMember |= host.View.Self is not null;
+
+    /// <summary>Sends the queries that are due, and acts on the node table and the answers.</summary>
+    public void Tick()
+    {
+        if (control.IsLeaving)
+        {
+            return;
+        }
+
+        _joiningSince += _pauses.Observe(Now);
+        if (host.View.Self?.Status == MemberStatus.Up)
+        {
+            _joiningSince = null;
+        }
+
+        if (Now - _joiningSince >= giveUpAfter)
+        {
+            host.End(ExitCode.Removed, BootstrapDecision.GivesUp.After(giveUpAfter).Why);
+        }
+        else if (IsMember)
+        {
+            CheckName();
+            CheckSide();
+            CheckCluster();
+        }
+        else
+        {
+            FindCluster();
+        }
+    }
+
+    /// <summary>Handles a message from the node at an address.</summary>
+    public void Receive(HostPort from, BootstrapMessage message)
+    {
+        if (!directory.TrustsAddress(from))
+        {
+            return; // for example, a node that runs on a copy of the database, and has a certificate of the same authority
+        }
+
+        if (message is ClusterQuery query)
+        {
+            Answer(from, query.Asker);
+        }
+        else if (!IsMember)
+        {
+            _formation = _formation.Receive(from, message, Now);
+        }
+        else if (message is InCluster offer && Now - _inSmallerClusterSince >= OutnumberedFor && offer.Status.Id.ToString() == FindLargerCluster()?.Key)
+        {
+            control.Leave(
+                ExitCode.Removed,
+                $"two separate clusters use the database. This node is in cluster {host.ClusterId}, and can reach the larger cluster "
+                + $"{offer.Status.Id}. Restart this node, so that it joins the larger cluster.");
+        }
+    }
+
+    private void Answer(HostPort from, JoiningNode asker)
+    {
+        var view = host.View;
+        var status = IsMember ? new ClusterStatus(host.ClusterId ?? default, HasQuorum: true, ReachableVoters: 0) : null;
+        var isJoining = _lastDecision is BootstrapDecision.Joins or BootstrapDecision.Forms;
+        var (answer, down) = new JoinPolicy(self, view.Members, status, Vote: null, isJoining, host.IsSuspect) { HasSeeds = false }.Answer(asker);
+        if (answer is InCluster && node.Safeguards.Applies(ReplicaRule.AdmitOnlyWhenStable)
+            && ReplicaAdmission.FindObstacle(view, control.IsLeaving, asker.Address) is { } obstacle)
+        {
+            answer = new Wait(obstacle);
+        }
+
+        if (answer is not null)
+        {
+            control.Send(from, answer);
+        }
+
+        if (down is not null)
+        {
+            node.Log.NameTaken(asker.ToString(), down.ToString());
+            control.Down(down);
+        }
+    }
+
+    private void FindCluster()
+    {
+        if (_lastDecision is BootstrapDecision.Forms)
+        {
+            return; // Akka cannot join another cluster after it has begun to form one
+        }
+
+        var listing = directory.Current;
+        if (ReplicaFormation.MayAsk(listing))
+        {
+            AskIfDue(listing!.Contacts);
+        }
+
+        _formation = _formation.Observe(listing, Now);
+        var decision = _formation.Decide(listing, directory.Error, Now);
+        switch (decision)
+        {
+            case BootstrapDecision.Joins joins when !(Now - _joinSentAt < JoinInterval):
+                Enter(joins.Cluster, joins.Member);
+                break;
+            case BootstrapDecision.Forms:
+                Enter(ClusterId.New(), self.Address);
+                break;
+            case BootstrapDecision.Waits waits when decision != _lastDecision:
+                node.Log.ReplicaWaitsForCluster(waits.Why);
+                host.WaitsFor = waits.Why;
+                break;
+            case BootstrapDecision.IsRefused refused:
+                host.End(ExitCode.BadConfiguration, string.Join(' ', refused.Reasons));
+                break;
+        }
+
+        _lastDecision = decision;
+    }
+
+    private void Enter(ClusterId cluster, HostPort member)
+    {
+        if (host.ClusterId != cluster)
+        {
+            _joiningSince = Now;
+            if (member == self.Address)
+            {
+                node.Log.ClusterFormed(cluster, member);
+            }
+            else
+            {
+                node.Log.ClusterJoined(cluster, member);
+            }
+        }
+
+        _joinSentAt = Now;
+        host.Enter(cluster);
+        control.Join(member);
+    }
+
+    private void CheckName()
+    {
+        if (host.View is { Self: { } member } view && DuplicateNamePolicy.HolderOf(member, view.Members) is { } holder)
+        {
+            host.End(ExitCode.BadConfiguration, DuplicateNamePolicy.Describe(holder));
+        }
+    }
+
+    /// <summary>Akka's resolver ends most partitions. This check also ends one after which both sides have removed each other.</summary>
+    private void CheckSide()
+    {
+        var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, Sides.GetReachable(host.View));
+        _onSmallerSideSince = isOnSmallerSide ? _onSmallerSideSince ?? Now : null;
+        if (Now - _onSmallerSideSince >= OutnumberedFor && node.Safeguards.Applies(ReplicaRule.KeepLargestSide))
+        {
+            host.End(
+                ExitCode.Removed,
+                "a network partition has separated this node from the larger part of its cluster. Check that the nodes can reach each other "
+                + "on mesh.node.port and mesh.node.data-port, and restart this node.");
+        }
+    }
+
+    /// <summary>Akka cannot merge clusters. Without an answer the node stays, because a restart would only form another cluster.</summary>
+    private void CheckCluster()
+    {
+        var larger = FindLargerCluster();
+        _inSmallerClusterSince = larger is null ? null : _inSmallerClusterSince ?? Now;
+        if (Now - _inSmallerClusterSince >= OutnumberedFor && node.Safeguards.Applies(ReplicaRule.MergeClusters))
+        {
+            AskIfDue(larger!);
+        }
+    }
+
+    private IGrouping<string, NodeRow>? FindLargerCluster() =>
+        directory.Settled is { Self.Cluster: { } own } listing && Sides.GetClusters(listing).FirstOrDefault() is { } largest && largest.Key != own
+            ? largest
+            : null;
+
+    private void AskIfDue(IEnumerable<NodeRow> rows)
+    {
+        if (Now - _askedAt < AskInterval)
+        {
+            return;
+        }
+
+        _askedAt = Now;
+        foreach (var address in rows.Select(NodeRows.ParseAddress).OfType<HostPort>().Distinct().Where(address => address != self.Address))
+        {
+            control.Send(address, new ClusterQuery(self));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using Mesh.Configuration;
+using Mesh.Primitives;
+using Mesh.Storage;
+
+namespace Mesh.Membership;
+
+/// <summary>
+/// Decides whether a replica that is in no cluster joins one, forms one or waits. Immutable: methods return the next state. Times are
+/// monotonic.
+/// </summary>
+/// <remarks>A wrong decision forms a second cluster. That costs a restart later, but no answer is wrong because of it.</remarks>
+/// <param name="Safeguards">Only tests switch rules off.</param>
+internal sealed record ReplicaFormation(Safeguards Safeguards)
+{
+    /// <summary>How long other nodes need to see a new row, and to trust its certificate.</summary>
+    public static readonly TimeSpan NoticeTime = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long the rows of stopped nodes delay a start.</summary>
+    public static readonly TimeSpan WaitForStoppedNodes = TimeSpan.FromSeconds(5);
+
+    /// <summary>How long a node waits for an answer from a node that writes its row. Containers with little CPU time can be that slow.</summary>
+    public static readonly TimeSpan WaitForRunningNodes = TimeSpan.FromSeconds(20);
+
+    /// <summary>The recent answer of each address.</summary>
+    private ImmutableDictionary<string, (BootstrapMessage Message, TimeSpan At)> Answers { get; init; } =
+        ImmutableDictionary<string, (BootstrapMessage, TimeSpan)>.Empty;
+
+    /// <summary>Since when this node has been asking without an answer from a node ahead; null while it cannot ask.</summary>
+    private TimeSpan? UnansweredSince { get; init; }
+
+    /// <summary>Returns whether a node may send queries: other nodes have had time to see its row.</summary>
+    public static bool MayAsk(NodeListing? listing) => listing?.ReadableFor >= NoticeTime;
+
+    /// <summary>Records an answer.</summary>
+    public ReplicaFormation Receive(HostPort from, BootstrapMessage answer, TimeSpan now) =>
+        this with { Answers = Answers.SetItem(from.ToString(), (answer, now)) };
+
+    /// <summary>Forgets old answers, and measures how long the nodes ahead have been silent. Call it before <see cref="Decide"/>.</summary>
+    public ReplicaFormation Observe(NodeListing? listing, TimeSpan now)
+    {
+        var answers = Answers.RemoveRange(Answers.Where(answer => now - answer.Value.At > BootstrapState.Fresh).Select(answer => answer.Key));
+        if (!MayAsk(listing))
+        {
+            return this with { Answers = answers, UnansweredSince = null };
+        }
+
+        var lastAnswer = listing!.ContactsAhead.Max(row => answers.TryGetValue(row.Address, out var answer) ? answer.At : (TimeSpan?)null);
+        var since = UnansweredSince ?? now;
+        return this with { Answers = answers, UnansweredSince = lastAnswer > since ? lastAnswer : since };
+    }
+
+    /// <summary>Returns what to do next.</summary>
+    /// <param name="listing">The node table; null if it has not been read recently.</param>
+    /// <param name="tableError">Why the table could not be read; null if no attempt has failed.</param>
+    /// <param name="now">The current time.</param>
+    public BootstrapDecision Decide(NodeListing? listing, string? tableError, TimeSpan now)
+    {
+        if (Answers.Values.Select(answer => answer.Message).OfType<Refused>().FirstOrDefault(refusal => refusal.ByMember) is { } refused)
+        {
+            return new BootstrapDecision.IsRefused(refused.Reasons);
+        }
+
+        if (listing is null || UnansweredSince is not { } unansweredSince)
+        {
+            return new BootstrapDecision.Waits(tableError is null
+                ? "this node is registering in the table mesh_node"
+                : $"the table mesh_node cannot be used: {tableError.TrimEnd('.')}");
+        }
+
+        if (FindOffer(listing) is { } offer)
+        {
+            return offer;
+        }
+
+        if (Safeguards.Applies(ReplicaRule.WaitForNodesAhead) && FindReasonToWait([.. listing.ContactsAhead], now - unansweredSince) is { } why)
+        {
+            return new BootstrapDecision.Waits(why);
+        }
+
+        return listing.MayHaveUnlistedNodes && Safeguards.Applies(ReplicaRule.WaitForUnlistedNodes)
+            ? new BootstrapDecision.Waits(
+                "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
+            : new BootstrapDecision.Forms();
+    }
+
+    /// <summary>Returns a member that admits this node, from the largest cluster that has one.</summary>
+    private BootstrapDecision.Joins? FindOffer(NodeListing listing)
+    {
+        var bySize = Sides.GetClusters(listing).SelectMany(cluster => cluster).Union(listing.Contacts);
+        foreach (var row in bySize)
+        {
+            if (GetAnswer(row) is InCluster answer && NodeRows.ParseAddress(row) is { } address)
+            {
+                return new(address, answer.Status.Id);
+            }
+        }
+
+        return null;
+    }
+
+    private string? FindReasonToWait(NodeRow[] ahead, TimeSpan unansweredFor)
+    {
+        var isRunning = ahead.Any(NodeListing.IsLive);
+        if (ahead.Length == 0 || unansweredFor >= (isRunning ? WaitForRunningNodes : WaitForStoppedNodes))
+        {
+            return null;
+        }
+
+        if (ahead.Select(GetAnswer).OfType<Wait>().FirstOrDefault() is { } wait)
+        {
+            return wait.Reason;
+        }
+
+        if (ahead.Any(row => GetAnswer(row) is not null))
+        {
+            return "an older node is about to form or join a cluster";
+        }
+
+        var addresses = string.Join(", ", ahead.Take(3).Select(row => row.Address)) + (ahead.Length > 3 ? " and others" : "");
+        return $"the nodes at {addresses} are listed in the table mesh_node, but have not answered yet";
+    }
+
+    private BootstrapMessage? GetAnswer(NodeRow row) => Answers.TryGetValue(row.Address, out var answer) ? answer.Message : null;
+}

@@ -1,0 +1,82 @@
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Reads from the store, and accepts an answer only while the store is a primary that accepts writes. Thread-safe.</summary>
+/// <remarks>
+/// A former primary that is cut off together with this node still answers queries, and would confirm old state indefinitely. Its writes
+/// wait for a standby, so the health checks stop succeeding.
+/// </remarks>
+internal sealed class PrimaryReader
+{
+    /// <summary>How long after its start a successful health check counts. A check runs every second.</summary>
+    public static readonly TimeSpan CheckValidFor = TimeSpan.FromSeconds(4);
+
+    private readonly StoreConnection _connection;
+    private readonly StoreHealth _health;
+    private readonly TimeProvider _clock;
+    private readonly bool _needsChecks;
+    private long _validUntilTicks = long.MinValue; // monotonic time
+    private TaskCompletionSource _nextCheck;
+
+    /// <param name="connection">The store.</param>
+    /// <param name="health">Reports the health checks.</param>
+    /// <param name="node">The node's clock and safeguards.</param>
+    public PrimaryReader(StoreConnection connection, StoreHealth health, NodeContext node)
+    {
+        (_connection, _health, _clock) = (connection, health, node.Clock);
+        _needsChecks = connection.Provider?.HealthCheckInterval is not null && node.Safeguards.Applies(ReplicaRule.RequireWritableStore);
+        _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        health.CheckSucceeded += OnCheckSucceeded;
+    }
+
+    private bool IsWritable => !_needsChecks || _clock.Monotonic().Ticks < Volatile.Read(ref _validUntilTicks);
+
+    /// <summary>Returns whether a key's row has a claim and a version.</summary>
+    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
+    public Task<bool> CompareAsync(KeyVersion version, CancellationToken cancellationToken) =>
+        AskAsync(static (store, version, token) => store.CompareWithPrimaryAsync(version, token), version, cancellationToken);
+
+    /// <summary>Reads a key's row without claiming it.</summary>
+    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
+    public Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
+        AskAsync(static (store, key, token) => store.ReadFromPrimaryAsync(key, token), key, cancellationToken);
+
+    private async Task<TResult> AskAsync<TArgument, TResult>(
+        Func<StateStore, TArgument, CancellationToken, Task<TResult>> ask, TArgument argument, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            var nextCheck = Volatile.Read(ref _nextCheck).Task;
+            if (!IsWritable)
+            {
+                await nextCheck.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                ThrowIfCancelled(cancellationToken);
+                continue;
+            }
+
+            var result = await ask(_connection.Store, argument, cancellationToken).ConfigureAwait(false);
+            if (IsWritable) // checked again, because the process may have been paused
+            {
+                return result;
+            }
+        }
+    }
+
+    private void ThrowIfCancelled(CancellationToken cancellationToken)
+    {
+        if (cancellationToken.IsCancellationRequested)
+        {
+            var reason = _health.CheckError?.TrimEnd('.') ?? "its health check has not finished";
+            throw new StoreUnavailableException($"Cannot confirm that the state is current, because the database is not accepting writes: {reason}.");
+        }
+    }
+
+    private void OnCheckSucceeded(TimeSpan startedAt)
+    {
+        Volatile.Write(ref _validUntilTicks, (startedAt + CheckValidFor).Ticks);
+        Interlocked.Exchange(ref _nextCheck, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+    }
+}

@@ -1,0 +1,99 @@
+using System.Net;
+using Akka.Configuration;
+using Mesh.Configuration;
+using Mesh.Hosting;
+using Mesh.Primitives;
+using Mesh.Tests.Support;
+using Mesh.Tests.TypedServices.Durable;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Tests.Hosting;
+
+/// <summary>What <c>mesh.cluster.postgres</c> changes in a node's configuration.</summary>
+public sealed class ReplicaOptionsTests
+{
+    private const string Database = "Host=db;Username=shop;Password=hush";
+    private const string Replica = $"mesh.cluster.postgres = \"{Database}\"\n";
+
+    [Fact]
+    public void Read_OnlyTheVariable_IsAReplicaThatStoresItsStateThere()
+    {
+        var options = TestDeployment.Options("", ("MESH_CLUSTER_POSTGRES", Database));
+
+        Assert.Equal((true, true, Database), (options.Node.IsReplica, options.ComparesReads, options.State.GetLocation()));
+        Assert.Equal(["mesh.node.port", "mesh.node.data-port", "petabridge.cmd.port"], options.FlexiblePorts.AsEnumerable());
+    }
+
+    [Fact]
+    public void Read_SettingAndSeeds_KeepsTheVotersAndComparesReads()
+    {
+        var options = TestDeployment.Options($"{Replica} mesh.node.seeds = [\"127.0.0.1:4053\"], mesh.state.postgres = \"{Database}\"");
+
+        Assert.Equal((false, true, "box", "127.0.0.1"), (options.Node.IsReplica, options.ComparesReads, options.Node.Name, options.Node.Hostname));
+        Assert.Empty(options.FlexiblePorts);
+    }
+
+    [Theory]
+    [InlineData("127.0.0.1 169.254.172.2+ 10.0.0.7+", "10.0.0.7")]
+    [InlineData("172.17.0.1 192.168.1.5+", "192.168.1.5")]
+    [InlineData("172.17.0.1 172.18.0.1", "172.17.0.1")]
+    [InlineData("127.0.0.1 169.254.1.1+", "127.0.0.1")]
+    public void Read_NoHostname_ChoosesAnAddressThatOtherMachinesReach(string addressesWithPlusForAGateway, string expected)
+    {
+        var addresses = addressesWithPlusForAGateway.Split(' ').Select(text => new InterfaceAddress(IPAddress.Parse(text.TrimEnd('+')), text[^1] == '+'));
+        var machine = TestDeployment.Box with { GetIPv4Addresses = () => addresses };
+
+        Assert.Equal(expected, Read(Replica, machine).Node.Hostname);
+        Assert.Equal(expected, Read($"{Replica} mesh.node.hostname = \"\"", machine).Node.Hostname);
+    }
+
+    [Fact]
+    public void Read_SettingsThatEqualTheirDefaults_KeepsThem()
+    {
+        var machine = TestDeployment.Box with { GetIPv4Addresses = () => [new(IPAddress.Parse("10.0.0.1"), HasGateway: true)] };
+        var config = ConfigurationFactory.ParseString($"{Replica} mesh.node {{ name = box, hostname = \"127.0.0.1\", port = 4053 }}");
+
+        var options = MeshOptionsReader.Read(config, _ => null, machine).Options!;
+
+        Assert.Equal(("box", "127.0.0.1"), (options.Node.Name, options.Node.Hostname));
+        Assert.DoesNotContain("mesh.node.port", options.FlexiblePorts);
+    }
+
+    [Theory]
+    [InlineData("box", "box-000042")]
+    [InlineData("Anna's Mac", "Anna-s-Mac-000042")]
+    [InlineData("shop-0123456789-0123456789-0123456789-0123456789-0123456789-abc", "shop-0123456789-0123456789-0123456789-0123456789-0123456-000042")]
+    public void Read_NoName_AddsDigitsToTheHostName(string hostName, string expected) =>
+        Assert.Equal(expected, Read(Replica, TestDeployment.Box with { HostName = hostName, NameSuffix = 42 }).Node.Name);
+
+    [Theory]
+    [InlineData("mesh.state.postgres = \"Host=other;Password=hush\"", "mesh.state.postgres")]
+    [InlineData("mesh.state.directory = /data", "mesh.state.directory")]
+    [InlineData("mesh.state.store = memory", "mesh.state.store")]
+    public void Read_AnotherStore_IsRefusedWithoutShowingPasswords(string setting, string key)
+    {
+        var error = Assert.Single(TestDeployment.Faults(Replica + setting));
+
+        Mentions.All(error, key, "mesh.cluster.postgres");
+        Assert.DoesNotContain("hush", error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void AddMesh_StrictServiceInMemory_IsRefusedOnlyWithTheRule()
+    {
+        var config = ConfigurationFactory.ParseString($"{Replica} mesh.services.counter.state = memory");
+        void Add(Safeguards safeguards) => new ServiceCollection().AddMesh(config, mesh => mesh.AddService<ICounter, Counter<Total>>(), safeguards);
+
+        var exception = Assert.Throws<MeshConfigurationException>(() => Add(Safeguards.All));
+
+        Mentions.All(Assert.Single(exception.Faults), "'counter'", "mesh.services.counter.state = auto", "mesh.node.seeds");
+        Assert.Null(Record.Exception(() => Add(new() { DisabledRules = ReplicaRule.RefuseStrictInMemory })));
+    }
+
+    private static MeshOptions Read(string hocon, NodeEnvironment machine)
+    {
+        var (options, errors) = TestDeployment.Read(hocon, machine, []);
+        Assert.Empty(errors);
+        return options!;
+    }
+}

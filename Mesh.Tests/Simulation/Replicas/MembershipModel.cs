@@ -1,0 +1,156 @@
+using Akka.Cluster;
+using Mesh.Membership;
+using Mesh.Primitives;
+
+namespace Mesh.Tests.Simulation.Replicas;
+
+/// <summary>
+/// A model of Akka.Cluster on one node: gossip with every reachable member in each tick, a failure detector with a fixed timeout, the leader's
+/// actions, and the split brain resolver. The fault suite covers what it leaves out, such as partitions that are not transitive.
+/// </summary>
+internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
+{
+    private static readonly TimeSpan UnreachableAfter = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan StableAfter = TimeSpan.FromSeconds(7);
+
+    private readonly OrderedDictionary<SimReplica, MemberStatus> _members = [];
+    private readonly Dictionary<SimReplica, TimeSpan> _heardAt = [];
+    private readonly HashSet<SimReplica> _removed = [];
+    private (string Unreachable, TimeSpan Since) _stable = ("", TimeSpan.Zero);
+    private TimeSpan _leavesAt = TimeSpan.MaxValue;
+
+    /// <summary>Whether the process may exit. A node whose leave the cluster does not confirm exits after a timeout.</summary>
+    public bool HasLeft => _removed.Contains(self) || _members.Count == 0 || Now >= _leavesAt;
+
+    private TimeSpan Now => world.Clock.Monotonic();
+
+    public void Join(SimReplica? member)
+    {
+        if (member == self)
+        {
+            _members[self] = MemberStatus.Joining;
+        }
+        else if (member?.Membership is { _members.Count: > 0 } other && !other._removed.Contains(self))
+        {
+            other.Remove(other._members.Keys.Where(former => former != self && former.Address == self.Address));
+            other._members.TryAdd(self, MemberStatus.Joining);
+            Merge(other);
+        }
+    }
+
+    public void Leave()
+    {
+        _leavesAt = Now + TimeSpan.FromSeconds(8);
+        if (_members.ContainsKey(self))
+        {
+            _members[self] = MemberStatus.Leaving;
+        }
+    }
+
+    public void DownSelf() => _leavesAt = Now;
+
+    /// <summary>Runs one tick, and returns the node's view.</summary>
+    public MeshView Tick()
+    {
+        foreach (var peer in _members.Keys.Where(peer => peer != self).ToArray())
+        {
+            Gossip(peer);
+        }
+
+        SimReplica[] unreachable = [.. _members.Keys.Where(member => member != self && Now - _heardAt.GetValueOrDefault(member, Now) >= UnreachableAfter)];
+        var leader = _members.Keys.Except(unreachable).OrderBy(member => _members[member] == MemberStatus.Joining).ThenBy(member => member.Host).FirstOrDefault();
+        var members = _members.Select(member => member.Key.Member with { Status = member.Value, Reachable = !unreachable.Contains(member.Key) }).ToArray();
+        var view = MeshView.Empty with { Self = members.FirstOrDefault(member => member.Node == self.Member.Node), Members = [.. members], Leader = leader?.Member.Address };
+
+        var names = string.Join(' ', unreachable.Select(member => member.Member.Name));
+        _stable = names == _stable.Unreachable ? _stable : (names, Now);
+        if (leader == self && unreachable.Length == 0)
+        {
+            Lead();
+        }
+        else if (leader == self && Now - _stable.Since >= StableAfter)
+        {
+            Resolve(view, unreachable);
+        }
+
+        return view;
+    }
+
+    private void Gossip(SimReplica peer)
+    {
+        _heardAt.TryAdd(peer, Now);
+        if (world.Connect(self, peer.Address) != peer)
+        {
+            return;
+        }
+
+        if (!peer.Membership._removed.Contains(self))
+        {
+            _heardAt[peer] = Now;
+            Merge(peer.Membership);
+        }
+        else
+        {
+            _removed.Add(self);
+            if (!self.IsLeaving)
+            {
+                self.End(ExitCode.Removed, "removed");
+            }
+        }
+    }
+
+    private void Merge(MembershipModel other)
+    {
+        Remove(other._removed);
+        foreach (var (member, status) in other._members.Where(member => !_removed.Contains(member.Key)))
+        {
+            _members[member] = _members.TryGetValue(member, out var known) && known > status ? known : status;
+        }
+    }
+
+    private void Lead()
+    {
+        foreach (var (member, _) in _members.Where(member => member.Value == MemberStatus.Joining).ToArray())
+        {
+            _members[member] = MemberStatus.Up;
+        }
+
+        Remove(_members.Where(member => member.Value == MemberStatus.Leaving && member.Key != self).Select(member => member.Key));
+        if (_members.GetValueOrDefault(self) == MemberStatus.Leaving)
+        {
+            foreach (var member in _members.Keys.ToArray())
+            {
+                member.Membership.Remove([self]);
+            }
+        }
+    }
+
+    /// <summary>Does what Akka's resolver does with <see cref="LargestSideLease"/>.</summary>
+    private void Resolve(MeshView view, SimReplica[] unreachable)
+    {
+        if (self.Directory.Settled is not { } listing)
+        {
+            _stable.Since = Now;
+        }
+        else if (Sides.IsOnLargestSide(listing, Sides.GetReachable(view)))
+        {
+            Remove(unreachable);
+        }
+        else
+        {
+            foreach (var member in _members.Keys.Except(unreachable))
+            {
+                member.End(ExitCode.Removed, "downed by the resolver");
+            }
+        }
+    }
+
+    private void Remove(IEnumerable<SimReplica> members)
+    {
+        foreach (var member in members.ToArray())
+        {
+            _members.Remove(member);
+            _removed.Add(member);
+        }
+    }
+}

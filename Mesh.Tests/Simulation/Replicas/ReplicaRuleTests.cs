@@ -1,0 +1,251 @@
+using Mesh.Primitives;
+using Mesh.TypedServices;
+
+namespace Mesh.Tests.Simulation.Replicas;
+
+/// <summary>How replicas find each other, in virtual time. A theory runs its scenario with a rule, and again with the rule switched off.</summary>
+public sealed class ReplicaRuleTests
+{
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_ManyAtOnce_FormOneClusterWithoutRestarts(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.WaitForNodesAhead, hasRule);
+
+        await world.StartClusterAsync(nodes: 50);
+
+        Assert.Equal(hasRule, world is { ClusterSizes: [50], Exits: [] });
+    }
+
+    [Fact]
+    public async Task Start_AllNodesWereKilled_WaitsFiveSecondsForTheirRows()
+    {
+        var world = new ReplicaWorld();
+        world.Kill(await world.StartClusterAsync(nodes: 3));
+        await world.RunAsync(seconds: 5);
+
+        world.Start();
+        world.Start();
+        await world.RunAsync(seconds: 5);
+        Assert.Equal([0, 0], world.ClusterSizes);
+
+        await world.RunAsync(seconds: 4);
+        Assert.Equal([2], world.ClusterSizes);
+    }
+
+    [Fact]
+    public async Task Start_AllNodesStoppedCleanly_IsUpAfterTwoSeconds()
+    {
+        var world = new ReplicaWorld();
+        Array.ForEach(await world.StartClusterAsync(nodes: 3), node => node.Stop());
+        await world.RunAsync(seconds: 10);
+
+        world.Start();
+        await world.RunAsync(seconds: 2);
+
+        Assert.Equal([1], world.ClusterSizes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_AfterALongOutageBeforeMembersReconnect_JoinsTheirCluster(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.WaitUntilSettled, hasRule);
+        var members = await world.StartClusterAsync(nodes: 2);
+        Array.ForEach(members, node => node.Table.IsDown = true);
+        await world.RunAsync(seconds: 120);
+
+        world.Start();
+        await world.RunAsync(seconds: 3);
+        Array.ForEach(members, node => node.Table.IsDown = false);
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal([3], world.ClusterSizes);
+        Assert.Equal(hasRule, world.Exits.Count == 0);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_OnACopyOfTheDatabase_DoesNotJoinTheOriginalCluster(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.TrustOnlyListedNodes, hasRule);
+        await world.StartClusterAsync(nodes: 2);
+
+        world.Start(world.Database.Copy());
+        await world.RunAsync(seconds: 10);
+
+        Assert.Equal(hasRule ? [2, 1] : [3], world.ClusterSizes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_NodesOfAnEarlierReleaseRun_FormsNoClusterUntilTheyStop(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.WaitForUnlistedNodes, hasRule);
+        var node = world.Start();
+        for (var second = 0; second < 30; second++)
+        {
+            world.Database.UnlistedChecks++;
+            await world.RunAsync(seconds: 1);
+        }
+
+        Assert.Equal(!hasRule, node.IsUp);
+        await world.RunAsync(seconds: 7);
+        Assert.True(node.IsUp);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.AdmitOnlyWhenStable, hasRule);
+        var nodes = await world.StartClusterAsync(nodes: 3);
+        world.Kill(nodes[2]);
+        await world.RunAsync(seconds: 4);
+
+        for (var start = 0; start < 10; start++)
+        {
+            var crashing = world.Start();
+            await world.RunAsync(seconds: 2.5);
+            world.Kill(crashing);
+        }
+
+        Assert.Equal(hasRule, nodes[0].View.Members.All(member => member.Node != nodes[2].Member.Node));
+    }
+
+    [Fact]
+    public async Task Kill_AllButOne_TheSurvivorKeepsRunningAndAdmitsNewNodes()
+    {
+        var world = new ReplicaWorld();
+        var nodes = await world.StartClusterAsync(nodes: 20);
+
+        world.Kill(nodes[..^1]);
+        world.Start();
+        await world.RunAsync(seconds: 15);
+
+        Assert.Equal([2], world.ClusterSizes);
+        Assert.Empty(world.Exits);
+    }
+
+    [Fact]
+    public async Task Partition_Lasts_OnlyTheSmallerSideRestarts()
+    {
+        var world = new ReplicaWorld();
+        var nodes = await world.StartClusterAsync(nodes: 5);
+
+        world.IsPartitioned = (one, other) => (one <= 2) != (other <= 2);
+        await world.RunAsync(seconds: 60);
+
+        Assert.Equal([3, 2], world.ClusterSizes);
+        Assert.Equal(nodes[2..], nodes.Intersect(world.Running));
+        Assert.Equal(2, world.Exits.Count);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Partition_BothSidesHaveRemovedEachOther_EndsWithOneCluster(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.KeepLargestSide, hasRule);
+        var nodes = await world.StartClusterAsync(nodes: 2);
+        world.IsPartitioned = (_, _) => true;
+        foreach (var paused in nodes)
+        {
+            paused.IsPaused = true;
+            await world.RunAsync(seconds: 20);
+            paused.IsPaused = false;
+        }
+
+        world.IsPartitioned = (_, _) => false;
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal(hasRule ? [2] : [1, 1], world.ClusterSizes);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Partition_FromTheStart_RaisesAnAlarmAndMergesAfterTheRepair(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.MergeClusters, hasRule);
+        await StartTwoClustersAsync(world);
+        Assert.All(world.Running, node => Assert.Equal(SharingMonitor.MultipleClustersAlarm, Assert.Single(node.Context.Alarms.All).Kind));
+        Assert.Empty(world.Exits);
+
+        world.IsPartitioned = (_, _) => false;
+        await world.RunAsync(seconds: 20);
+
+        Assert.Equal(hasRule ? [3] : [2, 1], world.ClusterSizes);
+        Assert.All(world.Running, node => Assert.Equal(hasRule, node.Context.Alarms.All.IsEmpty));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task TwoClusters_OnlyTheLargerOneRunsMessagesAndReminders(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.OneClusterRunsMail, hasRule);
+
+        await StartTwoClustersAsync(world);
+
+        Assert.Equal([!hasRule, true, true], world.Running.Select(node => node.Sharing.RunsMail(SimReplica.Service)));
+    }
+
+    [Fact]
+    public async Task Outage_WithAKill_RemovesTheDeadNodeAfterwardsAndNoOther()
+    {
+        var world = new ReplicaWorld();
+        var nodes = await world.StartClusterAsync(nodes: 3);
+
+        world.Database.IsDown = true;
+        world.Kill(nodes[0]);
+        await world.RunAsync(seconds: 120);
+        world.Database.IsDown = false;
+        await world.RunAsync(seconds: 15);
+
+        Assert.Equal([2], world.ClusterSizes);
+        Assert.Empty(world.Exits);
+    }
+
+    [Fact]
+    public async Task Restore_EmptiesTheTable_ChangesNothing()
+    {
+        var world = new ReplicaWorld();
+        var empty = world.Database.Copy();
+        await world.StartClusterAsync(nodes: 3);
+
+        world.Database.Restore(empty);
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal([3], world.ClusterSizes);
+        Assert.Equal(3, (await world.Database.ListAsync()).Count);
+        Assert.Empty(world.Exits);
+    }
+
+    [Fact]
+    public async Task CalmCluster_WritesEachRowEveryTenSeconds()
+    {
+        var world = new ReplicaWorld();
+        var node = (await world.StartClusterAsync(nodes: 3))[0];
+        var before = node.Table.Writes;
+
+        await world.RunAsync(seconds: 600);
+
+        Assert.Equal(60, node.Table.Writes - before);
+    }
+
+    private static ReplicaWorld CreateWorld(ReplicaRule rule, bool hasRule) => new(hasRule ? ReplicaRule.None : rule);
+
+    /// <summary>Starts one node, and two younger nodes that cannot reach it.</summary>
+    private static async Task StartTwoClustersAsync(ReplicaWorld world)
+    {
+        world.IsPartitioned = (one, other) => (one == 1) != (other == 1);
+        await world.StartClusterAsync(nodes: 3);
+        await world.RunAsync(seconds: 30);
+    }
+}

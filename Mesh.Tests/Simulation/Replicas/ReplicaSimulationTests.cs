@@ -1,0 +1,15 @@
+using Mesh.Tests.Support;
+using Xunit.Abstractions;
+
+namespace Mesh.Tests.Simulation.Replicas;
+
+/// <summary>Simulates replicas through random kills, stops, partitions, pauses, outages and restores of the database.</summary>
+[Slow]
+public sealed class ReplicaSimulationTests(ITestOutputHelper output)
+{
+    [Fact]
+    public void Replicas_AfterAnyFaults_FormOneClusterAndStopRestarting() => SeedRange.SlowTier(lastSeed: 100).Check(ReplicaRun.Run, output);
+
+    [Fact]
+    public void OneSeed() => SeedRange.Replay(ReplicaRun.Run, output);
+}

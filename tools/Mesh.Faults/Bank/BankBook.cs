@@ -44,6 +44,9 @@ internal sealed class BankBook(RepeatingCaller caller)
     /// <summary>How many requests have ended.</summary>
     internal int Requests => _waits.Count;
 
+    /// <summary>How many attempts have ended without a result and were repeated, by cause.</summary>
+    internal IReadOnlyDictionary<string, int> FailedAttempts => caller.Lost.Concat(caller.Unwanted).ToDictionary();
+
     /// <summary>The longest time that a caller waited.</summary>
     internal TimeSpan LongestWait => _waits.DefaultIfEmpty().Max();
 
@@ -58,9 +61,10 @@ internal sealed class BankBook(RepeatingCaller caller)
 
     /// <summary>Opens all accounts.</summary>
     /// <param name="remindEvery">The seconds between the reminders of an account.</param>
-    internal async Task OpenAsync(double remindEvery)
+    /// <param name="remindingAccounts">How many accounts have reminders.</param>
+    internal async Task OpenAsync(double remindEvery, int remindingAccounts)
     {
-        await ForEachAsync(Keys, key => OpenAsync(key, remindEvery)).ConfigureAwait(false);
+        await ForEachAsync(Keys, key => OpenAsync(key, Keys.IndexOf(key) < remindingAccounts ? remindEvery : 0)).ConfigureAwait(false);
         await ForEachAsync(QuietKeys, key => OpenAsync(key, 0)).ConfigureAwait(false);
     }
 

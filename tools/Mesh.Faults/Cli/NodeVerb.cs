@@ -49,7 +49,7 @@ internal static class NodeVerb
                 OrderBuild.AddTo(mesh);
                 NewsServices.AddTo(mesh);
                 mesh.AddService<IVault, Vault>();
-                if (Environment.GetEnvironmentVariable(NodeSetup.PostgresVariable) is { Length: > 0 })
+                if (new[] { NodeSetup.PostgresVariable, NodeSetup.ClusterVariable }.Any(name => Environment.GetEnvironmentVariable(name)?.Length > 0))
                 {
                     mesh.AddService<IAccount, AccountService>().AddService<ICart, Cart>().AddService<ITrouble, Trouble>(); // messages and reminders need a store
                 }

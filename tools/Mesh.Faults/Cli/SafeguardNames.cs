@@ -22,6 +22,9 @@ internal static class SafeguardNames
             ["order"] = all => all with { Store = all.Store with { Order = false } },
             ["ids"] = all => all with { Store = all.Store with { MessageIds = false } },
             ["replies"] = all => all with { StoredReplies = false },
+            ["compare"] = all => all with { DisabledRules = all.DisabledRules | ReplicaRule.CompareWithStore },
+            ["listed"] = all => all with { DisabledRules = all.DisabledRules | ReplicaRule.TrustOnlyListedNodes },
+            ["stand-in"] = all => all with { DisabledRules = all.DisabledRules | ReplicaRule.StandInWhenAbsent },
         }.ToImmutableSortedDictionary(StringComparer.Ordinal);
 
     /// <summary>All names, sorted.</summary>

@@ -40,6 +40,9 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
     /// <summary>When it was last started, on the monotonic clock.</summary>
     internal long StartedAt { get; private set; }
 
+    /// <summary>Sets an environment variable, from the node's next start on.</summary>
+    internal void SetVariable(string name, string value) => setup = setup with { Variables = setup.Variables.SetItem(name, value) };
+
     /// <summary>Starts its process, and ends the previous one if it still runs.</summary>
     internal async Task StartAsync()
     {

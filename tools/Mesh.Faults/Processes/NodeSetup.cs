@@ -13,6 +13,12 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
     /// <summary>The variable with the connection string of the store that nodes share.</summary>
     internal const string PostgresVariable = "MESH_STATE_POSTGRES";
 
+    /// <summary>The variable with the connection string of replica mode.</summary>
+    internal const string ClusterVariable = "MESH_CLUSTER_POSTGRES";
+
+    /// <summary>Whether the node runs in replica mode: see <see cref="AsReplica"/>.</summary>
+    internal bool IsReplica { get; private init; }
+
     /// <summary>The build of this program to run.</summary>
     internal string Assembly { get; init; } = SelfProcess.Assembly;
 
@@ -43,7 +49,16 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
     internal Func<int, string>? Names { get; init; }
 
     /// <summary>Lets the node's typed services keep their state in PostgreSQL.</summary>
-    internal NodeSetup WithStore(string connectionString) => this with { Variables = Variables.SetItem(PostgresVariable, connectionString) };
+    internal NodeSetup WithStore(string connectionString) =>
+        this with { Variables = Variables.SetItem(IsReplica ? ClusterVariable : PostgresVariable, connectionString) };
+
+    /// <summary>Removes the seeds. The node then finds its cluster in the database of a later <see cref="WithStore"/>.</summary>
+    internal NodeSetup AsReplica() => this with
+    {
+        IsReplica = true,
+        Seeds = "",
+        Arguments = [.. Arguments, "--config", Path.Combine(AppContext.BaseDirectory, "replica.conf")],
+    };
 
     /// <summary>Configures a node by its environment, as a container would be.</summary>
     internal void Apply(IDictionary<string, string?> environment, string name, NodeAddress address, string record)

@@ -12,9 +12,9 @@ namespace Mesh.Faults.Scenarios;
 /// Callers who pay each other and look at accounts while something happens. Afterwards it compares what they were told with what accounts have.
 /// </summary>
 /// <param name="context">The run.</param>
-/// <param name="cluster">The nodes.</param>
+/// <param name="gateways">The gateways of the nodes, or one load balancer.</param>
 /// <param name="ask">Asks the database with the accounts.</param>
-internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskDatabase ask)
+internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateways, AskDatabase ask)
 {
     /// <summary>The promises that each safeguard of stored state keeps.</summary>
     internal const string Once = "each acknowledged transfer takes effect once, others at most once";
@@ -28,6 +28,17 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
+    internal BankLoad(ScenarioContext context, Cluster cluster, AskDatabase ask)
+        : this(context, cluster.Nodes.Select(node => node.Address.Gateway), ask)
+    {
+    }
+
+    /// <summary>How many accounts have reminders.</summary>
+    internal int RemindingAccounts { get; init; } = BankBook.Accounts;
+
+    /// <inheritdoc cref="RepeatingCaller.IsBehindLoadBalancer"/>
+    internal bool IsBehindLoadBalancer { get; init; }
+
     /// <summary>The seconds between the reminders of an account; 0 for none.</summary>
     internal double RemindEvery { get; init; }
 
@@ -37,9 +48,9 @@ internal sealed class BankLoad(ScenarioContext context, Cluster cluster, AskData
     /// <summary>Runs the load until something has happened, and checks the bank.</summary>
     internal async Task RunAsync(Func<BankBook, Task> disturb)
     {
-        using var caller = new RepeatingCaller(cluster.Nodes.Select(node => node.Address.Gateway));
+        using var caller = new RepeatingCaller(gateways) { IsBehindLoadBalancer = IsBehindLoadBalancer };
         var book = new BankBook(caller);
-        await book.OpenAsync(RemindEvery);
+        await book.OpenAsync(RemindEvery, RemindingAccounts);
 
         var watch = context.DisposeAtEnd(new MoneyWatch(ask));
         var payers = context.DisposeAtEnd(new ClosedLoop(Payers, Pause, book.PayAsync));

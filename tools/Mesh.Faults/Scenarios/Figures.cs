@@ -88,6 +88,11 @@ internal static class Figures
     internal static void PromiseStrict(this ScenarioContext context, ImmutableArray<Violation> violations)
     {
         context.PromiseUnbroken("nothing runs twice", violations, AtMostOnce.Name);
+        if (context.IsReplicaMode)
+        {
+            return; // no actor has strict affinity
+        }
+
         context.PromiseUnbroken(OnTwoNodes, violations, OneActiveNode.Name);
         context.PromiseUnbroken("no acknowledged step is out of order while its actor lives", violations, StepsInOrder.Name);
     }

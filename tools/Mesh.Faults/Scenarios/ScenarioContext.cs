@@ -63,6 +63,9 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     /// <summary>The seed of random faults.</summary>
     internal int Seed { get; init; } = 1;
 
+    /// <summary>Whether the nodes that are created from now on run in replica mode.</summary>
+    internal bool IsReplicaMode { get; set; }
+
     internal bool HasNetwork => nodeNetwork.Network is not null;
 
     /// <summary>The network, for scenarios that need one.</summary>
@@ -79,6 +82,7 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
     {
         var seeds = string.Join(',', Enumerable.Range(1, Math.Min(voters, nodes)).Select(seed => nodeNetwork.AddressOf(seed).Seed));
         var setup = new NodeSetup(folder, seeds, without);
+        setup = IsReplicaMode ? setup.AsReplica() : setup;
         var cluster = new Cluster([.. Enumerable.Range(1, nodes).Select(number =>
             new FaultyNode(number, nodeNetwork, setUp?.Invoke(setup, number) ?? setup, _http))]);
         _made.Push(cluster);
@@ -241,7 +245,7 @@ internal sealed class ScenarioContext(INodeNetwork nodeNetwork, string folder, s
         Promise("one preference list of each key", same, same ? $"of {SomeKeys.Length} keys" : cluster.Seen);
         var violations = Invariants.Check(new Evidence(history, Executions(cluster))
         {
-            Strict = Strict,
+            Strict = IsReplicaMode ? [] : Strict,
             KilledGateways = [.. _killedGateways],
             Freezes = [.. _freezes],
             FrozenGateways = [.. _frozenGateways],

@@ -61,7 +61,8 @@ internal static class UpgradeScenarios
         row, $"an upgrade from release {release} node by node, with stored upstreams", Tier.Night, Needs.Processes,
         context => WithUpstreamsAsync(context, release));
 
-    private static Task<string> BuildAsync(string release) => OtherBuild.OfCommitAsync(Commits[release]);
+    /// <summary>Builds the fault suite of a release, and returns its file.</summary>
+    internal static Task<string> BuildAsync(string release) => OtherBuild.OfCommitAsync(Commits[release]);
 
     private static async Task FromFirstAsync(ScenarioContext context)
     {

@@ -32,6 +32,9 @@ internal sealed class RepeatingCaller : IDisposable
 
     internal RepeatingCaller(IEnumerable<Uri> gateways) => _gateways = new Gateways(gateways);
 
+    /// <summary>Whether the only gateway is a load balancer. Its readiness is then that of an arbitrary node, and is ignored.</summary>
+    internal bool IsBehindLoadBalancer { get; init; }
+
     /// <summary>How often attempts ended without an answer, by cause: their gateway was gone, or not ready.</summary>
     internal IReadOnlyDictionary<string, int> Lost => _lost;
 
@@ -78,11 +81,11 @@ internal sealed class RepeatingCaller : IDisposable
             request.Headers.Add("Mesh-Request-Id", call.Id);
         }
 
-        using var leaving = new CancellationTokenSource(call.GiveUpAfter ?? Timeout.InfiniteTimeSpan);
+        using var leaving = new CancellationTokenSource(call.GiveUpAfter ?? (IsBehindLoadBalancer ? Deadline * 1.1 : Timeout.InfiniteTimeSpan));
         try
         {
             var sending = _http.SendAsync(request, leaving.Token);
-            await LeaveIfNotReadyAsync(gateway, sending, leaving).ConfigureAwait(false);
+            await (IsBehindLoadBalancer ? Task.CompletedTask : LeaveIfNotReadyAsync(gateway, sending, leaving)).ConfigureAwait(false);
             using var response = await sending.ConfigureAwait(false);
             return await ReadAsync(gateway, response).ConfigureAwait(false);
         }
@@ -122,7 +125,7 @@ internal sealed class RepeatingCaller : IDisposable
             return new(null, problem.Code, node);
         }
 
-        if (problem?.Outcome == OutcomeNames.Unreachable && !await IsReadyNowAsync(gateway).ConfigureAwait(false))
+        if (problem?.Outcome == OutcomeNames.Unreachable && !IsBehindLoadBalancer && !await IsReadyNowAsync(gateway).ConfigureAwait(false))
         {
             Count(_lost, "not ready"); // as after a freeze, when the node learns that the cluster has removed it
             return null;

@@ -3,8 +3,8 @@ using Mesh;
 namespace Shop;
 
 /// <summary>
-/// Allows ten requests in ten seconds. The count is kept in memory, which saves a database write for each request. If the node
-/// crashes, the count restarts at zero, which is harmless.
+/// Allows ten requests in ten seconds. Except in replica mode, the count is kept in memory, which saves a database write for each
+/// request. If the node crashes, the count then restarts at zero, which is harmless.
 /// </summary>
 public sealed class RateLimiterService(IState<RateWindow> state, TimeProvider clock) : IRateLimiter
 {

@@ -23,6 +23,9 @@ internal static class Contestants
         ("mesh-stored", "postgres"),
         ("mesh-stored-reads", "mesh-memory-reads"),
         ("mesh-stored-reads", "mesh-unconfirmed-reads"),
+        ("mesh-replica", "mesh-stored"),
+        ("mesh-replica-reads", "postgres-select"),
+        ("mesh-replica-reads", "mesh-stored-reads"),
         ("mesh-tls", "mesh"),
         ("mesh-observed", "mesh"),
         ("mesh-gateway-observed", "mesh-gateway"),
@@ -64,10 +67,13 @@ internal static class Contestants
     [
         MeshContender.Stored,
         OrleansContender.Stored,
-        new UpdateContender(),
+        SqlContender.Update,
         MeshContender.StoredReads,
         MeshContender.UnconfirmedReads,
         MeshContender.MemoryReads,
+        MeshContender.Replica,
+        MeshContender.ReplicaReads,
+        SqlContender.Select,
     ];
 
     /// <summary>Those with an actor for each key that holds its state.</summary>

@@ -49,6 +49,9 @@ internal sealed class MeshContender : IContender
     /// <summary>Whether the state of its services is in PostgreSQL, not in memory.</summary>
     private bool IsStored { get; init; }
 
+    /// <summary>Whether its nodes run in replica mode, without seeds.</summary>
+    private bool IsReplica { get; init; }
+
     /// <summary>A handler that answers immediately, called through <see cref="MeshClient"/>.</summary>
     internal static MeshContender Handlers { get; } = new(
         "mesh",
@@ -155,6 +158,28 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add));
 
+    /// <summary><see cref="Stored"/> in replica mode.</summary>
+    internal static MeshContender Replica { get; } = new(
+        "mesh-replica",
+        "replica mode, which includes TLS between nodes; each call changes the state in PostgreSQL",
+        mesh => mesh.AddService<IOrders, OrdersService>(),
+        (host, place) => new TypedNode(host, place, Add, idempotent: null))
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary><see cref="StoredReads"/> in replica mode.</summary>
+    internal static MeshContender ReplicaReads { get; } = new(
+        "mesh-replica-reads",
+        "replica mode; each call is [ReadOnly], and is compared with PostgreSQL; every key has state",
+        mesh => mesh.AddService<IOrders, OrdersService>(),
+        (host, place) => new TypedNode(host, place, Read, prepare: Add))
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
     /// <summary>Stored changes with messages, reminders and events.</summary>
     internal static MeshContender Soak { get; } = new(
         "mesh-soak",
@@ -228,17 +253,18 @@ internal sealed class MeshContender : IContender
         {_settings}
         {(_tls ? $"mesh.tls.directory = \"{ClusterCertificates.DirectoryOf(place)}\"" : string.Empty)}
         mesh.state.store = {(IsStored ? "postgres" : "memory")}
-        mesh.state.postgres = "{(IsStored ? ClusterDatabase.ConnectionTo(place) : string.Empty)}"
+        mesh.{(IsReplica ? "cluster" : "state")}.postgres = "{(IsStored ? ClusterDatabase.ConnectionTo(place) : string.Empty)}"
         """;
 
     /// <summary>The settings that a deployment needs: name, ports and seeds. A single node must declare that it is alone.</summary>
-    private static Config ConfigOf(ContenderPlace place)
+    private Config ConfigOf(ContenderPlace place)
     {
-        var seeds = Enumerable.Range(0, place.Nodes)
+        var seeds = Enumerable.Range(0, IsReplica ? 0 : place.Nodes)
             .Select(index => $"\"127.0.0.1:{place.PortOf(index, ControlPort)}\"");
         return ConfigurationFactory.ParseString($$"""
             mesh.node {
               name = "node{{place.Index}}"
+              hostname = "127.0.0.1"
               port = {{place.Port(ControlPort)}}
               data-port = {{place.Port(DataPort)}}
               seeds = [{{string.Join(", ", seeds)}}]

@@ -3,15 +3,16 @@ using Mesh.Benchmarks.ClosedLoop;
 
 namespace Mesh.Benchmarks.Contenders.Postgres;
 
-/// <summary>Updates rows over connections that stay open.</summary>
+/// <summary>Reads or updates rows over connections that stay open.</summary>
 /// <param name="connectionString">Where the rows are.</param>
 /// <param name="isCaller">Whether this is the process that will be asked.</param>
-internal sealed class UpdateNode(string connectionString, bool isCaller) : IContenderNode
+/// <param name="reads">Whether a request reads its row, instead of updating it.</param>
+internal sealed class SqlNode(string connectionString, bool isCaller, bool reads) : IContenderNode
 {
     internal const int MaxConnections = 64; // a server accepts 100 by default
 
-    private readonly ConcurrentBag<PreparedUpdate> _all = [];
-    private readonly ConcurrentStack<PreparedUpdate> _free = new(); // the last one used is the next: few in flight need few
+    private readonly ConcurrentBag<PreparedStatement> _all = [];
+    private readonly ConcurrentStack<PreparedStatement> _free = new(); // the last one used is the next: few in flight need few
     private readonly SemaphoreSlim _places = new(MaxConnections);
 
     /// <inheritdoc/>
@@ -19,7 +20,7 @@ internal sealed class UpdateNode(string connectionString, bool isCaller) : ICont
     {
         if (isCaller)
         {
-            await PreparedUpdate.InsertAsync(connectionString, Workload.Keys, cancellation);
+            await PreparedStatement.InsertAsync(connectionString, Workload.Keys, cancellation);
         }
     }
 
@@ -27,19 +28,19 @@ internal sealed class UpdateNode(string connectionString, bool isCaller) : ICont
     public async ValueTask<bool> EchoAsync(string key, byte[] payload)
     {
         await _places.WaitAsync();
-        if (!_free.TryPop(out var update))
+        if (!_free.TryPop(out var statement))
         {
-            update = await PreparedUpdate.OpenAsync(connectionString);
-            _all.Add(update);
+            statement = await PreparedStatement.OpenAsync(connectionString, reads);
+            _all.Add(statement);
         }
 
         try
         {
-            return await update.RunAsync(key);
+            return await statement.RunAsync(key);
         }
         finally
         {
-            _free.Push(update);
+            _free.Push(statement);
             _places.Release();
         }
     }
@@ -47,9 +48,9 @@ internal sealed class UpdateNode(string connectionString, bool isCaller) : ICont
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        foreach (var update in _all)
+        foreach (var statement in _all)
         {
-            await update.DisposeAsync();
+            await statement.DisposeAsync();
         }
 
         _places.Dispose();

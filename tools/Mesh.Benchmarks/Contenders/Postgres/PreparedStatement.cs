@@ -6,7 +6,7 @@ using NpgsqlTypes;
 namespace Mesh.Benchmarks.Contenders.Postgres;
 
 /// <summary>A connection with its prepared statement. Used by one request at a time.</summary>
-internal sealed class PreparedUpdate : IAsyncDisposable
+internal sealed class PreparedStatement : IAsyncDisposable
 {
     private static readonly byte[] State = JsonSerializer.SerializeToUtf8Bytes(Order.Sample, JsonSerializerOptions.Web);
 
@@ -15,15 +15,18 @@ internal sealed class PreparedUpdate : IAsyncDisposable
 
     private readonly NpgsqlConnection _connection;
     private readonly NpgsqlCommand _command;
+    private readonly bool _reads;
     private readonly NpgsqlParameter<string> _key = new() { TypedValue = string.Empty };
 
-    private PreparedUpdate(NpgsqlConnection connection)
+    private PreparedStatement(NpgsqlConnection connection, bool reads)
     {
-        _connection = connection;
-        _command = new NpgsqlCommand("update orders set version = version + 1, state = $1 where key = $2", connection)
-        {
-            Parameters = { new NpgsqlParameter<byte[]> { TypedValue = State, NpgsqlDbType = NpgsqlDbType.Json }, _key },
-        };
+        (_connection, _reads) = (connection, reads);
+        _command = reads
+            ? new NpgsqlCommand("select state from orders where key = $1", connection) { Parameters = { _key } }
+            : new NpgsqlCommand("update orders set version = version + 1, state = $1 where key = $2", connection)
+            {
+                Parameters = { new NpgsqlParameter<byte[]> { TypedValue = State, NpgsqlDbType = NpgsqlDbType.Json }, _key },
+            };
     }
 
     /// <summary>Adds a row for each key.</summary>
@@ -42,19 +45,19 @@ internal sealed class PreparedUpdate : IAsyncDisposable
         await command.ExecuteNonQueryAsync(cancellation);
     }
 
-    internal static async Task<PreparedUpdate> OpenAsync(string connectionString)
+    internal static async Task<PreparedStatement> OpenAsync(string connectionString, bool reads)
     {
-        var update = new PreparedUpdate(new NpgsqlConnection(connectionString));
-        await update._connection.OpenAsync();
-        await update._command.PrepareAsync();
-        return update;
+        var statement = new PreparedStatement(new NpgsqlConnection(connectionString), reads);
+        await statement._connection.OpenAsync();
+        await statement._command.PrepareAsync();
+        return statement;
     }
 
-    /// <summary>Updates the row of a key, and commits. Returns whether there was one.</summary>
+    /// <summary>Reads or updates the row of a key. Returns whether there was one.</summary>
     internal async Task<bool> RunAsync(string key)
     {
         _key.TypedValue = key;
-        return await _command.ExecuteNonQueryAsync() == 1;
+        return _reads ? await _command.ExecuteScalarAsync() is string : await _command.ExecuteNonQueryAsync() == 1;
     }
 
     public async ValueTask DisposeAsync()

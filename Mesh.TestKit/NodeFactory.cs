@@ -71,6 +71,7 @@ internal sealed class NodeFactory(
             var nodeLog = new NodeLog(name, life, log, clocks.Services);
             var config = ConfigOf(name, PortOf(number), mesh); // callers, too, have settings of services
             mesh.State = NamesStore(config) ? null : StateOptions.ForTest(database);
+            mesh.HasSeedsOfTest = true;
             var progress = new StartProgress();
             var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().WithJsonOf(mesh), progress);
             return new MeshTestNode(name, PortOf(number), host, parts, progress);

@@ -20,6 +20,9 @@ public sealed partial class MeshBuilder
     /// <summary>The random number in the default name of a replica.</summary>
     internal int NameSuffix { get; set; } = NodeEnvironment.CreateNameSuffix();
 
+    /// <summary>Whether the application has no seeds, and a test host has added them.</summary>
+    internal bool HasSeedsOfTest { get; set; }
+
     /// <summary>The files, lowest precedence first.</summary>
     internal IReadOnlyList<(string Path, bool IsOptional)> Files => _files;
 

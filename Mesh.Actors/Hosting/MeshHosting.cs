@@ -111,7 +111,7 @@ public static class MeshHosting
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.MissingStores(builder.Typed),
             .. options.TopicFaults(builder.Typed),
-            .. ReplicaHosting.ValidateServices(options, safeguards),
+            .. ReplicaHosting.ValidateServices(options, builder.HasSeedsOfTest, safeguards),
         ];
         if (!unfit.IsEmpty)
         {

@@ -60,6 +60,7 @@ internal static class ProgramUnderTest
     /// <exception cref="MeshConfigurationException">The configuration can't be used; lists every fault.</exception>
     public static IServiceCollection AddMesh(IServiceCollection services, Deployment deployment, MeshBuilder mesh, RunningProgram program)
     {
+        mesh.HasSeedsOfTest = ClusterOptionsReader.IsReplica(new SettingsReader(deployment.Hocon, Config.Empty));
         var ports = new HeldPorts();
         var port = ports.HoldFree(IPAddress.Loopback).ToString(CultureInfo.InvariantCulture);
         var hocon = ConfigurationFactory.ParseString(Alone.Replace("PORT", port, StringComparison.Ordinal)).WithFallback(deployment.Hocon);

@@ -12,9 +12,13 @@ namespace Mesh.Hosting;
 internal static class ReplicaHosting
 {
     /// <summary>Returns an error for each service whose guarantee would be weaker in replica mode.</summary>
-    public static IEnumerable<string> ValidateServices(MeshOptions options, Safeguards safeguards)
+    /// <param name="options">The node's options.</param>
+    /// <param name="hasSeedsOfTest">Whether a test host has given the node its seeds. A test then fails where the application would.</param>
+    /// <param name="safeguards">Only tests switch rules off.</param>
+    public static IEnumerable<string> ValidateServices(MeshOptions options, bool hasSeedsOfTest, Safeguards safeguards)
     {
-        if (!options.Node.IsReplica || !safeguards.Applies(ReplicaRule.RefuseStrictInMemory))
+        var isReplica = options.Node.IsReplica || (options.ComparesReads && hasSeedsOfTest);
+        if (!isReplica || !safeguards.Applies(ReplicaRule.RefuseStrictInMemory))
         {
             return [];
         }

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Hosting;
 
-/// <summary>Creates the services of a node that is not started: it opens no port, and joins no cluster.</summary>
+/// <summary>Creates the services of a node that is not started: it serves no port, and joins no cluster.</summary>
 internal static class ServiceCheck
 {
     /// <summary>Returns why services can't be created, a sentence for each. The provider can't be used afterwards.</summary>

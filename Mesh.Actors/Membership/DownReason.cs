@@ -16,6 +16,11 @@ internal static class DownReason
             return "the node was unreachable";
         }
 
+        if (member.IsReplica)
+        {
+            return "requested by an operator or by the node itself, or the node was on the smaller side of a network partition";
+        }
+
         var present = members.Where(other => other.Reachable).Select(other => Voters.AddressOf(other.Address)).ToHashSet();
         var missing = voters.Where(voter => !present.Contains(voter)).ToArray();
         return voters.Length - missing.Length < Voters.Majority(voters.Length)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using Mesh.Configuration;
+using Mesh.Hosting;
 
 namespace Mesh.Node.Startup;
 
@@ -19,7 +20,7 @@ internal static class StartupGreeting
         {
             var voter = NodeRoles.IsVoter(plan.Options.Node) ? "   voter" : string.Empty;
             yield return $"  {plan.Name.PadRight(width)}   gateway {plan.Gateway.Url.GetLeftPart(UriPartial.Authority)}"
-                + $"   pbm {plan.Options.Pbm.Host}:{plan.Options.Pbm.Port}{voter}";
+                + $"   pbm {DescribePbm(plan.Options)}{voter}";
         }
     }
 
@@ -27,7 +28,7 @@ internal static class StartupGreeting
     internal static void LogStart(ILogger log, NodePlan plan) => log.NodeStarts(
         Version,
         plan.Gateway.ListenUrl.GetLeftPart(UriPartial.Authority),
-        $"{plan.Options.Pbm.Host}:{plan.Options.Pbm.Port}",
+        DescribePbm(plan.Options),
         NodeRoles.IsVoter(plan.Options.Node));
 
     /// <summary>Suggests what to try and to look at first.</summary>
@@ -44,4 +45,8 @@ internal static class StartupGreeting
             yield return $"Dashboard: {plan.Gateway.Url}";
         }
     }
+
+    /// <summary>A replica chooses its port later, and logs it as event 1002.</summary>
+    private static string DescribePbm(MeshOptions options) =>
+        $"{options.Pbm.Host}:{options.Pbm.Port}{(options.FlexiblePorts.Contains(ClusterOptionsReader.PbmPort) ? " or a free port" : "")}";
 }

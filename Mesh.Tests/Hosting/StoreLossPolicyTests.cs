@@ -48,9 +48,19 @@ public sealed class StoreLossPolicyTests
         Assert.Equal(StoreLossStep.Stay, Judge([Storing("b"), Storing("c")], [Says("b", false), Says("c", true)], Long)); // c would leave, too
     }
 
-    private static StoreLossStep Judge(MeshMember[] others, ImmutableArray<NodeAnswer<StoreAnswer>> answers, TimeSpan aloneFor)
+    [Theory]
+    [InlineData(true, nameof(StoreLossStep.Wait))]
+    [InlineData(false, nameof(StoreLossStep.Leave))]
+    public void Judge_ReplicaWithoutStoredServices_LeavesOnlyIfAnotherNodeCanWrite(bool isLostEverywhere, string expected)
     {
-        var self = Storing("a");
+        var replica = Members.Of("a") with { Services = ["echo"], Roles = [NodeRoles.Replica] };
+
+        Assert.Equal(expected, Judge([Members.Of("b")], [Says("b", isLostEverywhere)], Long, replica).ToString());
+    }
+
+    private static StoreLossStep Judge(MeshMember[] others, ImmutableArray<NodeAnswer<StoreAnswer>> answers, TimeSpan aloneFor, MeshMember? self = null)
+    {
+        self ??= Storing("a");
         var view = new MeshView(1, self, [self, .. others], null, FrozenDictionary<string, ServiceView>.Empty);
         var voters = Quorum.Of(TestOptions.Of("mesh.node { hostname = a, port = 4053, seeds = [\"a:4053\", \"b:4053\", \"c:4053\"] }").Node);
         return StoreLossPolicy.Judge(new(view, voters, answers, aloneFor));

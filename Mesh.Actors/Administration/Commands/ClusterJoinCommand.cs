@@ -13,7 +13,7 @@ internal static class ClusterJoinCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "join",
-        "Explains how to join a cluster. Nodes join through their seeds, never manually.",
+        "Explains how to join a cluster. Nodes join automatically, never manually.",
         [new(ClusterMembers.Address, "the node to join", ClusterMembers.Switches, Mandatory: true, AllowMultiple: false, Hints: [])],
         Run);
 

@@ -46,6 +46,7 @@ internal sealed record StoreLossFacts(
     /// <summary>Whether each service that this node stores has another node whose store takes writes.</summary>
     public bool OthersDoBetter =>
         View.Self is { } self
+        && Others.Any(CanStore) // a replica has a store even if it stores no service
         && self.Services.Where(self.StoresStateOf).All(service => Others.Any(member => member.StoresStateOf(service) && CanStore(member)));
 
     /// <summary>Whether a majority of voters remains without this node, and without those that may leave for the same reason.</summary>

@@ -110,7 +110,8 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         if (!facts.OthersDoBetter)
         {
             _worseSince = null; // its keys would be no better off elsewhere
-            Publish(new($"the state store is not accepting writes: {reason}. Requests that change state fail.", OthersDoBetter: false));
+            var requests = _store.ComparesReads ? "read or change" : "change";
+            Publish(new($"the state store is not accepting writes: {reason}. Requests that {requests} state fail.", OthersDoBetter: false));
             return;
         }
 

@@ -151,6 +151,7 @@ internal sealed class ReplicaBootstrap(
             case BootstrapDecision.Waits waits when decision != _lastDecision:
                 node.Log.ReplicaWaitsForCluster(waits.Why);
                 host.WaitsFor = waits.Why;
+                _joiningSince = null; // the cluster that admitted this node has stopped answering
                 break;
             case BootstrapDecision.IsRefused refused:
                 host.End(ExitCode.BadConfiguration, string.Join(' ', refused.Reasons));
@@ -162,19 +163,16 @@ internal sealed class ReplicaBootstrap(
 
     private void Enter(ClusterId cluster, HostPort member)
     {
-        if (host.ClusterId != cluster)
+        if (member == self.Address)
         {
-            _joiningSince = Now;
-            if (member == self.Address)
-            {
-                node.Log.ClusterFormed(cluster, member);
-            }
-            else
-            {
-                node.Log.ClusterJoined(cluster, member);
-            }
+            node.Log.ClusterFormed(cluster, member);
+        }
+        else if (host.ClusterId != cluster)
+        {
+            node.Log.ClusterJoined(cluster, member);
         }
 
+        _joiningSince ??= Now;
         _joinSentAt = Now;
         host.Enter(cluster);
         control.Join(member);
@@ -191,7 +189,10 @@ internal sealed class ReplicaBootstrap(
     /// <summary>Akka's resolver ends most partitions. This check also ends one after which both sides have removed each other.</summary>
     private void CheckSide()
     {
-        var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, Sides.GetReachable(host.View));
+        // If two other members cannot reach each other, the cluster reports both as unreachable, although both answer this node.
+        var view = host.View;
+        MeshMember[] here = [.. Sides.GetReachable(view).Union(view.Members.Where(member => !member.Reachable && !host.IsSuspect(member)))];
+        var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, here);
         _onSmallerSideSince = isOnSmallerSide ? _onSmallerSideSince ?? Now : null;
         if (Now - _onSmallerSideSince >= OutnumberedFor && node.Safeguards.Applies(ReplicaRule.KeepLargestSide))
         {

@@ -30,18 +30,33 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         }
 
         var changes = context.BeginChanges(loaded);
-        context.IsRunningMethod = true;
-        var reply = await context.Service
-            .HandleAsync(request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellationToken)
-            .ConfigureAwait(false);
-        context.IsRunningMethod = false;
+        Reply reply;
+        try
+        {
+            context.IsRunningMethod = true;
+            reply = await context.Service
+                .HandleAsync(request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellationToken)
+                .ConfigureAwait(false);
+            context.IsRunningMethod = false;
+        }
+        catch (Exception) when (Store.ComparesReads && !cancellationToken.IsCancellationRequested)
+        {
+            // Stale state may be why the method has thrown.
+            context.IsRunningMethod = false;
+            if (await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) is { } failure)
+            {
+                return failure;
+            }
+
+            throw;
+        }
 
         // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
         var isChanged = changes.DiffersFrom(loaded);
         var mustStoreReply = id is not null && request.MayHaveRun && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
         if (!isChanged && !mustStoreReply)
         {
-            return await ConfirmUnchangedAsync(request, loaded, reply, deadline).ConfigureAwait(false);
+            return await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) ?? reply;
         }
 
         if (changes.Sent.Count > 0
@@ -60,7 +75,11 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             mailbox.RequestTurn();
         }
 
-        return StoreReplies.FromCommit(result, reply);
+        // The store refuses a commit before it checks the claim and the version.
+        var stale = result.Outcome == CommitOutcome.Refused && Store.ComparesReads
+            ? await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false)
+            : null;
+        return stale ?? StoreReplies.FromCommit(result, reply);
     }
 
     /// <summary>Runs a read-only method against the last committed state. Thread-safe.</summary>
@@ -167,15 +186,15 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         };
     }
 
-    /// <summary>Returns the reply of a request that needs no commit, unless another node has changed the state that it read.</summary>
-    private async ValueTask<Reply> ConfirmUnchangedAsync(Request request, LoadedState<TState> loaded, Reply reply, StoreDeadline deadline)
+    /// <summary>Returns null if a request without a commit has run on current state. Otherwise, returns the reply that its caller gets.</summary>
+    private async ValueTask<Reply?> ValidateStateAsync(Request request, LoadedState<TState> loaded, StoreDeadline deadline)
     {
         try
         {
             var isCurrent = context.IsConfirmed(request)
                 || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)
                 || await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false);
-            return isCurrent ? reply : StoreReplies.ClaimLost;
+            return isCurrent ? null : StoreReplies.ClaimLost;
         }
         catch (StoreUnavailableException exception)
         {

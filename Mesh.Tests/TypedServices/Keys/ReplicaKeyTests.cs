@@ -138,6 +138,18 @@ public sealed class ReplicaKeyTests
     }
 
     [Fact]
+    public async Task Call_ThrowsOnStaleState_IsUnknownAndOnlyItsRetryFails()
+    {
+        await using var rig = await DurableRig.StartAsync(Safeguards.All);
+        var owner = rig.Activate<Total>();
+        await owner.Ask("add");
+        await rig.Activate<Total>().Ask("add");
+
+        Assert.StartsWith("Unknown StoreUnavailable", await owner.Ask("addAndFail"), StringComparison.Ordinal);
+        await Assert.ThrowsAsync<TimeoutException>(() => owner.Ask("addAndFail"));
+    }
+
+    [Fact]
     public async Task Read_StaleReadsAlways_MissesChangesForTheMaximumStalenessOnly()
     {
         await using var rig = await DurableRig.StartAsync(Safeguards.All, clock: _clock);

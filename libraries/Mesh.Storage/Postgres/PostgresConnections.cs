@@ -13,6 +13,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     private readonly OverdueStatements _overdue;
     private long _lost;
     private long _answers;
+    private bool _isReservedReplaced; // since the last successful check
     private bool _isCut; // a connection was lost or could not be made, and none has answered since
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
@@ -30,7 +31,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
             _source = new PostgresSource(settings, target, access);
             (settings.MinPoolSize, settings.MaxPoolSize) = (0, 2); // requests may have taken one
             _reserve = new PostgresSource(settings, target, access);
-            _reserved = new ReservedConnection(_reserve.ConnectAsync, OnCut);
+            _reserved = new ReservedConnection(_reserve.ConnectAsync, OnReservedLost);
             var limit = TimeSpan.FromSeconds(settings.CommandTimeout);
             _overdue = new OverdueStatements(limit, () => MayWaitForStandbyAsync(limit / 2)); // the server has it a moment later
             _sessions = new PostgresSessions(ConnectForRequestsAsync, OnCut, _overdue, PoolSize, idleLifetime);
@@ -126,6 +127,13 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             await AskAsync(connection => CheckAsync(connection, giveUp), giveUp).ConfigureAwait(false);
+            if (Interlocked.Exchange(ref _isReservedReplaced, false))
+            {
+                // The check may have reached a new primary, while the connections of requests still lead to the former one.
+                await _sessions.ClearAsync().ConfigureAwait(false);
+                _source.Clear();
+            }
+
             OnAnswered();
         }
         catch (DatabaseException fault) when (PostgresFaults.IsFull(fault))
@@ -152,6 +160,12 @@ internal sealed class PostgresConnections : IAsyncDisposable
     }
 
     private void OnCut() => Volatile.Write(ref _isCut, true);
+
+    private void OnReservedLost()
+    {
+        Volatile.Write(ref _isReservedReplaced, true);
+        OnCut();
+    }
 
     private void OnAnswered()
     {

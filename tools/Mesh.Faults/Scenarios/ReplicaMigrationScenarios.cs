@@ -29,8 +29,10 @@ internal static class ReplicaMigrationScenarios
         await new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, IsAlwaysAnswered = false }.RunAsync(async _ =>
         {
             await replicas[0].StartAsync();
-            var readyAfter = await cluster.AgreeWithinAsync(12, [replicas[0]]);
-            context.Promise("a replica that starts too early does not serve", readyAfter is null && replicas[0].IsRunning, cluster.Seen);
+            var warnedAfter = await ReplicaScenarios.WaitUntilAsync(
+                context, async () => (await File.ReadAllTextAsync(replicas[0].OutputPath)).Contains("1.2.2 or earlier", StringComparison.Ordinal));
+            var readyAfter = await cluster.AgreeWithinAsync(10, [replicas[0]]);
+            context.Promise("a replica that starts too early says why it does not serve", warnedAfter is not null && readyAfter is null, cluster.Seen);
             await StopAsync(replicas[0]);
 
             // Step 1: a rolling upgrade that adds the setting, and keeps the seeds.

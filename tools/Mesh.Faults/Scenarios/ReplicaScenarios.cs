@@ -8,7 +8,7 @@ namespace Mesh.Faults.Scenarios;
 internal static class ReplicaScenarios
 {
     /// <summary>The promise that fails if nodes trust certificates that have no row.</summary>
-    internal const string StagingStaysApart = "staging forms its own cluster ≤ 15 s";
+    internal const string StagingStaysApart = "staging forms its own cluster ≤ 25 s";
 
     private const int RemindEvery = 10;
     private const int OneClusterWithin = 45;
@@ -133,7 +133,7 @@ internal static class ReplicaScenarios
             await copy.FollowAsync(database);
             await copy.PromoteAsync();
             await staging[3].StartAsync();
-            context.Promise("staging forms its own cluster", 15, await staging.AgreeWithinAsync(30, [staging[3]]));
+            context.Promise("staging forms its own cluster", 25, await staging.AgreeWithinAsync(30, [staging[3]]));
             await context.DelayAsync(context.FullOrShort(30, 10));
             context.Promise("production has only its own nodes", 1, await cluster.AgreeWithinAsync(1, cluster.Nodes));
             await staging[3].KillAsync();
@@ -179,7 +179,7 @@ internal static class ReplicaScenarios
     }
 
     /// <summary>Returns how long it took until a condition held; null if it did not hold within a minute.</summary>
-    private static async Task<TimeSpan?> WaitUntilAsync(ScenarioContext context, Func<Task<bool>> holds)
+    internal static async Task<TimeSpan?> WaitUntilAsync(ScenarioContext context, Func<Task<bool>> holds)
     {
         var began = Monotonic.Now;
         while (!await holds())

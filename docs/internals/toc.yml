@@ -11,6 +11,8 @@
     href: benchmarks/typed.md
   - name: Stored state
     href: benchmarks/durable.md
+  - name: Soak test
+    href: benchmarks/soak.md
   - name: Events
     href: benchmarks/events.md
   - name: Byte-level API
@@ -45,8 +47,6 @@
     href: benchmarks/http-failover.md
   - name: Upstream registry
     href: benchmarks/registry.md
-  - name: Goals
-    href: benchmarks/goals.md
 - name: Design decisions
   href: decisions/README.md
   items:

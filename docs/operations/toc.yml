@@ -1,5 +1,7 @@
 - name: Production checklist
   href: production-checklist.md
+- name: Replica mode
+  href: replicas.md
 - name: Deployment
   href: deployment.md
 - name: Routine tasks

@@ -14,7 +14,9 @@
     href: ../../samples/Observability/README.md
 - name: Deployment files
   items:
-  - name: Kubernetes
+  - name: Kubernetes Deployment
+    href: ../../deploy/kubernetes/replicas/README.md
+  - name: Kubernetes StatefulSet
     href: ../../deploy/kubernetes/README.md
   - name: systemd
     href: ../../deploy/systemd/README.md

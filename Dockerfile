@@ -13,6 +13,7 @@ COPY global.json Directory.Build.props Directory.Packages.props BannedSymbols.tx
 COPY libraries/Mesh.Identity/Mesh.Identity.csproj libraries/Mesh.Identity/packages.lock.json libraries/Mesh.Identity/
 COPY libraries/Mesh.Inspection/Mesh.Inspection.csproj libraries/Mesh.Inspection/packages.lock.json libraries/Mesh.Inspection/
 COPY libraries/Mesh.Storage/Mesh.Storage.csproj libraries/Mesh.Storage/packages.lock.json libraries/Mesh.Storage/
+COPY Mesh.Abstractions/Mesh.Abstractions.csproj Mesh.Abstractions/packages.lock.json Mesh.Abstractions/
 COPY Mesh.Actors/Mesh.Actors.csproj Mesh.Actors/packages.lock.json Mesh.Actors/
 COPY Mesh.Actors/buildTransitive/ Mesh.Actors/buildTransitive/
 COPY Mesh.Gateway/Mesh.Gateway.csproj Mesh.Gateway/packages.lock.json Mesh.Gateway/
@@ -30,6 +31,7 @@ RUN dotnet tool restore \
 COPY .editorconfig ./
 COPY hocon/ hocon/
 COPY libraries/ libraries/
+COPY Mesh.Abstractions/ Mesh.Abstractions/
 COPY Mesh.Actors/ Mesh.Actors/
 COPY Mesh.Gateway/ Mesh.Gateway/
 COPY Mesh.Node/ Mesh.Node/

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Mesh.Membership;
 using Mesh.Storage.Memory;
 using Mesh.TestKit;
@@ -64,7 +65,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     {
         _options = options;
         _log = new ClusterLog(options.Log);
-        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow()) || _nodes.Any(node => node.HasEventsInMemory);
+        _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow()) || _nodes.Any(node => node.HasEventsInMemory || node.HasTimerTurns);
         _network = new MemoryNetwork(_work);
         _clusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(_clusterTime, _work);
@@ -138,6 +139,19 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="options">The settings for the calls, such as a deadline or a request ID.</param>
     public T Get<T>(string key, RequestOptions options)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get<T>(key, options);
+
+    /// <summary>Returns a proxy for the key that a reference names, like <see cref="IMesh.Get{T}(MeshRef{T})"/>.</summary>
+    /// <typeparam name="T">The contract of the service.</typeparam>
+    /// <param name="reference">The service and the key.</param>
+    [OverloadResolutionPriority(-1)]
+    public T Get<T>(MeshRef<T> reference)
+        where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get(reference);
+
+    /// <summary>Returns an <see cref="IMesh"/> whose calls carry a value in their request context, as if a gateway had set it.</summary>
+    /// <typeparam name="T">A type that is registered with <see cref="MeshBuilder.AddContext{T}()"/>, or <see cref="MeshUser"/>.</typeparam>
+    /// <param name="value">The value.</param>
+    public IMesh WithContext<T>(T value)
+        where T : class => ClientNode.Services.GetRequiredService<IMesh>().WithContext(value);
 
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
     /// <remarks>

@@ -1,4 +1,5 @@
 using Mesh.Hosting;
+using Mesh.Services;
 using Mesh.TestKit.Actors;
 using Mesh.TestKit.Nodes;
 using Mesh.TypedServices;
@@ -13,6 +14,7 @@ public sealed class MeshTestNode
     private readonly IHost _host;
     private readonly NodeParts _parts;
     private volatile NodeStore? _store; // kept, since the host may be disposed of while somebody asks
+    private volatile ServiceHosts? _hosts;
     private int _hasEnded;
 
     internal MeshTestNode(string name, int port, IHost host, NodeParts parts, StartProgress progress) =>
@@ -42,13 +44,16 @@ public sealed class MeshTestNode
     /// <summary>Whether events wait in its memory, since there is no store.</summary>
     internal bool HasEventsInMemory => _hasEnded == 0 && _store?.Topics.Mail is { IsEmpty: false };
 
+    /// <summary>Whether a tick of a timer is queued or running.</summary>
+    internal bool HasTimerTurns => _hasEnded == 0 && _hosts?.All.Any(host => host is KeyedHost { HasTimerTurns: true }) == true;
+
     /// <inheritdoc/>
     public override string ToString() => Name;
 
     internal async Task StartAsync()
     {
         await _host.StartAsync().ConfigureAwait(false);
-        _store = Runtime.Store;
+        (_store, _hosts) = (Runtime.Store, Runtime.Services);
     }
 
     /// <summary>Ends the node as SIGKILL does: none of its code runs any more, and other nodes get no notice.</summary>

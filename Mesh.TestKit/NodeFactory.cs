@@ -73,7 +73,7 @@ internal sealed class NodeFactory(
             mesh.State = NamesStore(config) ? null : StateOptions.ForTest(database);
             mesh.HasSeedsOfTest = true;
             var progress = new StartProgress();
-            var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().WithJsonOf(mesh), progress);
+            var host = NodeHost.Build(parts, config, nodeLog, options.Services, hasServices ? mesh : new MeshBuilder().AsCallerOf(mesh), progress);
             return new MeshTestNode(name, PortOf(number), host, parts, progress);
         }
         catch

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using Mesh.Contracts;
+
 namespace Mesh;
 
 /// <summary>The reply of a handler. A reply either contains a payload or refuses the request.</summary>
@@ -40,6 +43,15 @@ public readonly record struct Reply
     /// Creates a reply that refuses a well-formed payload that the handler cannot process. An HTTP caller receives status 422.
     /// </summary>
     public static Reply Unprocessable(string detail) => new(Reason.Unprocessable, default, detail);
+
+    /// <summary>Creates the reply for a refusal that a service has thrown.</summary>
+    /// <param name="refusal">The exception.</param>
+    /// <param name="json">The JSON options for its details.</param>
+    internal static Reply Refusal(MeshException refusal, JsonSerializerOptions json) =>
+        Refusal(refusal.RefusalReason, ErrorText.Join(refusal.Code, refusal.Message), refusal.SerializeDetails(json));
+
+    /// <summary>Creates a reply that refuses the request. Its payload is the JSON of the refusal's details.</summary>
+    internal static Reply Refusal(Reason reason, string detail, ReadOnlyMemory<byte> details) => new(reason, details, detail);
 
     /// <summary>Creates a reply that rejects the request. The service may have run, but its changes were not kept.</summary>
     internal static Reply Rejected(Reason reason, string detail, TimeSpan retryAfter = default) =>

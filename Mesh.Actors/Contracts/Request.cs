@@ -36,6 +36,17 @@ public readonly record struct Request(string Service, string? Key, ReadOnlyMemor
     /// <summary>Whether what it changes is stored together with its reply. Then it may run again, on any node.</summary>
     internal bool IsStored { get; init; }
 
+    internal RequestMetadata? Metadata { get; init; }
+
+    /// <summary>The request context; null for none.</summary>
+    internal RequestContext? Context => Metadata?.Context;
+
+    /// <inheritdoc cref="RequestMetadata.IsExternal"/>
+    internal bool IsExternal => Metadata is { IsExternal: true };
+
+    /// <summary>See <see cref="RequestContext.Identity"/>.</summary>
+    internal Guid CallerIdentity => Context?.Identity ?? Guid.Empty;
+
     /// <summary>What the request asks its key to do. Always <see cref="RequestKind.Call"/> for a service that is not keyed.</summary>
     internal RequestKind Kind { get; init; }
 }

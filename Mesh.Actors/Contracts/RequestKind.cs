@@ -27,6 +27,18 @@ internal enum RequestKind : byte
 
     /// <summary>The call of an event's method. Derived from the method name of a call or a message.</summary>
     Event,
+
+    /// <summary>The turn in which a key runs one timer that is due. Only the key itself creates this kind.</summary>
+    TimerTurn,
+
+    /// <summary>The call of a timer. Only a timer turn creates this kind.</summary>
+    Timer,
+
+    /// <summary>Activates a key that has asked to be kept active, without a call. Only the key's node creates this kind.</summary>
+    Activation,
+
+    /// <summary>Runs a key's deactivation hook after its last request. Only the key itself creates this kind.</summary>
+    Deactivation,
 }
 
 /// <summary>Groups request kinds.</summary>

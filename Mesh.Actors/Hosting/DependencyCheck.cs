@@ -51,8 +51,8 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
     }
 
     private static bool IsAboutRequestType(Exception exception) => exception is InvalidOperationException
-        && (exception.Message.Contains(typeof(IState<>).FullName!, StringComparison.Ordinal)
-            || exception.Message.Contains(typeof(IReminders<>).FullName!, StringComparison.Ordinal));
+        && new[] { typeof(IState<>), typeof(IReminders<>), typeof(ITimers<>), typeof(ILocal<>) }
+            .Any(type => exception.Message.Contains(type.FullName!, StringComparison.Ordinal));
 
     private async Task<bool> CanUseAsync(ServiceDescriptor registration)
     {

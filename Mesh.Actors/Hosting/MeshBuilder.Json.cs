@@ -37,10 +37,10 @@ public sealed partial class MeshBuilder
         return this;
     }
 
-    /// <summary>Takes over the JSON of another node: for one that calls its services.</summary>
-    internal MeshBuilder WithJsonOf(MeshBuilder other)
+    /// <summary>Takes over the JSON options, the context types and the filters of another node, in order to call its services.</summary>
+    internal MeshBuilder AsCallerOf(MeshBuilder other)
     {
-        _configureJson = other._configureJson;
+        (_configureJson, Calls) = (other._configureJson, other.Calls);
         return this;
     }
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
+using Mesh.Contracts;
 using Mesh.Hosting;
 using Mesh.TypedServices;
 
@@ -58,6 +59,25 @@ public sealed partial class MeshBuilder
         Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations));
 
     /// <summary>
+    /// Adds an implementation of a contract under its own service name, so that one contract can have several implementations. Callers
+    /// select it with a <see cref="MeshRef{T}"/>. Each name has its own keys, state and settings.
+    /// </summary>
+    /// <inheritdoc cref="AddService{TContract, TService}()" path="/typeparam"/>
+    /// <param name="name">The service's name: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <exception cref="ArgumentException">The name is invalid or already in use.</exception>
+    public MeshBuilder AddService<TContract, TService>(string name)
+        where TContract : class
+        where TService : class, TContract
+    {
+        if (!NameSyntax.IsValid(name))
+        {
+            throw new ArgumentException($"The service name \"{name}\" is invalid. It must be {NameSyntax.Description}.", nameof(name));
+        }
+
+        return Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations, name), name);
+    }
+
+    /// <summary>
     /// Adds a byte-level service, which receives and returns raw payloads. The service's settings are in <c>mesh.services.NAME</c>, and
     /// their defaults are in <c>mesh.service-defaults</c>.
     /// </summary>
@@ -82,9 +102,10 @@ public sealed partial class MeshBuilder
     /// <summary>Adds a service that an object of a test implements.</summary>
     internal MeshBuilder AddFake(Type contract, object fake) => Add(contract, fake.GetType(), json => ServiceClass.OfFake(contract, fake, json));
 
-    private MeshBuilder Add(Type contract, Type service, Func<JsonSerializerOptions, (ServiceClass? Class, ImmutableArray<string> Faults)> read)
+    private MeshBuilder Add(
+        Type contract, Type service, Func<JsonSerializerOptions, (ServiceClass? Class, ImmutableArray<string> Faults)> read, string? ownName = null)
     {
-        if (contract.GetCustomAttribute<MeshServiceAttribute>(inherit: false) is { Name: { } name })
+        if ((ownName ?? contract.GetCustomAttribute<MeshServiceAttribute>(inherit: false)?.Name) is { } name)
         {
             Name(name, service);
         }
@@ -99,14 +120,16 @@ public sealed partial class MeshBuilder
         if (!_classes.TryAdd(name, type))
         {
             throw new ArgumentException(
-                $"A service named '{name}' was already added: {_classes[name]}. Give each service a unique name.", nameof(name));
+                $"A service named '{name}' was already added: {_classes[name]}. Give each service a unique name. To add several "
+                + "implementations of one contract, use AddService<TContract, TService>(\"name\").",
+                nameof(name));
         }
     }
 
     private TypedServicesRead ReadTyped()
     {
         var read = _typed.ConvertAll(read => read(Json));
-        var faults = read.SelectMany(one => one.Faults).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
+        var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
         return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], [.. faults]);
     }
 

@@ -215,6 +215,7 @@ public static class MeshHosting
             }));
         services.ConfigureActorSystem();
         services.AddServices(options);
+        builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options);
         services.AddNodeStore(builder.Postgres);
         services.AddListeners();
@@ -257,8 +258,8 @@ public static class MeshHosting
     {
         foreach (var service in options.Services.Where(service => service is { Type: not null, IsKeyed: false }))
         {
-            services.AddKeyedSingleton(
-                service.Name, (provider, _) => (IServiceHandler)ActivatorUtilities.CreateInstance(provider, service.Type!));
+            services.AddKeyedSingleton(service.Name, (provider, _) => (IServiceHandler)ActivatorUtilities.CreateInstance(
+                provider, service.Type!, provider.GetRequiredService<TypedServiceSet>().Find(service.Name) is { } typed ? [typed] : []));
         }
 
         services.AddSingleton<ServiceStartup>();

@@ -25,6 +25,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     public async Task<ImmutableArray<string>> CreateAsync(CancellationToken cancellation)
     {
         var faults = ImmutableArray.CreateBuilder<string>();
+        faults.AddRange(await FilterCheck.RunAsync(provider).ConfigureAwait(false));
         foreach (var host in runtime.Services.All.OrderBy(host => host.Definition.Name, StringComparer.Ordinal))
         {
             cancellation.ThrowIfCancellationRequested();
@@ -36,7 +37,11 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             }
         }
 
-        _warnings.Check(runtime.Options, provider.GetRequiredService<TypedServiceSet>(), provider.GetRequiredService<Deployment>());
+        _warnings.Check(
+            runtime.Options,
+            provider.GetRequiredService<TypedServiceSet>(),
+            provider.GetRequiredService<Deployment>(),
+            provider.GetRequiredService<CallRegistrations>().Authorizes);
         return faults.ToImmutable();
     }
 
@@ -165,7 +170,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
         : type.GetConstructors()
             .Select(constructor => constructor.GetParameters()
                 .Where(parameter => !parameter.HasDefaultValue
-                    && !ServiceClass.IsOfRequest(parameter.ParameterType)
+                    && !RequestParameter.Is(parameter.ParameterType)
                     && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false)
                     && !known.IsService(parameter.ParameterType))
                 .Select(parameter => parameter.ParameterType)

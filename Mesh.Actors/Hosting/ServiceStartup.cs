@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -83,6 +84,7 @@ internal sealed class ServiceStartup(
                     await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
+                    StartKeptKeySweeps();
                     provider.GetRequiredService<VersionWatch>().Start();
                     runtime.HasServices = true;
                     mesh.Tell(MeshActor.FindCluster.Instance, ActorRefs.NoSender);
@@ -92,6 +94,16 @@ internal sealed class ServiceStartup(
             {
                 // The host ends as usual.
             }
+        }
+    }
+
+    private void StartKeptKeySweeps()
+    {
+        var typed = provider.GetRequiredService<TypedServiceSet>();
+        foreach (var host in runtime.Services.All.OfType<KeyedHost>().Where(host => host.Definition is { IsDurable: true, Name: not TopicKey.Service }))
+        {
+            var keptKeys = new KeptKeySweep(host, typed.Find(host.Definition.Name), store, () => runtime.State.View);
+            WorkPool.Queue(sweep => _ = sweep.RunAsync(lifetime.ApplicationStopping), keptKeys, preferLocal: false);
         }
     }
 

@@ -25,10 +25,10 @@ internal sealed class StartupRequest(ServiceClass service) : IRequestServices
             return null;
         }
 
-        if (type == typeof(MeshKey))
+        if (RequestParameter.IdentifiesKey(type))
         {
             IsPlaceholderUsed = true;
-            return new MeshKey(Key);
+            return service.FindKeyParameter(type, Key);
         }
 
         service.ThrowIfUndeclared(type);

@@ -30,12 +30,12 @@ internal sealed class StartupWarnings(NodeContext node)
         TypeNames.Of(dependency), service, StartupRequest.Key, $"{exception.GetType().Name}: {exception.Message}");
 
     /// <summary>Checks the classes and attributes of this node's services. See <see cref="IneffectiveSettings"/> for other settings.</summary>
-    public void Check(MeshOptions options, TypedServiceSet typed, Deployment deployment)
+    public void Check(MeshOptions options, TypedServiceSet typed, Deployment deployment, bool authorizes)
     {
         var classes = typed.Contracts.Select(contract => typed.Find(contract.Name)!.Class).Where(service => service.Fake is null).ToArray();
         foreach (var shared in classes.Where(service => service.StateType is not null).GroupBy(service => service.Type))
         {
-            if (shared.Count() > 1)
+            if (shared.DistinctBy(service => service.Contract.Type).Count() > 1) // several names for one contract are intended
             {
                 node.Log.ClassAddedTwice(TypeNames.Of(shared.Key), string.Join(" and ", shared.Select(one => $"'{one.Contract.Name}'")));
             }
@@ -43,7 +43,7 @@ internal sealed class StartupWarnings(NodeContext node)
 
         foreach (var service in classes)
         {
-            foreach (var why in FindIgnoredAttributes(service))
+            foreach (var why in FindIgnoredAttributes(service, authorizes))
             {
                 node.Log.AttributeIgnored(service.Contract.Name, why);
                 node.Alarms.Raise("attribute-ignored", service.Contract.Name, $"An attribute has no effect: {why}");
@@ -60,10 +60,10 @@ internal sealed class StartupWarnings(NodeContext node)
         }
     }
 
-    private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service)
+    private static IEnumerable<string> FindIgnoredAttributes(ServiceClass service, bool authorizes)
     {
         var contract = service.Contract.Type;
-        var methods = service.Contract.Methods.Select(method => (Method: method, Implementation: FindImplementation(service, method))).ToArray();
+        var methods = service.Contract.Methods.Select(method => (Method: method, Implementation: service.FindImplementation(method))).ToArray();
         foreach (var (method, implementation) in methods)
         {
             var (declared, implemented) = (Describe(method.Info), Describe(implementation));
@@ -92,19 +92,12 @@ internal sealed class StartupWarnings(NodeContext node)
             }
         }
 
-        MemberInfo[] members = [service.Type, .. methods.SelectMany(one => new[] { one.Method.Info, one.Implementation })];
-        if (members.FirstOrDefault(member => member.GetCustomAttributes(inherit: true).OfType<IAuthorizeData>().Any()) is { } secured)
+        MemberInfo[] members = [contract, service.Type, .. methods.SelectMany(one => new[] { one.Method.Info, one.Implementation })];
+        if (!authorizes && members.FirstOrDefault(member => member.GetCustomAttributes(inherit: true).OfType<IAuthorizeData>().Any()) is { } secured)
         {
-            yield return $"[Authorize] is on {Describe(secured)}, but Mesh does not check it. Authorize callers at the HTTP endpoint, "
-                + "for example with MapMesh(…).RequireAuthorization().";
+            yield return $"[Authorize] is on {Describe(secured)}, but Mesh does not check it. To enforce it, call mesh.AddAuthorization(), "
+                + "and pass the user on with WithUser() on the HTTP endpoint.";
         }
-    }
-
-    private static MethodInfo FindImplementation(ServiceClass service, ContractMethod method)
-    {
-        var map = service.Type.GetInterfaceMap(method.Info.DeclaringType!);
-        var index = Array.IndexOf(map.InterfaceMethods, method.Info);
-        return index < 0 ? method.Info : map.TargetMethods[index];
     }
 
     private static string Describe(MemberInfo member) =>

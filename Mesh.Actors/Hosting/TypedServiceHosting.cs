@@ -18,18 +18,21 @@ internal static class TypedServiceHosting
             provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
         {
             Listeners = provider.GetRequiredService<Listeners>(),
+            Pipeline = provider.GetRequiredService<CallPipeline>(),
         });
         services.AddSingleton(new ServiceRegistrations(services));
         services.AddRequestServices(classes, options);
         services.AddSingleton(provider => new TypedServiceSet(classes.Select(service => new TypedService(
             service,
-            new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>()),
+            new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>())
+            {
+                Log = provider.GetRequiredService<MeshRuntime>().Node.Log,
+            },
             limits.MaxPayloadBytes,
             provider.GetRequiredService<TimeProvider>(),
             options.Node.Name)
         {
             Warnings = provider.GetRequiredService<CallWarnings>(),
-            Log = provider.GetRequiredService<MeshRuntime>().Node.Log,
         }), json));
         services.AddSingleton(provider => new CallWarnings(provider.GetRequiredService<MeshRuntime>().Node));
         services.AddSingleton(provider => new EventTypeCheck(
@@ -53,8 +56,10 @@ internal static class TypedServiceHosting
         services.AddTransient(provider => provider.GetRequiredService<MeshResolver>().Resolve(provider));
 
         var states = options.Services.Select(DurableServices.StateOf).OfType<Type>().Select(state => typeof(IState<>).MakeGenericType(state));
-        var reminders = classes.Select(service => typeof(IReminders<>).MakeGenericType(service.Contract.Type));
-        foreach (var type in states.Concat(reminders).Concat([typeof(IMessages), typeof(IEvents)]))
+        Type[] perContract = [typeof(IReminders<>), typeof(ITimers<>), typeof(MeshRef<>)];
+        var ofContracts = classes.SelectMany(service => perContract.Select(type => type.MakeGenericType(service.Contract.Type)));
+        var locals = classes.SelectMany(service => service.RequestTypes.Where(RequestParameter.IsLocal));
+        foreach (var type in states.Concat(ofContracts).Concat(locals).Concat([typeof(IMessages), typeof(IEvents), typeof(IKeyActivation)]))
         {
             services.TryAddScoped(type, provider => ResolveRequestType(provider, type)!);
         }

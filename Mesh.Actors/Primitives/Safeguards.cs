@@ -42,6 +42,9 @@ internal sealed record Safeguards
     /// <summary>Methods that only read don't see a key as it was before a commit that others may have seen.</summary>
     public bool ReadsAwaitCommits { get; init; } = true;
 
+    /// <summary>A key's live objects are dropped when its state is loaded again, or when changes that they have seen are not stored.</summary>
+    public bool LiveObjects { get; init; } = true;
+
     /// <summary>The safeguards of the store. Only the databases of simulations and of the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 

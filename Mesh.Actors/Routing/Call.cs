@@ -17,7 +17,7 @@ namespace Mesh.Routing;
 /// <param name="Calls">The counters of its service; null if it is not counted.</param>
 /// <param name="IsPart">See <see cref="PendingRequest.IsPart"/>.</param>
 /// <param name="Trace">The spans of a recorded request; null for most.</param>
-/// <param name="Chain">The calls of keyed actors that wait for it; null for most.</param>
+/// <param name="Metadata">Null for most requests.</param>
 /// <param name="IsReadOnly">See <see cref="RequestOptions.IsReadOnly"/>.</param>
 /// <param name="MayHaveRun">Whether the request on whose behalf it is sent may have run before, and this one with it.</param>
 /// <param name="PinnedTo">See <see cref="RequestOptions.PinnedTo"/>.</param>
@@ -35,7 +35,7 @@ internal readonly record struct Call(
     ServiceCalls? Calls = null,
     bool IsPart = false,
     RequestTrace? Trace = null,
-    CallChain? Chain = null,
+    RequestMetadata? Metadata = null,
     bool IsReadOnly = false,
     bool MayHaveRun = false,
     uint PinnedTo = NodeTag.None);

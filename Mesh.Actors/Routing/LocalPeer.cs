@@ -36,7 +36,7 @@ internal sealed class LocalPeer(string name, ServiceHosts services, IReplySink s
             RequestId = request.RequestId,
             MayHaveRun = request.MayHaveRun,
             Trace = request.AttemptTrace,
-            Chain = request.Chain,
+            Metadata = request.Metadata,
         };
         var onCallersThread = request.IsOnCallersThread;
         var refusal = MayBeRefusedHere(request, incoming) ? services.RefusalWithoutLease(incoming) : null;

@@ -92,7 +92,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Calls = call.Calls ?? table.Traffic.Other;
         IsPart = call.IsPart;
         Trace = call.Trace;
-        Chain = call.Chain;
+        Metadata = call.Metadata;
         Tried = call.Avoid is { } avoided ? [avoided] : [];
     }
 
@@ -178,7 +178,7 @@ internal sealed class PendingRequest(RequestTable table, int index)
         Key = null;
         RequestId = null;
         Trace = null;
-        Chain = null;
+        Metadata = null;
         Retry = null;
         Peer = null;
         Load = null;

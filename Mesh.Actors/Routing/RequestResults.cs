@@ -118,6 +118,23 @@ internal static class RequestResults
         RetryAfter = RetryAfter,
     };
 
+    public static RequestResult ContextUnsupported(PendingRequest request, string peer) => Failed(request) ?? Of(request) with
+    {
+        Outcome = request.MayHaveRun ? Outcome.Unknown : Outcome.Rejected,
+        Reason = Reason.ContextUnsupported,
+        Node = peer,
+        Detail = $"the call has a request context, but {peer} runs a version of Mesh that would ignore it. Upgrade all nodes before you "
+            + "set a context.",
+    };
+
+    public static RequestResult NotRepeatable(string service) => new()
+    {
+        Outcome = Outcome.Unknown,
+        Reason = Reason.NotRepeatable,
+        Detail = $"an earlier attempt may have run, and the request is not repeated because '{service}' has no stored state and is not "
+            + "idempotent.",
+    };
+
     public static RequestResult TooManyInFlight(int limit) => new()
     {
         Outcome = Outcome.Rejected,

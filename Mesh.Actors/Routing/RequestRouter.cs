@@ -139,6 +139,12 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             return Refused(routes, RequestResults.Poisonous(id));
         }
 
+        var isIdempotent = options.Idempotent ?? (routes!.IsDurable || routes.Definition.Idempotent);
+        if (options.RequiresIdempotence && !isIdempotent)
+        {
+            return Refused(routes, RequestResults.NotRepeatable(service));
+        }
+
         // Only durable services recognize a repeated call on every node, and forget the calls that failed.
         var caller = options.RequestId is null && !options.IsReadOnly && routes!.IsDurable ? options.Caller : null;
         var now = _clock.Monotonic();
@@ -148,14 +154,14 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             key is null ? (ulong)Interlocked.Increment(ref _turn) : Ring.PositionOf(key),
             payload,
             now + deadline,
-            options.Idempotent ?? (routes!.IsDurable || routes.Definition.Idempotent),
+            isIdempotent,
             routes!.IsStrictFor(key),
             caller?.NextId(service, key, payload.Span) ?? options.RequestId,
             holdsCaller,
             Calls: options.IsSystemRequest ? Uncounted : routes.Calls,
             IsPart: options.IsSystemRequest,
             Trace: TraceOf(service, trace),
-            Chain: chain,
+            Metadata: RequestMetadata.Create(chain, options.Context, options.IsExternal),
             IsReadOnly: options.IsReadOnly,
             MayHaveRun: caller is { MayHaveRun: true },
             PinnedTo: options.PinnedTo);

@@ -135,7 +135,7 @@ internal sealed class RequestSweeps(
                 EndCancelled(request);
             }
         }
-        else if (_isWaitingInVain && IsWaiting(request) && request.Chain is null)
+        else if (_isWaitingInVain && IsWaiting(request) && request.Metadata?.Chain is null)
         {
             if (request.TryClaim(generation))
             {

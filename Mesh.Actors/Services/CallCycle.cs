@@ -8,8 +8,6 @@ internal static class CallCycle
     /// <summary>More would not fit into a reply.</summary>
     private const int MaxNamed = 5;
 
-    private const int MaxKeyChars = 30;
-
     /// <summary>
     /// How many calls of one key may wait for a read of the same key. More than that is taken for an endless recursion. Other nodes know
     /// the last <see cref="CallChain.MaxLength"/> calls, so they detect cycles of up to five keys.
@@ -44,8 +42,7 @@ internal static class CallCycle
               + $"actor. {Describe(request)}");
 
     /// <summary>Names a key of a service, shortened so that it fits into a reply.</summary>
-    public static string NameOf(string service, string key) =>
-        $"{service}/{(key.Length <= MaxKeyChars ? key : $"{key.AsSpan(0, MaxKeyChars)}…")}";
+    public static string NameOf(string service, string key) => NameSyntax.DescribeKey(service, key);
 
     /// <summary>Names the calls from the one of the request's own actor to the request.</summary>
     private static string Describe(in IncomingRequest request)

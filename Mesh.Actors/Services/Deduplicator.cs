@@ -45,7 +45,7 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
     public bool TryBegin(in IncomingRequest request, out IncomingRequest run, bool remembers = true)
     {
         var key = new SharedRunKey(request.Service, request.Key, request.RequestId!);
-        var payload = PayloadDigest.Of(request.Payload.Span);
+        var payload = PayloadDigest.Of(request.Payload.Span) with { Caller = request.Metadata?.Context?.Identity ?? Guid.Empty };
         AttemptReply? answer;
         lock (_gate)
         {
@@ -180,5 +180,6 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
     }
 
     private static AttemptReply Reused { get; } = AttemptReply.Rejected(
-        Reason.RequestIdReused, "the request ID was already used with a different payload. Use a new ID for each distinct request.");
+        Reason.RequestIdReused,
+        "the request ID was already used with a different payload, or by a different caller. Use a new ID for each distinct request.");
 }

@@ -12,7 +12,7 @@ namespace Mesh;
 /// If <see cref="HandleAsync"/> throws, the request completes with <see cref="Outcome.HandlerFailed"/>, and the actor restarts as a new
 /// instance. <see cref="OnActivate"/> runs again. <see cref="OnDeactivate"/> does not run, because the fields that a failed handler left
 /// must not be saved. There are two exceptions. If the handler throws after its token was canceled, only the request fails, and the actor
-/// keeps its fields as the handler left them. If the handler throws <see cref="MeshException.Refused"/>, the request is refused, and the
+/// keeps its fields as the handler left them. If the handler throws <see cref="MeshException.Refused(string, string)"/>, the request is refused, and the
 /// actor also keeps running.
 /// </para>
 /// <para>

@@ -21,6 +21,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     private IActorRef? _owner;
     private volatile bool _isDraining;
     private int _unanswered;
+    private int _timerTurns; // part of _unanswered; each key has at most one, so they need no limit and take no place of a caller
 
     public KeyedHost(ServiceDefinition definition, int maxPayloadBytes, TimeProvider clock, RunningRequests running)
         : base(definition, maxPayloadBytes, clock, running)
@@ -65,6 +66,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
     public override int Pending => Volatile.Read(ref _unanswered);
 
+    /// <summary>Whether a tick of a timer is queued or running.</summary>
+    public bool HasTimerTurns => Volatile.Read(ref _timerTurns) > 0;
+
     /// <summary>Enumerates all keys, so don't call it often.</summary>
     public override int Active
     {
@@ -103,7 +107,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             return;
         }
 
-        if (Interlocked.Increment(ref _unanswered) > Definition.QueueLimit)
+        if (Interlocked.Increment(ref _unanswered) - Volatile.Read(ref _timerTurns) > Definition.QueueLimit)
         {
             Interlocked.Decrement(ref _unanswered);
             Overload(request, $"service '{Definition.Name}' is overloaded on this node: {Definition.QueueLimit} requests are already "
@@ -125,6 +129,24 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             TurnAway(request, Unavailable);
         }
     }
+
+    /// <summary>Queues a timer turn for an active key. The turn never runs on the calling thread, and never activates the key again.</summary>
+    public void StartTimerTurn(Activation activation, IReplySink sink)
+    {
+        var request = new IncomingRequest(0, sink, Definition.Name, activation.Key, Payload: default, Now + Definition.BackgroundTimeout)
+        {
+            InternalKind = RequestKind.TimerTurn,
+        };
+        Interlocked.Increment(ref _timerTurns);
+        Interlocked.Increment(ref _unanswered);
+        if (!TryDispatch(activation, request))
+        {
+            TurnAway(request, Moved);
+        }
+    }
+
+    /// <summary>Called by the sink of a timer turn when it gets its reply.</summary>
+    public void OnTimerTurnEnded() => Interlocked.Decrement(ref _timerTurns);
 
     /// <summary>Refuses new requests, lets running ones end, and deactivates every key.</summary>
     /// <exception cref="OperationCanceledException">It took too long: some requests still run.</exception>

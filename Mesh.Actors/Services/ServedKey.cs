@@ -22,6 +22,20 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Takes a request that the key sends to itself: it gets its turn behind those that wait.</summary>
     public void Accept(in IncomingRequest request) => host.Accept(request);
 
+    /// <inheritdoc cref="KeyedHost.StartTimerTurn"/>
+    public void StartTimerTurn(IReplySink sink) => host.StartTimerTurn(activation, sink);
+
+    /// <inheritdoc cref="KeyedHost.OnTimerTurnEnded"/>
+    public void OnTimerTurnEnded() => host.OnTimerTurnEnded();
+
+    /// <summary>Continues on a thread that may run service code.</summary>
+    public Task SwitchToWorkerAsync()
+    {
+        var resumption = new Resumption();
+        host.Schedule(resumption);
+        return resumption.Task;
+    }
+
     /// <summary>
     /// Whether the key may be claimed here: the node has its lease, and the key is its own, or that of a node that is silent.
     /// </summary>
@@ -46,4 +60,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     public virtual async ValueTask<bool> IsTakenAsync(CancellationToken giveUp) =>
         (host.Strict is not { } keys || await keys.IsTakenAsync(activation.Position, giveUp).ConfigureAwait(false))
         && host.RefusalAtBegin(activation) is null;
+
+    private sealed class Resumption : TaskCompletionSource, IThreadPoolWorkItem
+    {
+        public void Execute() => SetResult();
+    }
 }

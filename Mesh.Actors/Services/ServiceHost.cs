@@ -79,6 +79,7 @@ internal abstract class ServiceHost(
                 AttemptsId = request.RequestId,
                 MayHaveRun = request.MayHaveRun || request.CallersId is not null,
                 IsConfirmed = request.IsConfirmed,
+                Metadata = request.Metadata,
             };
         }
 

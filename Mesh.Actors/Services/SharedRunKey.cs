@@ -14,5 +14,8 @@ internal readonly record struct SharedRunKey(string Service, string? Key, string
 /// <summary>Identifies a payload without keeping it.</summary>
 internal readonly record struct PayloadDigest(int Length, ulong Hash)
 {
+    /// <summary>The identity in the request's context. One caller must never get the reply to another caller's request.</summary>
+    public Guid Caller { get; init; }
+
     public static PayloadDigest Of(ReadOnlySpan<byte> payload) => new(payload.Length, XxHash3.HashToUInt64(payload));
 }

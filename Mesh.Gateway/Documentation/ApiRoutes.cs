@@ -23,7 +23,8 @@ internal static class ApiRoutes
     private static readonly ImmutableArray<ApiParameter> RequestHeaders =
     [
         new("header", GatewayHeaders.DeadlineMs, "The maximum time that the caller waits, in whole milliseconds."),
-        new("header", GatewayHeaders.Idempotent, "Whether the request can safely run twice: true or false."),
+        new("header", GatewayHeaders.Idempotent, "Whether the request can safely run twice: true or false. "
+            + "For a retry, use required: the request then runs only if its service has stored state or is idempotent."),
         new(
             "header",
             GatewayHeaders.RequestId,

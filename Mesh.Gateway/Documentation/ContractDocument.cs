@@ -30,7 +30,7 @@ internal static class ContractDocument
     internal static void AddTo(
         OpenApiDocument document, IReadOnlyList<ServiceContract> contracts, ContractSchemas schemas, IOpenApiSchema problem)
     {
-        var methods = contracts.SelectMany(contract => contract.Methods, (contract, method) =>
+        var methods = contracts.SelectMany(contract => contract.Methods.Where(method => !method.IsInternal), (contract, method) =>
             (Contract: contract, Method: method, Result: method.ResultType is null ? null : schemas.OfResult(method))).ToArray();
         foreach (var (contract, method, result) in methods)
         {

@@ -14,7 +14,7 @@ internal static class KnownTopics
         var contracts = services.Contracts;
         var taken = contracts.SelectMany(contract => contract.Methods).Select(method => method.On?.Topic);
         var named = contracts
-            .SelectMany(contract => new[] { contract.Type.Assembly, services.Of(contract.Type).Class.Type.Assembly })
+            .SelectMany(contract => new[] { contract.Type.Assembly, services.Find(contract.Name)!.Class.Type.Assembly })
             .Distinct()
             .SelectMany(TypesOf)
             .Where(type => !type.ContainsGenericParameters && type.IsDefined(typeof(MeshTopicAttribute), inherit: false))

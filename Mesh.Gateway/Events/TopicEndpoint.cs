@@ -28,6 +28,11 @@ internal static class TopicEndpoint
             return;
         }
 
+        if (!await IsAdmittedAsync(context, request.Key))
+        {
+            return;
+        }
+
         var streams = provider.GetRequiredService<EventStreams>();
         if (!streams.OfTopics.TryEnter())
         {
@@ -52,6 +57,26 @@ internal static class TopicEndpoint
         finally
         {
             streams.OfTopics.Leave();
+        }
+    }
+
+    /// <summary>Runs the node's filters. If one refuses the listener, writes the response.</summary>
+    private static async Task<bool> IsAdmittedAsync(HttpContext context, TopicKey key)
+    {
+        if (context.RequestServices.GetService<CallPipeline>()?.Incoming is not { } filters)
+        {
+            return true;
+        }
+
+        try
+        {
+            await ListenCall.AdmitAsync(filters, key.Topic, key.Key, context.RequestAborted);
+            return true;
+        }
+        catch (MeshException refusal) when (refusal.CanBeForwarded)
+        {
+            await ProblemResponse.WriteAsync(context, refusal);
+            return false;
         }
     }
 

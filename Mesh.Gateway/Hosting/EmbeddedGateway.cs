@@ -1,3 +1,5 @@
+using Mesh.Gateway.Access;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Diagnostics;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -8,12 +10,13 @@ namespace Mesh.Gateway.Hosting;
 /// neither side sees the other's.
 /// </summary>
 /// <param name="gateway">The gateway's application.</param>
-internal sealed class EmbeddedGateway(WebApplication gateway)
+/// <param name="servicesOnly">Whether it serves only typed calls and topic listeners.</param>
+internal sealed class EmbeddedGateway(WebApplication gateway, bool servicesOnly)
 {
     /// <summary>The part of the route that the gateway reads.</summary>
     internal const string Rest = "meshPath";
 
-    private readonly RequestDelegate _pipeline = gateway.BuildEmbedded();
+    private readonly RequestDelegate _pipeline = servicesOnly ? gateway.BuildServicesOnly() : gateway.BuildEmbedded();
     private readonly IServiceScopeFactory _scopes = gateway.Services.GetRequiredService<IServiceScopeFactory>();
 
     /// <summary>Answers a request whose route ends with <see cref="Rest"/>.</summary>
@@ -53,6 +56,11 @@ internal sealed class EmbeddedGateway(WebApplication gateway)
         var features = ServerFeatures.Of(host.Features);
         var context = new DefaultHttpContext(features);
         features.Set<IServiceProvidersFeature>(new RequestServicesFeature(context, _scopes));
+        if (host.Features.Get<IAuthenticateResultFeature>()?.AuthenticateResult?.Properties?.ExpiresUtc is { } expires)
+        {
+            features.Set(new HostAuthentication(expires));
+        }
+
         return context;
     }
 

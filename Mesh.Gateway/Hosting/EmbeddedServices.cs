@@ -63,6 +63,7 @@ internal static class EmbeddedServices
         Defer<IClusterSnapshotSource>();
         Defer<TypedServiceSet>();
         Defer<Listeners>();
+        Defer<CallPipeline>();
         Defer<INodeQueryClient>();
 
         void Defer<T>()

@@ -94,6 +94,25 @@ internal static class GatewayEndpoints
         return ((IApplicationBuilder)app).Build();
     }
 
+    /// <summary>Builds a gateway for an application's users: only typed calls and topic listeners, under the application's authentication.</summary>
+    internal static RequestDelegate BuildServicesOnly(this WebApplication app)
+    {
+        var spans = app.Services.GetRequiredService<GatewaySpans>();
+        app.Use(next => context => IsTracedByHost() ? next(context) : spans.TraceAsync(context, next));
+        app.UseFarewell();
+        app.UseMiddleware<ErrorResponses>();
+
+        // A browser never adds a bearer token by itself, so such a request cannot have been forged by another site.
+        app.UseWhen(context => BearerToken.Of(context.Request) is null, guarded => guarded.Use(next => context =>
+            EmbeddedGuard.FaultOfOrigin(context.Request) is { } fault ? ProblemResponse.WriteAsync(context, fault) : next(context)));
+        UseRoutes(app);
+        app.UseMeshAccess();
+        MapTypedCalls(app, app.Services.GetRequiredService<TypedRequests>);
+        TopicEndpoint.Map(app);
+        app.UseEndpoints(_ => { });
+        return ((IApplicationBuilder)app).Build();
+    }
+
     /// <summary>Whether the application records spans of its requests itself, and decides which.</summary>
     private static bool IsTracedByHost() => Activity.Current is { Source.Name.Length: > 0 };
 
@@ -124,12 +143,17 @@ internal static class GatewayEndpoints
     // Plain request delegates bind, box and serialize nothing, because payloads are only bytes.
     private static void MapRequests(IEndpointRouteBuilder app, Func<ServiceRequests> requests, Func<TypedRequests> calls)
     {
-        Map(HttpMethods.Post, "/v1/services/{service}", context => requests().AnswerAsync(context));
-        Map(HttpMethods.Post, "/v1/services/{service}/{key}", context => requests().AnswerKeyedAsync(context));
-        Map(HttpMethods.Post, "/v1/services/{service}/{key}/{method}", context => calls().PostAsync(context));
-        Map(HttpMethods.Get, "/v1/services/{service}/{key}/{method}", context => calls().GetAsync(context));
-
-        void Map(string method, string path, RequestDelegate answer) =>
-            app.MapMethods(path, [method], TopicServiceGuard.Before(answer)).WithMetadata(GatewayPolicies.Invoke);
+        MapService(app, HttpMethods.Post, "/v1/services/{service}", context => requests().AnswerAsync(context));
+        MapService(app, HttpMethods.Post, "/v1/services/{service}/{key}", context => requests().AnswerKeyedAsync(context));
+        MapTypedCalls(app, calls);
     }
+
+    private static void MapTypedCalls(IEndpointRouteBuilder app, Func<TypedRequests> calls)
+    {
+        MapService(app, HttpMethods.Post, "/v1/services/{service}/{key}/{method}", context => calls().PostAsync(context));
+        MapService(app, HttpMethods.Get, "/v1/services/{service}/{key}/{method}", context => calls().GetAsync(context));
+    }
+
+    private static void MapService(IEndpointRouteBuilder app, string method, string path, RequestDelegate answer) =>
+        app.MapMethods(path, [method], TopicServiceGuard.Before(answer)).WithMetadata(GatewayPolicies.Invoke);
 }

@@ -5,11 +5,12 @@ using Mesh.Gateway.Hosting;
 using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Upstreams;
+using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Timeouts;
 
 namespace Mesh;
 
-/// <summary>Provides an extension method that adds a node's HTTP gateway to an ASP.NET Core application.</summary>
+/// <summary>Provides extension methods that add a node's HTTP gateway to an ASP.NET Core application.</summary>
 public static class MeshEndpoints
 {
     /// <summary>
@@ -36,45 +37,82 @@ public static class MeshEndpoints
     public static IEndpointConventionBuilder MapMesh(this IEndpointRouteBuilder endpoints, string prefix = "/mesh")
     {
         ArgumentNullException.ThrowIfNull(endpoints);
-        ArgumentNullException.ThrowIfNull(prefix);
-        prefix = $"/{prefix.Trim('/')}";
-        if (prefix == "/" || prefix.AsSpan().ContainsAny("{}*?#"))
-        {
-            throw new ArgumentException(
-                $"The prefix is \"{prefix}\"; it must be a non-empty path without route parameters, such as /mesh.", nameof(prefix));
-        }
-
+        prefix = NormalizePrefix(prefix);
         var host = endpoints.ServiceProvider;
-        var deployment = host.GetService<Deployment>()
-            ?? throw new InvalidOperationException(
-                "MapMesh requires a Mesh node. Call AddMesh on the host builder before you call MapMesh.");
-        var (gateway, node) = Read(deployment.Settings);
-        var app = EmbeddedServices.Build(host, gateway, node);
-        var embedded = new EmbeddedGateway(app);
+        var (gateway, node) = Read(host);
+        var app = Build(host, gateway, node);
+        var embedded = new EmbeddedGateway(app, servicesOnly: false);
         var tools = host.GetRequiredService<UpstreamTools>();
         tools.Prober = app.Services.GetRequiredService<IInstanceProber>;
         tools.Resolver = app.Services.GetRequiredService<INameResolver>;
+        host.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() =>
+            EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
+        return Map(endpoints, prefix, embedded);
+    }
 
-        var route = endpoints.Map($"{prefix}/{{**{EmbeddedGateway.Rest}}}", embedded.AnswerAsync)
+    /// <summary>
+    /// Maps only the calls of typed services and the listeners of topics, for your application's users. The dashboard, the metrics and the
+    /// cluster's state are not exposed. <c>Mesh.Client</c> can use this endpoint.
+    /// </summary>
+    /// <param name="endpoints">The application. Its host must contain a node (see <see cref="MeshHostBuilderExtensions.AddMesh"/>).</param>
+    /// <param name="prefix">The path prefix. The paths are <c>PREFIX/v1/services/…</c> and <c>PREFIX/v1/events/…</c>.</param>
+    /// <returns>A builder for the single endpoint that covers these routes.</returns>
+    /// <remarks>
+    /// The endpoint uses your application's authentication, and ignores the gateway's tokens. It requires an authenticated user unless you
+    /// add another policy or <c>AllowAnonymous</c>. Such a user can call every method that is not internal, for every key, unless a filter
+    /// refuses the call.
+    /// </remarks>
+    /// <inheritdoc cref="MapMesh" path="/exception"/>
+    public static IEndpointConventionBuilder MapMeshServices(this IEndpointRouteBuilder endpoints, string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(endpoints);
+        prefix = NormalizePrefix(prefix);
+        var (gateway, node) = Read(endpoints.ServiceProvider);
+        var app = Build(endpoints.ServiceProvider, gateway with { Anonymous = Anonymous.On, Jwt = null, Dashboard = false }, node);
+        var route = Map(endpoints, prefix, new EmbeddedGateway(app, servicesOnly: true));
+        route.Finally(endpoint =>
+        {
+            if (!endpoint.Metadata.Any(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy))
+            {
+                endpoint.Metadata.Add(new AuthorizeAttribute());
+            }
+        });
+        return route;
+    }
+
+    private static string NormalizePrefix(string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        prefix = $"/{prefix.Trim('/')}";
+        return prefix == "/" || prefix.AsSpan().ContainsAny("{}*?#")
+            ? throw new ArgumentException(
+                $"The prefix is \"{prefix}\"; it must be a non-empty path without route parameters, such as /mesh.", nameof(prefix))
+            : prefix;
+    }
+
+    private static WebApplication Build(IServiceProvider host, GatewayOptions gateway, string node)
+    {
+        var app = EmbeddedServices.Build(host, gateway, node);
+        host.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped.Register(() => _ = app.DisposeAsync().AsTask());
+        return app;
+    }
+
+    private static IEndpointConventionBuilder Map(IEndpointRouteBuilder endpoints, string prefix, EmbeddedGateway embedded) =>
+        endpoints.Map($"{prefix}/{{**{EmbeddedGateway.Rest}}}", embedded.AnswerAsync)
             .WithDisplayName("Mesh")
             .WithMetadata(new DisableRequestTimeoutAttribute()) // requests have deadlines, and streams of events have no end
             .WithMetadata(embedded)
             .ExcludeFromDescription();
 
-        var lifetime = host.GetRequiredService<IHostApplicationLifetime>();
-        lifetime.ApplicationStarted.Register(() =>
-            EmbeddedAccess.Judge(host, app.Services.GetRequiredService<GatewayAccess>(), gateway, prefix, () => RouteOf(host, embedded)));
-        lifetime.ApplicationStopped.Register(() => _ = app.DisposeAsync().AsTask());
-        return route;
-    }
-
     private static Endpoint? RouteOf(IServiceProvider host, EmbeddedGateway embedded) =>
         host.GetService<EndpointDataSource>()?.Endpoints
             .FirstOrDefault(endpoint => endpoint.Metadata.GetMetadata<EmbeddedGateway>() == embedded);
 
-    private static (GatewayOptions Gateway, string Node) Read(Config deployment)
+    private static (GatewayOptions Gateway, string Node) Read(IServiceProvider host)
     {
-        var settings = new SettingsReader(deployment, Config.Empty);
+        var deployment = host.GetService<Deployment>()
+            ?? throw new InvalidOperationException("MapMesh requires a Mesh node. Call AddMesh on the host builder before you call MapMesh.");
+        var settings = new SettingsReader(deployment.Settings, Config.Empty);
 
         // Browsers share cookies between ports, and the dashboard names its own by the gateway's: this one is the node's alone.
         var gateway = GatewayOptions.ReadEmbedded(settings, settings.Number("mesh.node.port", 1, 65_535));

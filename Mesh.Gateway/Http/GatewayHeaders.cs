@@ -12,7 +12,10 @@ internal static class GatewayHeaders
     /// <summary>Request: how long the caller waits at most, in whole milliseconds.</summary>
     internal const string DeadlineMs = "Mesh-Deadline-Ms";
 
-    /// <summary>Request: <c>true</c> or <c>false</c>; whether running the request twice does no harm.</summary>
+    /// <summary>
+    /// Request: <c>true</c> or <c>false</c>; whether running the request twice does no harm. With <c>required</c>, the request is sent only
+    /// if its service can repeat it safely.
+    /// </summary>
     internal const string Idempotent = "Mesh-Idempotent";
 
     /// <summary>

@@ -62,4 +62,7 @@ internal static partial class GatewayLog
         "Local callers have full access at {Gateway}, because the environment is Development. "
         + "Other environments require tokens (mesh.access.tokens, mesh.gateway.jwt) or mesh.gateway.anonymous = on.")]
     public static partial void GatewayInDevelopment(this ILogger log, Uri gateway);
+
+    [LoggerMessage(3008, LogLevel.Error, "A Mesh call in an endpoint failed with {Code}, and the caller got problem details")]
+    public static partial void EndpointCallFailed(this ILogger log, Exception exception, string code);
 }

@@ -11,6 +11,8 @@ internal static class OutcomeStatus
     {
         Outcome.Replied => StatusCodes.Status200OK,
         Outcome.Refused when reason == Reason.Unprocessable => StatusCodes.Status422UnprocessableEntity,
+        Outcome.Refused when reason == Reason.Unauthenticated => StatusCodes.Status401Unauthorized,
+        Outcome.Refused when reason == Reason.Forbidden => StatusCodes.Status403Forbidden,
         Outcome.Refused => StatusCodes.Status400BadRequest,
         Outcome.HandlerFailed => StatusCodes.Status502BadGateway,
         Outcome.Rejected => OfRejected(reason),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Mesh.Gateway.Http;
@@ -24,6 +25,10 @@ internal sealed record Problem(
 {
     /// <summary>What programs compare: the service's own code, such as <c>bad-count</c>, or else the reason.</summary>
     public string Code { get; init; } = Reason;
+
+    /// <summary>The data that the service attached to its refusal.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? Details { get; init; }
 
     /// <summary>Each failed check, as a sentence; only from <c>/health/ready</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

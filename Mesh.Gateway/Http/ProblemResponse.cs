@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.Json;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Mesh.Gateway.Http;
@@ -31,8 +33,18 @@ internal static class ProblemResponse
             result.Node,
             result.Attempts,
             RequestId.Of(context))
-        { Code = code ?? EnumNames.Of(result.Reason) });
+        {
+            Code = code ?? EnumNames.Of(result.Reason),
+            Details = result is { Outcome: Outcome.Refused, Payload.IsEmpty: false } ? JsonElement.Parse(result.Payload.Span) : null,
+        });
     }
+
+    /// <summary>Writes a refusal that code on this node has thrown.</summary>
+    internal static Task WriteAsync(HttpContext context, MeshException refusal) => WriteAsync(
+        context,
+        new RequestResult { Outcome = Outcome.Refused, Reason = refusal.RefusalReason, Payload = refusal.SerializeDetails(ContractJson.Options) },
+        refusal.Code,
+        refusal.Message);
 
     /// <summary>Writes why the gateway rejected a request; no node was tried.</summary>
     internal static Task WriteAsync(

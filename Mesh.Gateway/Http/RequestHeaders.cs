@@ -14,9 +14,10 @@ internal static class RequestHeaders
         IHeaderDictionary headers, TimeSpan maxDeadline, out RequestOptions options)
     {
         var late = ReadDeadline(headers[GatewayHeaders.DeadlineMs], maxDeadline, out var deadline);
-        var twice = ReadIdempotent(headers[GatewayHeaders.Idempotent], out var idempotent);
+        var requiresIdempotence = headers[GatewayHeaders.Idempotent] == "required";
+        var twice = ReadIdempotent(requiresIdempotence ? default : headers[GatewayHeaders.Idempotent], out var idempotent);
         var unnamed = ReadRequestId(headers[GatewayHeaders.RequestId], out var requestId);
-        options = new() { Deadline = deadline, Idempotent = idempotent, RequestId = requestId };
+        options = new() { Deadline = deadline, Idempotent = idempotent, RequestId = requestId, RequiresIdempotence = requiresIdempotence };
         return late ?? twice ?? unnamed;
     }
 
@@ -88,7 +89,7 @@ internal static class RequestHeaders
         idempotent = values.Count == 0 ? null : values[0] == "true";
         return values.Count == 0 || (values.Count == 1 && values[0] is "true" or "false")
             ? null
-            : Wrong(GatewayHeaders.Idempotent, values.ToString(), "\"true\" or \"false\"");
+            : Wrong(GatewayHeaders.Idempotent, values.ToString(), "\"true\", \"false\" or \"required\"");
     }
 
     private static GatewayFault Repeated(string name, StringValues values) =>

@@ -57,7 +57,7 @@ internal sealed class ServiceRequests(SendRequest send, RequestLimits limits)
 
         var cancellation = context.RequestAborted;
         var service = (string)context.Request.RouteValues["service"]!;
-        var result = await send(service, key, payload, options, cancellation);
+        var result = await send(service, key, payload, options with { IsExternal = true }, cancellation);
         if (!cancellation.IsCancellationRequested)
         {
             await WriteAsync(context, result);

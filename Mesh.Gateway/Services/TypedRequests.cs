@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.Gateway.Http;
 using Mesh.TypedServices;
 
@@ -27,7 +28,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return;
         }
 
-        await SendAsync(context, service, method, JsonText.Read(arguments), own.Find(service)?.Contract.Find(method));
+        await SendAsync(context, service, method, JsonText.Read(arguments), FindPublicMethod(own.Find(service)?.Contract, method));
     }
 
     /// <summary>
@@ -44,7 +45,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
         }
 
         var contract = own.Find(service)?.Contract;
-        var method = contract?.Find(name);
+        var method = FindPublicMethod(contract, name);
         if (method is { IsReadOnly: true })
         {
             return QueryArguments.TryRead(method, context.Request.Query, out var arguments, out var fault)
@@ -66,7 +67,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return ProblemResponse.WriteAsync(context, GatewayFault.Rejected(
                 Reason.UnknownMethod,
                 $"{service} has no method {name} on this node. If another node has a newer version of the service, use POST. "
-                + $"Available methods: {string.Join(", ", contract.Methods.Select(known => known.Name))}."));
+                + $"Available methods: {string.Join(", ", contract.Methods.Where(known => !known.IsInternal).Select(known => known.Name))}."));
         }
 
         context.Response.Headers.Allow = HttpMethods.Post;
@@ -78,6 +79,9 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
                     + "Use POST, or send the request to a node that offers the service."
                 : $"The method {name} of {service} is not marked [ReadOnly]. Use POST."));
     }
+
+    private static ContractMethod? FindPublicMethod(ServiceContract? contract, string name) =>
+        contract?.Find(name) is { IsInternal: false } method ? method : null;
 
     private static (string Service, string Method) Target(HttpContext context) =>
         ((string)context.Request.RouteValues["service"]!, (string)context.Request.RouteValues["method"]!);
@@ -119,6 +123,8 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             options = options with { Idempotent = options.Idempotent ?? true, IsReadOnly = true };
         }
 
+        // Only the application's WithContext sets the ambient context. Nothing in the request can.
+        options = options with { IsExternal = true, Context = AmbientContext.Current };
         var cancellation = context.RequestAborted;
         var result = await send(service, key, TypedCall.ToPayload(method, arguments.Span), options, cancellation);
         if (!cancellation.IsCancellationRequested)

@@ -40,6 +40,9 @@ public sealed class FakeMessages : IMessages
     public IMailbox<T> To<T>(string key)
         where T : class => _messages.To<T>(key);
 
+    /// <inheritdoc/>
+    IMailbox<T> IMessages.To<T>(MeshRef<T> reference) => ((IMessages)_messages).To(reference);
+
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);
 }

@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.TypedServices;
 
@@ -52,10 +51,17 @@ public sealed class FakeReminders<T> : IReminders<T>
     public void Set(string name, TimeSpan after, Func<T, ValueTask> call) => Real.Set(name, after, call);
 
     /// <inheritdoc/>
+    public void Every(string name, TimeSpan period, Func<T, ValueTask> call) => Real.Every(name, period, call);
+
+    /// <inheritdoc/>
+    public void Cron(string name, string expression, string timeZone, Func<T, ValueTask> call) => Real.Cron(name, expression, timeZone, call);
+
+    /// <inheritdoc/>
     public bool Cancel(string name) => Real.Cancel(name);
 
     /// <summary>
-    /// Runs a reminder now, regardless of its due time. Like a node, this method removes the reminder and calls the service.
+    /// Runs a reminder now, regardless of its due time. Like a node, this method removes the reminder, or replaces it with its
+    /// next occurrence, and then calls the service.
     /// </summary>
     /// <remarks>If the call throws, the fake restores the previous reminders, because a node would retry the reminder.</remarks>
     /// <param name="name">The name of the reminder.</param>
@@ -71,11 +77,12 @@ public sealed class FakeReminders<T> : IReminders<T>
                 + $"{(All.Count > 0 ? string.Join(", ", All.Keys) : "none")}.", nameof(name));
         }
 
-        var method = _contract.Find(reminder.Method)!;
-        var arguments = ArgumentReader.Read(method, JsonMarshal.GetRawUtf8Value(reminder.Arguments), out var fault)
+        var call = reminder.ParseCall()!.Value;
+        var method = _contract.Find(call.Method)!;
+        var arguments = ArgumentReader.Read(method, call.Arguments, out var fault)
             ?? throw new ArgumentException($"Cannot read the arguments of the reminder '{name}': {fault}", nameof(name));
         var before = _reminders.Current;
-        Cancel(name);
+        _reminders = With(reminder.GetNextOccurrence(call, _clock.GetUtcNow()) is { } next ? before.Set(name, next) : before.Remove(name));
         try
         {
             await ServiceMethod.Create(method).InvokeAndSerializeAsync(service, arguments, format: null, CancellationToken.None)

@@ -19,6 +19,8 @@ public sealed class OutcomeStatusTests
     {
         [(Outcome.Refused, Reason.Malformed)] = 400,
         [(Outcome.Refused, Reason.Unprocessable)] = 422,
+        [(Outcome.Refused, Reason.Unauthenticated)] = 401,
+        [(Outcome.Refused, Reason.Forbidden)] = 403,
         [(Outcome.Rejected, Reason.Overloaded)] = 429,
         [(Outcome.Rejected, Reason.Draining)] = 503,
         [(Outcome.Rejected, Reason.Expired)] = 504,

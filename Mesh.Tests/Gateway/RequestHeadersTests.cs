@@ -74,7 +74,7 @@ public sealed class RequestHeadersTests
         var fault = RequestHeaders.ReadOptions(headers, Max, out _);
 
         Assert.Equal(
-            new(400, "invalid-header", $"Mesh-Idempotent is \"{text}\"; it must be \"true\" or \"false\"."), fault);
+            new(400, "invalid-header", $"Mesh-Idempotent is \"{text}\"; it must be \"true\", \"false\" or \"required\"."), fault);
     }
 
     [Theory]

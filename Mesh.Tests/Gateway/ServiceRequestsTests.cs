@@ -30,13 +30,13 @@ public sealed class ServiceRequestsTests : IAsyncLifetime
         Assert.False(response.Headers.Contains("Server"));
         var sent = Assert.Single(_host.Sent);
         Assert.Equal(("echo", "k"), (sent.Service, sent.Key));
-        Assert.Equal(default, sent.Options);
+        Assert.Equal(new() { IsExternal = true }, sent.Options);
     }
 
     [Fact]
     public async Task TheNextPartOfAStreamIsAskedOfItsNodeAndOnlyOnce()
     {
-        using var body = new StringContent($$"""{"$next":"{{StreamRequest.NewId("node3")}}"}""");
+        using var body = new StringContent($$"""{"$next":"{{StreamRequest.NewId(NodeTag.Of("node3"))}}"}""");
 
         using var response = await _host.PostRawAsync("/v1/services/numbers/k/upTo", body);
 
@@ -105,7 +105,7 @@ public sealed class ServiceRequestsTests : IAsyncLifetime
 
         Assert.Equal("order-7", Header(response, GatewayHeaders.RequestId));
         Assert.Equal(
-            new() { Deadline = TimeSpan.FromMilliseconds(250), Idempotent = true, RequestId = "order-7" },
+            new() { Deadline = TimeSpan.FromMilliseconds(250), Idempotent = true, RequestId = "order-7", IsExternal = true },
             Assert.Single(_host.Sent).Options);
     }
 

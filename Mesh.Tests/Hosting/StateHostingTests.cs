@@ -38,13 +38,13 @@ public sealed class StateHostingTests : IDisposable
         var fault = Assert.Throws<MeshConfigurationException>(
             () => new ServiceCollection().AddMesh(config, mesh => mesh.AddService<IAccount, AccountService>()));
 
-        Assert.Contains("AccountService uses IMessages or IReminders", fault.Message, StringComparison.Ordinal);
+        Assert.Contains("AccountService uses IMessages, IReminders or IKeyActivation", fault.Message, StringComparison.Ordinal);
         Assert.Contains(wanted, fault.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void AKeyRemindsOnlyItself() => Assert.Contains(
-        "Stranger takes IReminders<IAccount>, but a service can set reminders only for itself. Use IReminders<ICounter>",
+        "Stranger takes IReminders<IAccount>, but a service can take that type only for itself. Use IReminders<ICounter>",
         Assert.Single(ServiceClass.Read(typeof(ICounter), typeof(Stranger)).Faults),
         StringComparison.Ordinal);
 

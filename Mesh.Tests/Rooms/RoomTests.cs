@@ -30,6 +30,9 @@ public sealed class RoomTests
     /// <summary>Likewise; tests, tools and samples may use them all.</summary>
     private static readonly string[] Projects =
     [
+        "libraries/Mesh.Analyzers",
+        "Mesh.Abstractions",
+        "Mesh.Client",
         "libraries/Mesh.Identity",
         "libraries/Mesh.Inspection",
         "libraries/Mesh.Storage",

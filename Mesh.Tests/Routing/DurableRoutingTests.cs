@@ -68,7 +68,7 @@ public sealed class DurableRoutingTests
     {
         for (var run = 1; run <= 2; run++)
         {
-            var caller = new CallingRequest(new Request("s", "b", default, default) { MayHaveRun = mayHaveRun }, "node1 7", run);
+            var caller = new CallingRequest("s", "b", mayHaveRun, "node1 7", run);
             foreach (var payload in new[] { "one", "two", "one" })
             {
                 _rig.Router.SendAsync("s", RoutingRig.Key, Encoding.UTF8.GetBytes(payload), new() { Caller = caller }, default).AsTask();
@@ -89,7 +89,7 @@ public sealed class DurableRoutingTests
     {
         var full = new RoutingRig(hocon: "mesh.requests.max-in-flight = 1", durable: true);
         _ = full.Send();
-        var caller = new CallingRequest(new Request("s", "b", default, default) { MayHaveRun = mayHaveRun }, "node1 7", 2);
+        var caller = new CallingRequest("s", "b", mayHaveRun, "node1 7", 2);
 
         var result = await full.Router.SendAsync("s", RoutingRig.Key, default, new() { Caller = caller }, default);
 
@@ -105,8 +105,8 @@ public sealed class DurableRoutingTests
         for (var run = 0x1000; run < 0x1002; run++)
         {
             var name = origin is null ? "node1 7" : ParsedRequestId.FormatBackgroundCall("message 7", origin);
-            var first = new CallingRequest(new Request("s", "b", default, default), name, run).NextId("t", "c", "one"u8);
-            ids.Add(new CallingRequest(new Request("t", "c", default, default), first, run).NextId("u", "d", "two"u8));
+            var first = new CallingRequest("s", "b", mayHaveRun: false, name, run).NextId("t", "c", "one"u8);
+            ids.Add(new CallingRequest("t", "c", mayHaveRun: false, first, run).NextId("u", "d", "two"u8));
         }
 
         Assert.Single(ids.Select(id => ParsedRequestId.Parse(id).CallName).Distinct());

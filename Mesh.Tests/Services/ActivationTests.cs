@@ -219,7 +219,7 @@ public sealed class ActivationTests
     }
 
     private KeyedCall Call(double seconds = 60, CallChain? chain = null) => new(
-        new IncomingRequest(++_id, _answers, "s", "a", default, _clock.Monotonic() + TimeSpan.FromSeconds(seconds)) { Chain = chain }, _host, _key);
+        new IncomingRequest(++_id, _answers, "s", "a", default, _clock.Monotonic() + TimeSpan.FromSeconds(seconds)) { Metadata = RequestMetadata.Create(chain) }, _host, _key);
 
     /// <summary>Its requests never end.</summary>
     private sealed class Waiting : IKeyHandler

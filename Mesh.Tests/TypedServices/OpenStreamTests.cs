@@ -37,10 +37,10 @@ public sealed class OpenStreamTests
     {
         var stream = Open(Numbers(2_000));
         stream.MaxReplyBytes = 1_024;
-        var replies = new List<Reply> { await _streams.BeginAsync(stream, Patience, default) };
+        var replies = new List<Reply> { await _streams.BeginAsync(stream, Origin, Patience, default) };
         while (Read(replies[^1]).Next is { } next)
         {
-            replies.Add(await _streams.ContinueAsync(new StreamRequest(next, IsStop: false), Patience, default));
+            replies.Add(await _streams.ContinueAsync(default, new StreamRequest(next, IsStop: false), Patience, default));
         }
 
         Assert.InRange(replies.Max(reply => reply.Payload.Length), 900, 1_024);
@@ -53,11 +53,11 @@ public sealed class OpenStreamTests
         var first = await ReadAsync(Open(Numbers(5_000)));
         var second = await ContinueAsync(first.Next!);
 
-        var again = await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: false), Patience, default);
+        var again = await _streams.ContinueAsync(default, new StreamRequest(first.Next!, IsStop: false), Patience, default);
 
         Assert.Contains("stream-lost", again.Detail, StringComparison.Ordinal);
         Assert.Equal(second.Items[^1] + 1, (await ContinueAsync(second.Next!)).Items[0]);
-        await _streams.ContinueAsync(new StreamRequest(first.Next!, IsStop: true), Patience, default); // a stale id still stops the stream
+        await _streams.ContinueAsync(default, new StreamRequest(first.Next!, IsStop: true), Patience, default); // a stale id still stops the stream
         Assert.Equal(1, _released);
     }
 
@@ -79,20 +79,20 @@ public sealed class OpenStreamTests
         _clock.Advance(OpenStreams.MaxIdle);
 
         await Eventually.Async(() => _released == 1, () => "it goes on", TimeSpan.FromSeconds(20));
-        var reply = await _streams.ContinueAsync(new StreamRequest(page.Next!, IsStop: false), Patience, default);
+        var reply = await _streams.ContinueAsync(default, new StreamRequest(page.Next!, IsStop: false), Patience, default);
         Assert.Contains("stream-lost", reply.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task APartWithoutItemsComesInTime()
     {
-        var part = _streams.BeginAsync(Open(Never()), Patience, default).AsTask();
+        var part = _streams.BeginAsync(Open(Never()), Origin, Patience, default).AsTask();
         Assert.False(part.IsCompleted);
         _clock.Advance(Patience);
 
         var page = Read(await part);
         Assert.Empty(page.Items);
-        await _streams.ContinueAsync(new StreamRequest(page.Next!, IsStop: true), Patience, default);
+        await _streams.ContinueAsync(default, new StreamRequest(page.Next!, IsStop: true), Patience, default);
         Assert.Equal(1, _released);
     }
 
@@ -100,7 +100,7 @@ public sealed class OpenStreamTests
     public async Task ACallerThatCancelsEndsIt()
     {
         using var caller = new CancellationTokenSource();
-        var part = _streams.BeginAsync(Open(Never()), Patience, caller.Token).AsTask();
+        var part = _streams.BeginAsync(Open(Never()), Origin, Patience, caller.Token).AsTask();
         await caller.CancelAsync();
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => part);
@@ -130,10 +130,15 @@ public sealed class OpenStreamTests
         _clock,
         new(ContractJson.Options));
 
-    private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.BeginAsync(stream, Patience, default));
+    private static StreamOrigin Origin { get; } = CreateOrigin(ServiceClass.Read(typeof(INumbers), typeof(NumberService)).Class!);
+
+    private static StreamOrigin CreateOrigin(ServiceClass service) =>
+        new(new PreparedMethod(service, service.Contract.Methods[0]), Key: null, Caller: Guid.Empty, Context: null);
+
+    private async Task<StreamPage<int>> ReadAsync(OpenStream stream) => Read(await _streams.BeginAsync(stream, Origin, Patience, default));
 
     private async Task<StreamPage<int>> ContinueAsync(string id) =>
-        Read(await _streams.ContinueAsync(new StreamRequest(id, IsStop: false), Patience, default));
+        Read(await _streams.ContinueAsync(default, new StreamRequest(id, IsStop: false), Patience, default));
 
     private static StreamPage<int> Read(Reply reply) =>
         JsonSerializer.Deserialize<StreamPage<int>>(reply.Payload.Span, ContractJson.Options)!;
@@ -153,5 +158,17 @@ public sealed class OpenStreamTests
     {
         await Task.Delay(Timeout.Infinite, cancellation);
         yield return 0;
+    }
+
+    [MeshService("numbers")]
+    public interface INumbers
+    {
+        [ReadOnly]
+        IAsyncEnumerable<int> Read();
+    }
+
+    private sealed class NumberService : INumbers
+    {
+        public IAsyncEnumerable<int> Read() => AsyncEnumerable.Empty<int>();
     }
 }

@@ -258,8 +258,19 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) => WaitAsync(
         () => Jobs.RunAsync(
-            StoreJobs.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, _options.Clock.GetUtcNow() - late)),
+            StoreJobs.ReminderSearch,
+            () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), _options.Clock.GetUtcNow() - late)),
         giveUp);
+
+    /// <summary>Finds the keys of a service that are kept active, at most 1,000.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="from">The <see cref="DueFound.Next"/> of the previous page; null for the first page.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<DueFound> FindKeptActiveAsync(string service, DuePlace? from, CancellationToken cancellationToken) => WaitAsync(
+        () => Jobs.RunAsync(
+            StoreJobs.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, KeyWake.Earliest.AddMilliseconds(-1))),
+        cancellationToken);
 
     /// <summary>Waits for what is under way, and closes the database.</summary>
     public async ValueTask DisposeAsync()

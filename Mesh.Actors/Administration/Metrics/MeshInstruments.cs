@@ -17,12 +17,14 @@ internal sealed class MeshInstruments : IHostedService
         DroppedMessages dropped,
         NodeStore store,
         StoreBacklog backlog,
+        TypedServiceSet typedServices,
         UpstreamRegistry upstreams)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
         StateMeter.Create(meters.Create(MeshMeters.Services), store, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), store.Topics.Counts);
+        LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);
         PeerMeter.Create(meters.Create(MeshMeters.Links), node.State);
         ClusterMeter.Create(meters.Create(MeshMeters.Cluster), node.State, node.StatusCounts);

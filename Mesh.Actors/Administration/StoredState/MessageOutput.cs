@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -12,7 +13,7 @@ internal static class MessageOutput
     private const int MostOfACall = 40;
 
     /// <summary>Returns the document of one message.</summary>
-    public static JsonNode DocumentOf(MessageItem message) => new JsonObject
+    public static JsonNode DocumentOf(MessageItem message) => WithCall(message.Message.Method, message.Message.Body, new JsonObject
     {
         ["number"] = message.Message.Seq,
         ["service"] = message.Key.Service,
@@ -22,7 +23,22 @@ internal static class MessageOutput
         ["tries"] = message.Message.Tried.All,
         ["state"] = message.IsParked ? "parked" : message.Due is null ? "waiting" : "postponed",
         ["due"] = message.Due,
-    };
+    });
+
+    /// <summary>Shows the context and the schedule of a stored call as members of its document, and not as part of its arguments.</summary>
+    public static JsonObject WithCall(string storedMethod, byte[] storedArguments, JsonObject document)
+    {
+        if (StoredCall.Parse(storedMethod, storedArguments) is not { } call || call.Method == storedMethod)
+        {
+            return document;
+        }
+
+        document["method"] = call.Method;
+        document["arguments"] = StoredKeyOutput.NodeOf(call.Arguments);
+        document["context"] = StoredKeyOutput.NodeOf(call.Context?.Json.ToArray());
+        document["schedule"] = StoredKeyOutput.NodeOf(call.Schedule);
+        return document;
+    }
 
     /// <summary>Returns a table.</summary>
     /// <param name="messages">Its rows.</param>
@@ -33,7 +49,7 @@ internal static class MessageOutput
         [
             message.Message.Seq.ToString(CultureInfo.InvariantCulture),
             .. hasKey ? [new(message.Key.ToString())] : Array.Empty<OutputSpan>(),
-            CallOf(message.Message.Method, StoredJson.OneLine(message.Message.Body)),
+            CallOf(StoredCall.Parse(message.Message.Method, message.Message.Body) ?? new(message.Message.Method, message.Message.Body)),
             message.Message.Tried.All.ToString(CultureInfo.InvariantCulture),
             message.IsParked ? new OutputSpan("parked", Tone.Bad)
                 : message.Due is { } due ? new($"retry at {StoredKeyOutput.TimeOf(due)}", Tone.Doubtful)
@@ -41,8 +57,9 @@ internal static class MessageOutput
         ]));
 
     /// <summary>Shows a call as far as there is room.</summary>
-    public static string CallOf(string method, string arguments)
+    public static string CallOf(StoredCall stored)
     {
+        var (method, arguments) = (stored.Method, StoredJson.OneLine(stored.Arguments));
         var call = arguments == "{}" ? method : $"{method} {arguments}";
         return call.Length <= MostOfACall ? call : $"{call[..(MostOfACall - 3)]}...";
     }

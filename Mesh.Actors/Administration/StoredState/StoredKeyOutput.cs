@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
@@ -28,13 +29,14 @@ internal static class StoredKeyOutput
                 ["reminders"] = reminders is null ? NodeOf(stored.Reminders) : new JsonArray([.. reminders.Select(one => DocumentOf(one.Key, one.Value))]),
                 ["subscriptions"] = new JsonArray([.. metadata.Subscriptions.Names.Select(name => (JsonNode)name)]),
                 ["changedAt"] = metadata.Expiry?.ChangedAt,
+                ["keepsActive"] = metadata.KeepsActive,
                 ["messages"] = new JsonArray([.. messages.Select(MessageOutput.DocumentOf)]),
                 ["hasMore"] = hasMore,
             },
             [
                 Output.LineOf(new OutputSpan(key.ToString(), Tone.Strong), $", version {stored.Version}"),
                 .. stored.State is { } state ? StoredJson.Lines(state).Select(line => Output.LineOf(line)) : [Output.LineOf("No state.")],
-                .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders),
+                .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders).Concat(DescribeSchedules(reminders)),
                 .. Describe(metadata),
                 .. messages.IsEmpty ? [] : MessageOutput.Table(messages, hasKey: false).Prepend(Output.LineOf("")),
                 .. hasMore ? [Output.LineOf("There are more messages. Use -n to show them.")] : Enumerable.Empty<OutputPart>(),
@@ -84,20 +86,33 @@ internal static class StoredKeyOutput
             yield return Output.LineOf($"Subscriptions: {string.Join(", ", metadata.Subscriptions.Names)}");
         }
 
+        if (metadata.KeepsActive)
+        {
+            yield return Output.LineOf("The key is kept active.");
+        }
+
         if (metadata.Expiry is { } expiry)
         {
             yield return Output.LineOf($"The service's expire-after counts from the last change, at {TimeOf(expiry.ChangedAt)} UTC.");
         }
     }
 
-    private static JsonObject DocumentOf(string name, StoredReminder reminder) => new JsonObject
+    private static JsonObject DocumentOf(string name, StoredReminder reminder) => MessageOutput.WithCall(reminder.Method, GetArguments(reminder), new JsonObject
     {
         ["name"] = name,
         ["due"] = reminder.Due,
         ["method"] = reminder.Method,
         ["arguments"] = JsonNode.Parse(reminder.Arguments.GetRawText(), documentOptions: StoredJson.Deep),
         ["tries"] = reminder.Tries,
-    };
+    });
+
+    private static byte[] GetArguments(StoredReminder reminder) => JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray();
+
+    private static IEnumerable<OutputPart> DescribeSchedules(IReadOnlyDictionary<string, StoredReminder> reminders) =>
+        from reminder in reminders
+        let schedule = reminder.Value.ParseCall()?.Schedule
+        where schedule is not null
+        select Output.LineOf($"The reminder {reminder.Key} repeats: {StoredJson.OneLine(schedule)}");
 
     private static IEnumerable<OutputPart> TableOf(IReadOnlyDictionary<string, StoredReminder> reminders) => reminders.Count == 0
         ? []
@@ -107,7 +122,7 @@ internal static class StoredKeyOutput
             [
                 one.Key,
                 TimeOf(one.Value.Due),
-                MessageOutput.CallOf(one.Value.Method, one.Value.Arguments.GetRawText()),
+                MessageOutput.CallOf(one.Value.ParseCall() ?? new(one.Value.Method, GetArguments(one.Value))),
                 one.Value.Tries.ToString(CultureInfo.InvariantCulture),
             ])).Prepend(Output.LineOf(""));
 }

@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Mesh.Contracts;
 
 /// <summary>The result of one attempt, as its node reports it.</summary>
@@ -35,16 +37,16 @@ internal readonly record struct AttemptReply(Outcome Outcome, Reason Reason, Rea
         { Call: { } call, Outcome: Outcome.Refused } =>
             Failed(Reason.HandlerThrew, $"uncaught error: Call to {call} failed (Refused): {ErrorText.Join(fault.Code, fault.Message)}"),
         { Call: not null } => Failed(Reason.HandlerThrew, $"uncaught error: {fault.Message}"),
-        { Outcome: Outcome.Refused } => new(Outcome.Refused, Reason.Unprocessable, default, ErrorText.Join(fault.Code, fault.Message)),
+        { Outcome: Outcome.Refused } => From(Reply.Refusal(fault, JsonSerializerOptions.Web), maxPayloadBytes: int.MaxValue),
         _ => Failed(Reason.HandlerThrew, $"the handler threw {fault.GetType().Name}, {ErrorText.Join(fault.Code, fault.Message)}"),
     };
 
     /// <summary>Converts a handler's reply; one above the payload limit becomes a failure.</summary>
     public static AttemptReply From(in Reply reply, int maxPayloadBytes)
     {
-        if (reply.Reason != Reason.None)
+        if (reply.Reason != Reason.None && reply.Payload.Length <= maxPayloadBytes)
         {
-            return new(reply.Outcome ?? Outcome.Refused, reply.Reason, default, reply.Detail) { RetryAfter = reply.RetryAfter };
+            return new(reply.Outcome ?? Outcome.Refused, reply.Reason, reply.Payload, reply.Detail) { RetryAfter = reply.RetryAfter };
         }
 
         return reply.Payload.Length <= maxPayloadBytes

@@ -28,8 +28,7 @@ internal abstract class InFlightRequest(int index) : IThreadPoolWorkItem
 
     public ReadOnlyMemory<byte> Payload { get; set; }
 
-    /// <summary>The calls of keyed actors that wait for the request; null for none.</summary>
-    public CallChain? Chain { get; set; }
+    public RequestMetadata? Metadata { get; set; }
 
     /// <summary>A monotonic time on this node.</summary>
     public TimeSpan Deadline { get; set; }

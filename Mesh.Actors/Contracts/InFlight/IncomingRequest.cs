@@ -32,8 +32,10 @@ internal readonly record struct IncomingRequest(
     /// <summary>The attempt's trace context; null unless it is recorded.</summary>
     public TraceParent? Trace { get; init; }
 
+    public RequestMetadata? Metadata { get; init; }
+
     /// <summary>The calls of keyed actors that wait for the request; null for none.</summary>
-    public CallChain? Chain { get; init; }
+    public CallChain? Chain => Metadata?.Chain;
 
     /// <summary>The id that the caller gave; null for none.</summary>
     public string? CallersId => RequestId is { } id && ParsedRequestId.IsFromCaller(id) ? id : null;

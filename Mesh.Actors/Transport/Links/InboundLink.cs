@@ -207,6 +207,7 @@ internal sealed class InboundLink : IEntrySink
         if (answer.Refusal is null)
         {
             _peer = hello.From;
+            _requests.Version = answer.Version;
             _greeted?.Invoke();
         }
         else

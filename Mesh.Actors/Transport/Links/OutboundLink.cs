@@ -146,6 +146,11 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
     /// <summary>Serializes the request and publishes it as in flight, both under the outbox's lock.</summary>
     public SendResult TrySend(InFlightRequest request)
     {
+        if (request.Metadata?.Context is not null && _helloAnswer.GetValueOrDefault().Version < Wire.WithMetadata)
+        {
+            return SendResult.ContextUnsupported;
+        }
+
         var transfer = default(Transfer);
         if (request.Payload.Length > Wire.MaxInline)
         {

@@ -17,7 +17,8 @@ internal static class RequestEntry
         + ((request.Key?.Length ?? 0) * 3)
         + (request.RequestId is { } requestId ? 2 + (requestId.Length * 3) : 0)
         + (request.AttemptTrace is null ? 0 : TraceField.MaxBytes)
-        + (request.Chain is { } chain ? CallChainField.SizeOf(chain) : 0)
+        + (request.Metadata?.Chain is { } chain ? CallChainField.SizeOf(chain) : 0)
+        + (request.Metadata is { } metadata ? MetadataBlock.SizeOf(metadata) : 0)
         + (request.Payload.Length <= Wire.MaxInline ? request.Payload.Length : 0);
 
     /// <param name="request">The request to write.</param>
@@ -29,7 +30,8 @@ internal static class RequestEntry
         InFlightRequest request, TimeSpan frameOpenedAt, Span<byte> space, ushort version = Wire.MaxVersion, bool isVouchedFor = false)
     {
         var trace = version >= Wire.WithTraces ? request.AttemptTrace : null;
-        var chain = version >= Wire.WithCallChains ? request.Chain : null;
+        var chain = version >= Wire.WithCallChains ? request.Metadata?.Chain : null;
+        var block = version >= Wire.WithMetadata && request.Metadata is { } metadata && MetadataBlock.IsNeeded(metadata) ? metadata : null;
         var timeLeft = Math.Clamp((request.Deadline - frameOpenedAt).TotalMicroseconds, 1, uint.MaxValue);
         var inParts = request.Payload.Length > Wire.MaxInline;
         var writer = new EntryWriter(space);
@@ -38,6 +40,7 @@ internal static class RequestEntry
         writer.WriteByte((byte)(FlagsOf(request, inParts)
             | (isVouchedFor ? EntryFlags.IsVouchedFor : EntryFlags.None)
             | (trace is null ? EntryFlags.None : EntryFlags.HasTrace)
+            | (block is null ? EntryFlags.None : EntryFlags.HasMetadata)
             | (chain is null ? EntryFlags.None : EntryFlags.HasCallChain)));
         writer.WriteUInt32((uint)timeLeft);
         Span<byte> service = stackalloc byte[MaxServiceBytes];
@@ -58,6 +61,11 @@ internal static class RequestEntry
         if (chain is not null)
         {
             CallChainField.Write(ref writer, chain);
+        }
+
+        if (block is not null)
+        {
+            MetadataBlock.Write(ref writer, block);
         }
 
         writer.WriteInt32(request.Payload.Length);
@@ -89,6 +97,7 @@ internal static class RequestEntry
             : null;
         var trace = flags.HasFlag(EntryFlags.HasTrace) ? TraceField.Read(ref entry) : null;
         var chain = flags.HasFlag(EntryFlags.HasCallChain) ? CallChainField.Read(ref entry) : null;
+        var (context, isExternal) = flags.HasFlag(EntryFlags.HasMetadata) ? MetadataBlock.Read(ref entry) : default;
         payload = (entry.ReadInt32(), flags.HasFlag(EntryFlags.InParts));
         var deadline = frameOpenedAt + TimeSpan.FromMicroseconds((long)timeLeft);
         return new IncomingRequest(id, sink, service, flags.HasFlag(EntryFlags.HasKey) ? key : null, Payload: default, deadline)
@@ -97,7 +106,7 @@ internal static class RequestEntry
             MayHaveRun = flags.HasFlag(EntryFlags.MayHaveRun),
             IsConfirmed = flags.HasFlag(EntryFlags.IsVouchedFor),
             Trace = trace,
-            Chain = chain,
+            Metadata = RequestMetadata.Create(chain, context, isExternal),
         };
     }
 

@@ -16,7 +16,7 @@ internal static class Wire
 #elif MESH_WIRE_2_2
     private const ushort Oldest = 2, Newest = 2;
 #else
-    private const ushort Oldest = 1, Newest = 3;
+    private const ushort Oldest = 1, Newest = 4;
 #endif
 
     /// <summary>From this version on, a request may carry its trace context.</summary>
@@ -24,6 +24,9 @@ internal static class Wire
 
     /// <summary>From this version on, a request may name the calls of keyed actors that wait for it.</summary>
     public const ushort WithCallChains = 3;
+
+    /// <summary>From this version on, a request may carry a <see cref="MetadataBlock"/>.</summary>
+    public const ushort WithMetadata = 4;
 
     /// <summary>The range of protocol versions that this program supports.</summary>
     public const ushort MinVersion = Oldest;
@@ -109,4 +112,7 @@ internal enum EntryFlags : byte
     /// before neither set nor read it.
     /// </summary>
     IsVouchedFor = 64,
+
+    /// <summary>A <see cref="MetadataBlock"/> follows. This is the last free flag, so add further fields to that block.</summary>
+    HasMetadata = 128,
 }

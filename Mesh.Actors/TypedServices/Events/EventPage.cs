@@ -2,24 +2,6 @@ using System.Buffers.Binary;
 
 namespace Mesh.TypedServices;
 
-/// <summary>An event on its way to listeners.</summary>
-/// <param name="number">See <see cref="MeshEvent{T}.Number"/>.</param>
-/// <param name="value">The event as JSON, maybe on several lines.</param>
-internal sealed class LiveEvent(long number, ReadOnlyMemory<byte> value)
-{
-    private const int Overhead = 160; // this object, its place in lists, and the rest of the message that it came in
-
-    public long Number => number;
-
-    public ReadOnlyMemory<byte> Value => value;
-
-    /// <summary>About how much memory it takes.</summary>
-    public int Bytes => value.Length + Overhead;
-
-    /// <summary>The event as a listener has read it, if others can have the same object.</summary>
-    public object? Shared { get; set; }
-}
-
 /// <summary>
 /// What a topic's key answers to a node that listens: two numbers of 8 bytes, and for each event its number, its length in 4 bytes and its
 /// JSON; all little-endian.

@@ -5,7 +5,7 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>Handles a key whose state is in a store. Passes each request to the processor for its <see cref="RequestKind"/>.</summary>
-internal sealed class DurableKeyHandler<TState> : IKeyHandler
+internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     where TState : class, new()
 {
     private readonly DurableKeyContext<TState> _context;
@@ -48,6 +48,22 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler
         return request.Kind == RequestKind.MailboxTurn
             ? _mailbox.RunTurnAsync(request, cancellation)
             : _requests.WriteAsync(request, cancellation);
+    }
+
+    /// <inheritdoc/>
+    public bool TryRunDueReminders()
+    {
+        if (_context.StoredKey.LastKnown is not { } loaded)
+        {
+            return false;
+        }
+
+        if (loaded.Reminders.NextDue <= _context.Store.Clock.GetUtcNow() && !_context.Store.HoldsReminders)
+        {
+            _mailbox.RequestTurn();
+        }
+
+        return true;
     }
 
     /// <inheritdoc/>

@@ -50,7 +50,4 @@ internal sealed class MemoryOutboxHandler<TState>(IKeyRequests service, NodeStor
 
     /// <inheritdoc/>
     public void Send(IEnumerable<OutgoingMessage> messages) => Mail.Add(messages);
-
-    /// <inheritdoc/>
-    public void AfterCommit(Action action) => action();
 }

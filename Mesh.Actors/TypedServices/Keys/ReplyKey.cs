@@ -20,7 +20,8 @@ internal readonly record struct ReplyKey(Guid Id, long PayloadDigest)
     /// Whether the request changed something. This matters only for a nested call. The reply to a change is valid for every run of the
     /// calling service. Any other reply is valid for one run only, because the call may succeed in the next run.
     /// </param>
-    public static ReplyKey Create(in DurableKey key, in ParsedRequestId requestId, ReadOnlySpan<byte> payload, bool isChange)
+    /// <param name="caller">The caller's identity; empty for none. With it in the digest, release 1.2 also rejects another caller.</param>
+    public static ReplyKey Create(in DurableKey key, in ParsedRequestId requestId, ReadOnlySpan<byte> payload, bool isChange, Guid caller = default)
     {
         var id = isChange ? requestId.CallName : requestId.Text;
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
@@ -34,6 +35,6 @@ internal readonly record struct ReplyKey(Guid Id, long PayloadDigest)
             SHA256.HashData(Encoding.UTF8.GetBytes($"{key.Service}\0{id}\0{key.Key}"), hash);
         }
 
-        return new(new Guid(hash[..16]), (long)XxHash3.HashToUInt64(payload));
+        return new(new Guid(hash[..16]), (long)XxHash3.HashToUInt64(payload, seed: caller.GetHashCode()));
     }
 }

@@ -24,7 +24,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
 
         ParsedRequestId? id = request.AttemptsId is null ? null : ParsedRequestId.Parse(request.AttemptsId);
         if (id is not null && request.MayHaveRun && Store.FindsReplies
-            && await FindEarlierReplyAsync(id.Value, request.Payload, deadline).ConfigureAwait(false) is { } earlierReply)
+            && await FindEarlierReplyAsync(id.Value, request, deadline).ConfigureAwait(false) is { } earlierReply)
         {
             return earlierReply;
         }
@@ -34,9 +34,11 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         try
         {
             context.IsRunningMethod = true;
-            reply = await context.Service
-                .HandleAsync(request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellationToken)
-                .ConfigureAwait(false);
+            reply = request.Kind == RequestKind.Activation && context.Service.Class is not { CanKeepActive: true }
+                ? Reply.Empty // only the commit is needed, which stops keeping the key active
+                : await context.Service
+                    .HandleAsync(request with { TimeLeft = deadline.TimeLeft, IsStored = true }, changes, cancellationToken)
+                    .ConfigureAwait(false);
             context.IsRunningMethod = false;
         }
         catch (Exception) when (Store.ComparesReads && !cancellationToken.IsCancellationRequested)
@@ -53,10 +55,17 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
 
         // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
         var isChanged = changes.DiffersFrom(loaded);
-        var mustStoreReply = id is not null && request.MayHaveRun && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
-        if (!isChanged && !mustStoreReply)
+        var canStoreReply = id is not null && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
+        if (!isChanged && !(canStoreReply && request.MayHaveRun))
         {
-            return await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) ?? reply;
+            // No caller sees the result of a key's own turn, so such a turn does not pay for a check of its state.
+            if (request.Kind == RequestKind.Call && await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) is { } failure)
+            {
+                return failure;
+            }
+
+            changes.OnCommitted();
+            return reply;
         }
 
         if (changes.Sent.Count > 0
@@ -66,11 +75,12 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return StoreReplies.MailboxFull(limitError);
         }
 
-        var storedReply = id is null ? null : CreateStoredReply(id.Value, request.Payload.Span, reply, isChanged);
+        // With a refusal, the changes are those of the activation hook.
+        var storedReply = canStoreReply ? CreateStoredReply(id!.Value, request, reply, isChanged && reply.Reason == Reason.None) : null;
         context.Expirer.Renew(loaded, changes);
         var result = await context.CommitAsync(loaded, changes, loaded.CreateCommit(changes, storedReply), isBrief: true, deadline.Token)
             .ConfigureAwait(false);
-        if (changes.Reminders != loaded.Reminders && changes.Reminders.Wake <= Store.Clock.GetUtcNow())
+        if (changes.Reminders != loaded.Reminders && changes.Reminders.NextDue <= Store.Clock.GetUtcNow())
         {
             mailbox.RequestTurn();
         }
@@ -152,15 +162,15 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         context.Service.Class is { Sends: true } ? context.BeginChanges(loaded) : loaded.State;
 
     /// <summary>Returns the stored reply of an earlier attempt, or a rejection if the lookup fails; null if the method must run.</summary>
-    private async Task<Reply?> FindEarlierReplyAsync(ParsedRequestId id, ReadOnlyMemory<byte> payload, StoreDeadline deadline)
+    private async Task<Reply?> FindEarlierReplyAsync(ParsedRequestId id, Request request, StoreDeadline deadline)
     {
         try
         {
-            var replyKey = ReplyKey.Create(context.Key, id, payload.Span, isChange: true);
+            var replyKey = ReplyKey.Create(context.Key, id, request.Payload.Span, isChange: true, request.CallerIdentity);
             var stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
             if (stored is null && id.IsNestedCall) // for other ids, both keys are the same
             {
-                replyKey = ReplyKey.Create(context.Key, id, payload.Span, isChange: false);
+                replyKey = ReplyKey.Create(context.Key, id, request.Payload.Span, isChange: false, request.CallerIdentity);
                 stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
             }
 
@@ -169,7 +179,8 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
                 return null;
             }
 
-            return stored.Digest == replyKey.PayloadDigest ? StoredReplyFormat.Read(stored.Answer) : StoreReplies.RequestIdReused;
+            var isSameRequest = stored.Digest == replyKey.PayloadDigest && StoredReplyFormat.ReadCaller(stored.Answer) == request.CallerIdentity;
+            return isSameRequest ? StoredReplyFormat.Read(stored.Answer) : StoreReplies.RequestIdReused;
         }
         catch (Exception exception) when (exception is StoreRefusedException or StoreUnavailableException)
         {
@@ -177,10 +188,10 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         }
     }
 
-    private StoredReply CreateStoredReply(in ParsedRequestId id, ReadOnlySpan<byte> payload, in Reply reply, bool isChange)
+    private StoredReply CreateStoredReply(in ParsedRequestId id, in Request request, in Reply reply, bool isChange)
     {
-        var replyKey = ReplyKey.Create(context.Key, id, payload, isChange);
-        return new StoredReply(replyKey.Id, replyKey.PayloadDigest, StoredReplyFormat.Write(reply))
+        var replyKey = ReplyKey.Create(context.Key, id, request.Payload.Span, isChange, request.CallerIdentity);
+        return new StoredReply(replyKey.Id, replyKey.PayloadDigest, StoredReplyFormat.Write(reply, request.CallerIdentity))
         {
             Origin = isChange ? CallOrigin.Parse(id.Origin) : null,
         };

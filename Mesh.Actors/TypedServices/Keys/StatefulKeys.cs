@@ -28,6 +28,19 @@ internal static class StatefulKeys
         IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
         where TState : class, new()
     {
+        if (requests is not TypedService { Class.IsLive: true } service)
+        {
+            return CreateHandler<TState>(requests, store, isDurable, activation, served);
+        }
+
+        var key = new ActiveKey(service, activation.Key, served, store.Log) { GuardsLiveObjects = store.GuardsLiveObjects };
+        return new LiveKeyHandler(key, CreateHandler<TState>(key, store, isDurable, activation, served), served);
+    }
+
+    private static IKeyHandler CreateHandler<TState>(
+        IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
+        where TState : class, new()
+    {
         if (isDurable)
         {
             return new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work);

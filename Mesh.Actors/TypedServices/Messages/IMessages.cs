@@ -29,6 +29,16 @@ public interface IMessages
     /// <exception cref="ArgumentException">The interface is not a valid contract, or the key is invalid.</exception>
     IMailbox<T> To<T>(string key)
         where T : class;
+
+    /// <summary>Returns the mailbox of the key that a reference names.</summary>
+    /// <typeparam name="T">The contract of the receiving service.</typeparam>
+    /// <param name="reference">The receiving service and key.</param>
+    /// <exception cref="ArgumentException">The interface is not a valid contract.</exception>
+    [OverloadResolutionPriority(-1)]
+    IMailbox<T> To<T>(MeshRef<T> reference)
+        where T : class => reference?.Service == MeshRef<T>.DefaultService
+            ? To<T>(reference!.Key)
+            : throw new NotSupportedException($"{GetType()} does not implement To for named services.");
 }
 
 /// <summary>Sends messages to one key.</summary>

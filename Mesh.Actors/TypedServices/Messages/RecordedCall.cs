@@ -103,7 +103,7 @@ internal class CallRecorder : DispatchProxy
     }
 
     private ArgumentException Fault(string what, string wanted) => new(
-        $"Invalid message or reminder for {TypeNames.Of(_contract.Type)}: {what}. {wanted}.");
+        $"Invalid message, reminder or timer for {TypeNames.Of(_contract.Type)}: {what}. {wanted}.");
 
     /// <summary>Returns a task of the type that has ended, with the default result if it has one.</summary>
     private static object CompletedOf(Type task)

@@ -6,6 +6,8 @@ internal sealed class RequestAccess(bool isReadOnly)
 {
     private volatile bool _hasEnded;
 
+    public bool IsReadOnly => isReadOnly;
+
     /// <summary>Called when the request's changes are taken, and when it has ended.</summary>
     public void End() => _hasEnded = true;
 
@@ -15,8 +17,8 @@ internal sealed class RequestAccess(bool isReadOnly)
         if (_hasEnded)
         {
             throw new InvalidOperationException(
-                "Cannot use messages, reminders or events after their request has ended. Each request receives its own objects, so do not "
-                + "keep them or pass them to background work.");
+                "Cannot use messages, reminders, events, timers or live objects after their request has ended. Each request receives its own "
+                + "objects, so do not keep them or pass them to background work.");
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.TypedServices;
@@ -19,6 +20,16 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
 
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
+        where T : class => GetMailbox<T>(service: null, key);
+
+    /// <inheritdoc/>
+    IMailbox<T> IMessages.To<T>(MeshRef<T> reference)
+    {
+        ArgumentNullException.ThrowIfNull(reference);
+        return GetMailbox<T>(reference.Service, reference.Key);
+    }
+
+    private Mailbox<T> GetMailbox<T>(string? service, string key)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -28,7 +39,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
             throw new ArgumentException(string.Join(Environment.NewLine, faults), nameof(T));
         }
 
-        var to = new DurableKey(contract.Name, key);
+        var to = new DurableKey(service ?? contract.Name, key);
         return (RequestKey.FaultOf(key) ?? to.Fault()) is { } fault
             ? throw new ArgumentException($"Cannot send a message to this key: {fault}", nameof(key))
             : new Mailbox<T>(this, to);
@@ -71,7 +82,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
             throw new InvalidOperationException(fault);
         }
 
-        Add(new OutgoingMessage(to, call.Method, call.Arguments), "Messages cannot be sent");
+        Add(new StoredCall(call.Method, call.Arguments) { Context = AmbientContext.Current }.ToMessage(to), "Messages cannot be sent");
     }
 
     private sealed class Mailbox<T>(RequestMessages messages, DurableKey to) : IMailbox<T>

@@ -10,8 +10,7 @@ namespace Mesh;
 /// <remarks>
 /// <para>
 /// Mesh commits reminders together with the request's other changes. A reminder normally runs within about a second of its due time, on the
-/// node that owns the key at that time. If the nodes or the store are unavailable, the reminder runs when they are available again. A
-/// reminder does not repeat. For recurring work, set the reminder again in its method.
+/// node that owns the key at that time. If the nodes or the store are unavailable, the reminder runs when they are available again.
 /// </para>
 /// <para>
 /// If the method fails, Mesh retries the reminder until it succeeds. The method can therefore run more than once, but Mesh commits its
@@ -66,6 +65,49 @@ public interface IReminders<out T>
     [OverloadResolutionPriority(1)]
     void Set<TResult>(string name, TimeSpan after, Func<T, ValueTask<TResult>> call) =>
         Set(name, after, service => new ValueTask(call(service).AsTask()));
+
+    /// <summary>Sets a reminder that repeats with a fixed period. The first occurrence is one period from now.</summary>
+    /// <remarks>
+    /// Occurrences do not drift. If occurrences are missed, the reminder runs once and then continues with its schedule. Setting the same
+    /// schedule and call again changes nothing.
+    /// </remarks>
+    /// <param name="name">The name of the reminder: 1 to 100 characters. It replaces an existing reminder with the same name.</param>
+    /// <param name="period">The time between two occurrences: at least one second. For a shorter period, use <see cref="ITimers{T}"/>.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
+    /// <exception cref="ArgumentException">The name, the period or the lambda is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
+    [OverloadResolutionPriority(1)]
+    void Every(string name, TimeSpan period, Func<T, ValueTask> call) => throw new NotSupportedException($"{GetType()} does not implement Every.");
+
+    /// <inheritdoc cref="Every(string, TimeSpan, Func{T, ValueTask})"/>
+    void Every(string name, TimeSpan period, Func<T, Task> call) =>
+        Every(name, period, service => new ValueTask(call(service)));
+
+    /// <inheritdoc cref="Every(string, TimeSpan, Func{T, ValueTask})"/>
+    [OverloadResolutionPriority(1)]
+    void Every<TResult>(string name, TimeSpan period, Func<T, ValueTask<TResult>> call) =>
+        Every(name, period, service => new ValueTask(call(service).AsTask()));
+
+    /// <summary>Sets a reminder that repeats according to a cron expression.</summary>
+    /// <inheritdoc cref="Every(string, TimeSpan, Func{T, ValueTask})" path="/remarks"/>
+    /// <param name="name">The name of the reminder: 1 to 100 characters. It replaces an existing reminder with the same name.</param>
+    /// <param name="expression">A cron expression with five fields, such as <c>0 19 * * *</c>, or with six fields that start with the second.</param>
+    /// <param name="timeZone">The time zone of the expression, such as <c>Europe/Berlin</c> or <c>UTC</c>. Every node must know it.</param>
+    /// <param name="call">A lambda that calls exactly one method that is not read-only.</param>
+    /// <exception cref="ArgumentException">The name, the expression, the time zone or the lambda is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
+    [OverloadResolutionPriority(1)]
+    void Cron(string name, string expression, string timeZone, Func<T, ValueTask> call) =>
+        throw new NotSupportedException($"{GetType()} does not implement Cron.");
+
+    /// <inheritdoc cref="Cron(string, string, string, Func{T, ValueTask})"/>
+    void Cron(string name, string expression, string timeZone, Func<T, Task> call) =>
+        Cron(name, expression, timeZone, service => new ValueTask(call(service)));
+
+    /// <inheritdoc cref="Cron(string, string, string, Func{T, ValueTask})"/>
+    [OverloadResolutionPriority(1)]
+    void Cron<TResult>(string name, string expression, string timeZone, Func<T, ValueTask<TResult>> call) =>
+        Cron(name, expression, timeZone, service => new ValueTask(call(service).AsTask()));
 
     /// <summary>Cancels a reminder. Returns true if a reminder with that name existed.</summary>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>

@@ -21,7 +21,10 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
 
     public static KeyMetadata None { get; } = new(KeySubscriptions.None, null);
 
-    public bool IsEmpty => Subscriptions.IsEmpty && Expiry is null;
+    /// <summary>Whether each owner of the key activates it without a call. See <see cref="IKeyActivation"/>.</summary>
+    public bool KeepsActive { get; init; }
+
+    public bool IsEmpty => Subscriptions.IsEmpty && Expiry is null && !KeepsActive;
 
     /// <summary>Reads the entry; returns null if it is an ordinary reminder.</summary>
     /// <exception cref="JsonException">The entry is malformed.</exception>
@@ -34,7 +37,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
 
         var stored = entry.Arguments.Deserialize<Arguments>(ContractJson.Options)!;
         var expiry = stored.ChangedAt is { } changedAt ? new KeyExpiry(changedAt, stored.Version, entry.Due) : null;
-        return new(KeySubscriptions.FromNames(stored.Subscriptions ?? []), expiry);
+        return new(KeySubscriptions.FromNames(stored.Subscriptions ?? []), expiry) { KeepsActive = stored.KeepsActive };
     }
 
     public StoredReminder ToEntry()
@@ -43,6 +46,7 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
         {
             ChangedAt = Expiry?.ChangedAt,
             Version = Expiry?.Version ?? 0,
+            KeepsActive = KeepsActive,
             Subscriptions = Subscriptions.IsEmpty ? null : [.. Subscriptions.Names],
         };
         return new(Expiry?.CheckAt ?? Never, Method, JsonSerializer.SerializeToElement(stored, ContractJson.Options));
@@ -58,5 +62,8 @@ internal sealed record KeyMetadata(KeySubscriptions Subscriptions, KeyExpiry? Ex
 
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
         public string?[]? Subscriptions { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool KeepsActive { get; init; }
     }
 }

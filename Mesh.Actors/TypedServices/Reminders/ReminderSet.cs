@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
@@ -28,8 +29,23 @@ internal sealed class ReminderSet
     /// <summary>Whether there is nothing to store.</summary>
     public bool IsEmpty => _all.IsEmpty && Metadata.IsEmpty;
 
-    /// <summary>When the key has to be woken; null if it does not have to be. A key with reminders does not expire.</summary>
-    public DateTimeOffset? Wake => _all.IsEmpty ? Metadata.Expiry?.CheckAt : _all.Values.Min(reminder => reminder.NextAttemptAt);
+    /// <summary>The time under which the store finds the key; null if the key does not have to be woken.</summary>
+    public DateTimeOffset? Wake
+    {
+        get
+        {
+            if (Metadata.KeepsActive)
+            {
+                return KeyWake.KeptActive;
+            }
+
+            var due = NextDue;
+            return due < KeyWake.Earliest ? KeyWake.Earliest : due;
+        }
+    }
+
+    /// <summary>When the next reminder or check of the expiry is due; null for never. A key with reminders does not expire.</summary>
+    public DateTimeOffset? NextDue => _all.IsEmpty ? Metadata.Expiry?.CheckAt : _all.Values.Min(reminder => reminder.NextAttemptAt);
 
     /// <summary>
     /// How many bytes of <see cref="ToJson"/> are retry counts and metadata. No limit includes them, or a key that is full could not

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
 
@@ -72,17 +73,33 @@ internal abstract class RequestReminders
                 _newId = newId,
             };
 
-        public void Set(string name, DateTimeOffset due, Func<T, ValueTask> call)
+        public void Set(string name, DateTimeOffset due, Func<T, ValueTask> call) => Set(name, due, call, schedule: null);
+
+        public void Every(string name, TimeSpan period, Func<T, ValueTask> call)
         {
-            Check(name);
-            var recorded = RecordedCall.Of(call, _maxBytes, json);
-            var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // the precision of the databases
-            var reminder = new StoredReminder(time, recorded.Method, JsonSerializer.Deserialize<JsonElement>(recorded.Arguments))
+            ArgumentOutOfRangeException.ThrowIfLessThan(period, ReminderSchedule.MinPeriod);
+            ArgumentOutOfRangeException.ThrowIfGreaterThan(period, ReminderSchedule.MaxPeriod);
+            var schedule = new ReminderSchedule { Every = TimeSpan.FromMilliseconds((long)period.TotalMilliseconds) };
+            Set(name, _clock.GetUtcNow() + period, call, schedule.ToJson());
+        }
+
+        public void Cron(string name, string expression, string timeZone, Func<T, ValueTask> call)
+        {
+            ArgumentException.ThrowIfNullOrWhiteSpace(expression);
+            ArgumentException.ThrowIfNullOrWhiteSpace(timeZone);
+            var schedule = new ReminderSchedule { Cron = expression, TimeZone = timeZone };
+            var now = _clock.GetUtcNow();
+            DateTimeOffset due;
+            try
             {
-                Id = _newId?.Invoke(),
-                SetIn = _version,
-            };
-            Change(all => all.Set(name, reminder));
+                due = schedule.GetNext(now, now) ?? throw new FormatException("No date matches the expression.");
+            }
+            catch (FormatException exception)
+            {
+                throw new ArgumentException($"Invalid schedule \"{schedule}\" for the reminder '{name}'. {exception.Message}", exception);
+            }
+
+            Set(name, due, call, schedule.ToJson());
         }
 
         public void Set(string name, TimeSpan after, Func<T, ValueTask> call)
@@ -98,6 +115,28 @@ internal abstract class RequestReminders
         }
 
         public override void CancelAll() => Change(all => all.RemoveAll());
+
+        private void Set(string name, DateTimeOffset due, Func<T, ValueTask> call, byte[]? schedule)
+        {
+            Check(name);
+            var recorded = RecordedCall.Of(call, _maxBytes, json);
+            var stored = new StoredCall(recorded.Method, recorded.Arguments) { Context = AmbientContext.Current, Schedule = schedule };
+            var (method, arguments) = stored.ToStored();
+            var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // the precision of the databases
+            var reminder = new StoredReminder(time, method, JsonSerializer.Deserialize<JsonElement>(arguments))
+            {
+                Id = _newId?.Invoke(),
+                SetIn = _version,
+            };
+            Change(all => schedule is not null && IsSameRecurrence(all.All.GetValueOrDefault(name), stored) ? all : all.Set(name, reminder));
+        }
+
+        /// <summary>Code that sets a schedule on each request or activation must not postpone its next occurrence.</summary>
+        private static bool IsSameRecurrence(StoredReminder? existing, in StoredCall call) => existing?.ParseCall() is { } known
+            && known.Method == call.Method
+            && known.Arguments.AsSpan().SequenceEqual(call.Arguments)
+            && known.Schedule.AsSpan().SequenceEqual(call.Schedule)
+            && known.Context?.Identity == call.Context?.Identity;
 
         private bool Change(Func<ReminderSet, ReminderSet> change)
         {

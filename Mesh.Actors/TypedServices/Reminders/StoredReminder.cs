@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
@@ -34,4 +35,14 @@ internal sealed record StoredReminder(DateTimeOffset Due, string Method, JsonEle
     /// <summary>When its key must be woken: the time of the next attempt.</summary>
     [JsonIgnore]
     public DateTimeOffset NextAttemptAt => Next ?? Due;
+
+    /// <inheritdoc cref="StoredCall.Parse"/>
+    public StoredCall? ParseCall() => StoredCall.Parse(Method, JsonMarshal.GetRawUtf8Value(Arguments).ToArray());
+
+    /// <summary>Returns the next occurrence of a recurring reminder; null if there is none.</summary>
+    /// <param name="call">The result of <see cref="ParseCall"/>.</param>
+    /// <param name="now">The current time.</param>
+    /// <exception cref="FormatException">This node cannot evaluate the schedule.</exception>
+    public StoredReminder? GetNextOccurrence(in StoredCall call, DateTimeOffset now) =>
+        call.Schedule is { } schedule && ReminderSchedule.Parse(schedule).GetNext(Due, now) is { } due ? new(due, Method, Arguments) : null;
 }

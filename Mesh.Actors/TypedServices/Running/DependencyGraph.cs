@@ -26,7 +26,7 @@ internal static class DependencyGraph
             var required = current.GetParameters().Where(parameter => IsRequired(parameter) && (current == constructor || !IsNullable(parameter)));
             foreach (var type in required.Select(parameter => parameter.ParameterType).Where(visited.Add))
             {
-                if (ServiceClass.IsOfRequest(type))
+                if (RequestParameter.Is(type))
                 {
                     found.Add(type);
                 }

@@ -1,41 +1,64 @@
-using Mesh.Telemetry;
-using Microsoft.Extensions.Logging;
+using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Runs the calls of one typed service. For each call it creates the service object, invokes the method, serializes the result, disposes
-/// of the object, and then accepts the method's changes. If any step throws, the changes are discarded.
+/// Runs the calls of one typed service, except for streams. For each call it creates the service object, invokes the method through the
+/// filters, serializes the result, disposes of the object, and then accepts the method's changes. If any step throws, the changes are
+/// discarded.
 /// </summary>
-/// <param name="contract">The service's contract.</param>
 /// <param name="instances">Creates the service objects.</param>
 /// <param name="maxReplyBytes">The maximum size of a result.</param>
-/// <param name="clock">Measures how long streams wait.</param>
-/// <param name="node">This node's name.</param>
-internal sealed class MethodRunner(ServiceContract contract, ServiceInstances instances, int maxReplyBytes, TimeProvider clock, string node)
+internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes)
 {
-    // Both arrays are indexed by ContractMethod.Index, and hold null for the methods of the other kind.
-    private readonly ServiceMethod?[] _methods =
-        [.. contract.Methods.Select(method => method.IsStream ? null : ServiceMethod.Create(method))];
-    private readonly StreamMethod?[] _streams =
-        [.. contract.Methods.Select(method => method.IsStream ? StreamMethod.Create(method) : null)];
-    private readonly OpenStreams _openStreams = new(node, clock);
+    /// <summary>Runs a call. Most calls have no filters and complete synchronously, and then no state machine is needed.</summary>
+    public ValueTask<Reply> RunAsync(in Request request, PreparedMethod method, in MethodCall call, CancellationToken cancellationToken)
+    {
+        if (instances.Pipeline.Incoming is { } filters)
+        {
+            return RunFilteredAsync(new(filters, instances, method, request, call, cancellationToken, cancellationToken), request.Context, method, call);
+        }
 
-    /// <summary>Opens the logging scope of each request; null only in tests.</summary>
-    public ILogger? Log { get; set; }
+        return request.Context is null
+            ? RunUnfiltered(request, method, call, cancellationToken)
+            : RunInContextAsync(request, method, call, cancellationToken);
+    }
 
-    /// <summary>Runs a method that is not a stream. Most methods complete synchronously, and then no state machine is needed.</summary>
-    public ValueTask<Reply> RunAsync(in Request request, in MethodCall call, CancellationToken cancellationToken)
+    /// <summary>Runs an activation or deactivation hook. Hooks have no caller, so they have neither filters nor a context.</summary>
+    public async ValueTask RunHookAsync(Request request, RequestState state, string name, Func<IKeyLifecycle, ValueTask> hook)
+    {
+        using var logScope = instances.BeginLogScope(name, request.Key);
+        try
+        {
+            var instance = await instances.CreateAsync(request with { AttemptsId = null, Metadata = null }, state).ConfigureAwait(false);
+            try
+            {
+                await hook((IKeyLifecycle)instance.Service).ConfigureAwait(false);
+            }
+            finally
+            {
+                await instance.DisposeAsync().ConfigureAwait(false);
+            }
+
+            state.Commit();
+        }
+        finally
+        {
+            state.End();
+        }
+    }
+
+    private ValueTask<Reply> RunUnfiltered(in Request request, PreparedMethod method, in MethodCall call, CancellationToken cancellationToken)
     {
         ValueTask<ReadOnlyMemory<byte>> result;
         try
         {
             result = instances.NeedDisposal
-                ? InvokeAndDisposeAsync(request, call, cancellationToken)
-                : InvokeAsync(instances.Create(request, call.State), call, cancellationToken);
+                ? InvokeAndDisposeAsync(request, method, call, cancellationToken)
+                : method.Call!.InvokeAndSerializeAsync(instances.Create(request, call.State), call.Arguments, call.Format, cancellationToken);
             if (result.IsCompletedSuccessfully)
             {
-                var reply = AcceptChanges(call.Method, call.State, result.Result, cancellationToken);
+                var reply = AcceptChanges(call, result.Result, cancellationToken);
                 call.State?.End();
                 return new(reply);
             }
@@ -45,76 +68,65 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
             result = ValueTask.FromException<ReadOnlyMemory<byte>>(exception);
         }
 
-        return CompleteAsync(call.Method, call.State, result, cancellationToken);
+        return CompleteAsync(method, call, result, cancellationToken);
     }
 
-    /// <summary>Starts a stream, and returns its first page.</summary>
-    public async ValueTask<Reply> OpenStreamAsync(Request request, MethodCall call, CancellationToken cancellationToken)
+    private async ValueTask<Reply> RunInContextAsync(Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
     {
-        if (_openStreams.IsFull)
-        {
-            return Reply.Rejected(Reason.Overloaded, $"too many streams of '{contract.Name}' are open on this node. Retry later, and "
-                + "dispose of streams that you no longer read.");
-        }
-
-        var state = call.State;
-        using var logScope = BeginLogScope(call.Method, request.Key);
-        var instance = await instances.CreateAsync(request, state, outlivesRequest: true).ConfigureAwait(false);
-        OpenStream stream;
+        var context = AmbientContext.Begin(request.Context);
         try
         {
-            stream = _streams[call.Method.Index]!.Open(instance.Service, call.Arguments, ReleaseAsync, clock, call.Format);
-            stream.MaxReplyBytes = maxReplyBytes;
-            stream.AtEnd = state is null ? null : state.Commit; // throws if the stream has changed the state
+            return await RunUnfiltered(request, method, call, cancellationToken).ConfigureAwait(false);
         }
-        catch
+        finally
         {
-            await ReleaseAsync().ConfigureAwait(false);
-            throw;
-        }
-
-        return await _openStreams.BeginAsync(stream, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
-
-        ValueTask ReleaseAsync()
-        {
-            state?.End();
-            return instance.DisposeAsync();
+            context?.End();
         }
     }
 
-    /// <summary>Handles a further request for an open stream.</summary>
-    public async ValueTask<Reply> ContinueStreamAsync(
-        Request request, ContractMethod method, StreamRequest next, CancellationToken cancellationToken)
+    private async ValueTask<Reply> RunFilteredAsync(IncomingCall incoming, RequestContext? requestContext, PreparedMethod method, MethodCall call)
     {
-        using var logScope = BeginLogScope(method, request.Key);
-        return await _openStreams.ContinueAsync(next, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
+        using var logScope = instances.BeginLogScope(call.Method.Name, incoming.Key);
+        var context = AmbientContext.Begin(requestContext);
+        try
+        {
+            ReadOnlyMemory<byte> result = default;
+            try
+            {
+                await incoming.RunAsync().ConfigureAwait(false);
+                if (call.Method.ResultType is { } type)
+                {
+                    result = method.Call!.SerializeResult(incoming.GetCheckedResult(type, incoming.HasSucceeded), call.Format);
+                }
+            }
+            finally
+            {
+                await incoming.Instance.DisposeAsync().ConfigureAwait(false);
+            }
+
+            return incoming.HasSucceeded ? AcceptChanges(call, result, incoming.CancellationToken) : Reply.With(result);
+        }
+        catch (Exception exception) when (method.IsAnswer(exception))
+        {
+            return method.ToReply(exception);
+        }
+        finally
+        {
+            call.State?.End();
+            context?.End();
+        }
     }
 
-    /// <summary>How long a page of a stream may wait for an item: well within the deadline of its request.</summary>
-    private static TimeSpan GetMaxItemWait(in Request request) => request.TimeLeft / 2;
-
-    /// <summary>Returns the reply for an exception that is a regular answer to the caller; null for any other exception.</summary>
-    private static Reply? ToReply(Exception exception) => exception switch
-    {
-        IncompatibleStateException incompatible => incompatible.Answer,
-        MeshException { IsRefusal: true } refusal => refusal.ToReply(),
-        _ => null,
-    };
-
-    /// <summary>
-    /// Invokes the method. The result is serialized here, before the scoped services that it may refer to are disposed of.
-    /// </summary>
-    private ValueTask<ReadOnlyMemory<byte>> InvokeAsync(object service, in MethodCall call, CancellationToken cancellationToken) =>
-        _methods[call.Method.Index]!.InvokeAndSerializeAsync(service, call.Arguments, call.Format, cancellationToken);
-
+    /// <summary>The result is serialized before the scoped services that it may refer to are disposed of.</summary>
     private async ValueTask<ReadOnlyMemory<byte>> InvokeAndDisposeAsync(
-        Request request, MethodCall call, CancellationToken cancellationToken)
+        Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
     {
-        using var logScope = BeginLogScope(call.Method, request.Key);
+        using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
         var instance = await instances.CreateAsync(request, call.State).ConfigureAwait(false);
         try
         {
-            return await InvokeAsync(instance.Service, call, cancellationToken).ConfigureAwait(false);
+            return await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
+                .ConfigureAwait(false);
         }
         finally
         {
@@ -123,29 +135,28 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
     }
 
     private async ValueTask<Reply> CompleteAsync(
-        ContractMethod method, RequestState? state, ValueTask<ReadOnlyMemory<byte>> result, CancellationToken cancellationToken)
+        PreparedMethod method, MethodCall call, ValueTask<ReadOnlyMemory<byte>> result, CancellationToken cancellationToken)
     {
         try
         {
-            return AcceptChanges(method, state, await result.ConfigureAwait(false), cancellationToken);
+            return AcceptChanges(call, await result.ConfigureAwait(false), cancellationToken);
         }
-        catch (Exception exception) when (ToReply(exception) is { } reply)
+        catch (Exception exception) when (method.IsAnswer(exception))
         {
-            return reply;
+            return method.ToReply(exception);
         }
         finally
         {
-            state?.End();
+            call.State?.End();
         }
     }
 
     /// <summary>Hands the changes of a method that has returned to its key, and returns the reply.</summary>
-    private Reply AcceptChanges(
-        ContractMethod method, RequestState? state, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
+    private Reply AcceptChanges(in MethodCall call, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
     {
-        if (state is not null && result.Length <= maxReplyBytes) // an oversized result fails the request, so its changes are discarded
+        if (call.State is { } state && result.Length <= maxReplyBytes) // an oversized result fails the request, so its changes are discarded
         {
-            if (!method.IsReadOnly)
+            if (!call.Method.IsReadOnly)
             {
                 cancellationToken.ThrowIfCancellationRequested(); // the method may have ignored the token, but its caller gets no result
             }
@@ -155,11 +166,4 @@ internal sealed class MethodRunner(ServiceContract contract, ServiceInstances in
 
         return Reply.With(result);
     }
-
-    /// <summary>
-    /// A class that takes nothing from the container has no logger, so its requests do not pay for a scope. Call this only from an async
-    /// method, which keeps the scope out of its caller's execution context.
-    /// </summary>
-    private IDisposable? BeginLogScope(ContractMethod method, string? key) =>
-        instances.UsesContainer ? Log?.BeginScope(new RequestLogScope(contract.Name, key, method.Name)) : null;
 }

@@ -8,6 +8,9 @@ internal abstract class OpenStream
     /// <summary>Names its next part to its caller; set before each part is read.</summary>
     public string Id { get; set; } = "";
 
+    /// <summary>The call that opened it. Set before the first page is read.</summary>
+    public StreamOrigin Origin { get; set; } = null!;
+
     /// <summary>Whether the last item was read.</summary>
     public bool HasEnded { get; protected set; }
 

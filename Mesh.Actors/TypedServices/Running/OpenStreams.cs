@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Mesh.Contracts;
+using Mesh.Routing;
 
 namespace Mesh.TypedServices;
 
@@ -21,21 +22,23 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
 
     /// <summary>Gives a new stream its id, and reads its first part.</summary>
     /// <param name="stream">The stream.</param>
+    /// <param name="origin">The call that opened it.</param>
     /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
     /// <param name="cancellation">Ends the stream.</param>
-    public ValueTask<Reply> BeginAsync(OpenStream stream, TimeSpan maxWait, CancellationToken cancellation)
+    public ValueTask<Reply> BeginAsync(OpenStream stream, StreamOrigin origin, TimeSpan maxWait, CancellationToken cancellation)
     {
-        stream.Id = StreamRequest.NewId(node);
+        (stream.Id, stream.Origin) = (StreamRequest.NewId(NodeTag.Of(node)), origin);
         return ReadAsync(stream, maxWait, cancellation);
     }
 
     /// <summary>Reads the next part of a stream that waits, or ends it.</summary>
+    /// <param name="request">The request for the page.</param>
     /// <param name="next">Which one.</param>
     /// <param name="maxWait">See <see cref="OpenStream.ReadAsync"/>.</param>
     /// <param name="cancellation">Ends the stream.</param>
-    public async ValueTask<Reply> ContinueAsync(StreamRequest next, TimeSpan maxWait, CancellationToken cancellation)
+    public async ValueTask<Reply> ContinueAsync(Request request, StreamRequest next, TimeSpan maxWait, CancellationToken cancellation)
     {
-        if (Take(next) is not { } stream)
+        if (Take(request, next) is not { } stream)
         {
             return next.IsStop ? Reply.Empty : Reply.Unprocessable(ErrorText.Join(
                 "stream-lost",
@@ -44,6 +47,7 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
         }
 
         stream.Expiry?.Dispose();
+        stream.Origin.Context?.Resume();
         if (next.IsStop)
         {
             await stream.CloseAsync().ConfigureAwait(false);
@@ -55,10 +59,13 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
     }
 
     /// <summary>Takes a stream that waits for this request; null if there is none.</summary>
-    private OpenStream? Take(StreamRequest next)
+    private OpenStream? Take(in Request request, StreamRequest next)
     {
         var name = StreamRequest.StreamOf(next.Id);
-        return _streams.TryGetValue(name, out var waiting) && (next.IsStop || waiting.Id == next.Id) && _streams.TryRemove(new(name, waiting))
+        return _streams.TryGetValue(name, out var waiting)
+            && waiting.Stream.Origin.Allows(request)
+            && (next.IsStop || waiting.Id == next.Id)
+            && _streams.TryRemove(new(name, waiting))
             ? waiting.Stream
             : null;
     }
@@ -73,9 +80,9 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             goesOn = !stream.HasEnded;
             return Reply.With(page);
         }
-        catch (MeshException refusal) when (refusal.IsRefusal)
+        catch (MeshException refusal) when (stream.Origin.Method.IsAnswer(refusal))
         {
-            return refusal.ToReply();
+            return stream.Origin.Method.ToReply(refusal);
         }
         finally
         {

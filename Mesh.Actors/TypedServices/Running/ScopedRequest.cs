@@ -16,9 +16,9 @@ internal sealed class ScopedRequest(ServiceClass service, string? key, RequestSt
     /// <inheritdoc/>
     public object? Find(Type type)
     {
-        if (type == typeof(MeshKey))
+        if (RequestParameter.IdentifiesKey(type))
         {
-            return key is null ? null : new MeshKey(key);
+            return key is null ? null : service.FindKeyParameter(type, key);
         }
 
         if (type == typeof(IMesh))

@@ -10,19 +10,30 @@ namespace Mesh.TypedServices;
 /// <param name="Type">The class.</param>
 /// <param name="Constructor">Creates it for each request.</param>
 /// <param name="StateType">The T of its <see cref="IState{T}"/>; null without state.</param>
-/// <param name="RequestTypes">What the class and its dependencies take from the request: see <see cref="IsOfRequest"/>.</param>
+/// <param name="RequestTypes">What the class and its dependencies take from the request: see <see cref="RequestParameter"/>.</param>
 internal sealed record ServiceClass(
     ServiceContract Contract, Type Type, ConstructorInfo Constructor, Type? StateType, ImmutableArray<Type> RequestTypes)
 {
+    private readonly Type _referenceType = typeof(MeshRef<>).MakeGenericType(Contract.Type);
     private volatile bool _makesCalls = RequestTypes.Contains(typeof(IMesh));
 
     /// <summary>The class that hosts it: if it keeps something for each key, one that lets one request at a time write.</summary>
-    public Type HostType { get; } = RequestTypes.All(type => type == typeof(MeshKey) || type == typeof(IMesh)) && !Contract.TakesEvents
+    public Type HostType { get; } =
+        !RequestTypes.Any(RequestParameter.NeedsKeyedHost) && !Contract.TakesEvents && !Type.IsAssignableTo(typeof(IKeyLifecycle))
         ? typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type)
         : typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState));
 
-    /// <summary>Whether it takes <see cref="IMessages"/> or <see cref="IReminders{T}"/>, which need a store.</summary>
-    public bool NeedsStore { get; } = RequestTypes.Any(type => type == typeof(IMessages) || IsReminders(type));
+    /// <summary>Whether it takes <see cref="IMessages"/>, <see cref="IReminders{T}"/> or <see cref="IKeyActivation"/>.</summary>
+    public bool NeedsStore { get; } = RequestTypes.Any(RequestParameter.NeedsStore);
+
+    /// <summary>Whether it has activation or deactivation hooks.</summary>
+    public bool HasHooks { get; } = Type.IsAssignableTo(typeof(IKeyLifecycle));
+
+    /// <summary>Whether its keys have live objects, timers or hooks.</summary>
+    public bool IsLive => HasHooks || RequestTypes.Any(RequestParameter.IsLive);
+
+    /// <summary>Whether its keys can ask to be kept active.</summary>
+    public bool CanKeepActive { get; } = RequestTypes.Contains(typeof(IKeyActivation));
 
     /// <summary>Whether it takes <see cref="IEvents"/>.</summary>
     public bool TakesEvents { get; } = RequestTypes.Contains(typeof(IEvents));
@@ -37,7 +48,7 @@ internal sealed record ServiceClass(
     public bool MakesCalls => _makesCalls;
 
     /// <summary>Makes the reminders of its requests; null if it takes none.</summary>
-    public RequestReminders? Reminders { get; } = RequestTypes.Any(IsReminders) ? RequestReminders.Of(Contract) : null;
+    public RequestReminders? Reminders { get; } = RequestTypes.Any(RequestParameter.IsReminders) ? RequestReminders.Of(Contract) : null;
 
     /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
     public string DeclarationRemedy =>
@@ -48,21 +59,23 @@ internal sealed record ServiceClass(
 
     /// <summary>The parameters that come from the request, not from the service provider.</summary>
     public ImmutableArray<Type> RequestParameters { get; } =
-        [.. Constructor.GetParameters().Select(parameter => parameter.ParameterType).Where(IsOfRequest)];
+        [.. Constructor.GetParameters().Select(parameter => parameter.ParameterType).Where(RequestParameter.Is)];
 
     /// <summary>The parameters that come from the service provider.</summary>
     public ImmutableArray<ParameterInfo> ProvidedParameters { get; } =
-        [.. Constructor.GetParameters().Where(parameter => !IsOfRequest(parameter.ParameterType))];
+        [.. Constructor.GetParameters().Where(parameter => !RequestParameter.Is(parameter.ParameterType))];
 
     /// <summary>Reads a class; returns every fault of it and its contract instead if there is any.</summary>
     /// <param name="contract">The contract.</param>
     /// <param name="type">The class.</param>
     /// <param name="json">JSON options for its types; null for the default.</param>
     /// <param name="registrations">The container's registrations so far; null for none.</param>
+    /// <param name="name">The service's name; null for the name in the contract.</param>
     public static (ServiceClass? Class, ImmutableArray<string> Faults) Read(
-        Type contract, Type type, JsonSerializerOptions? json = null, ServiceRegistrations? registrations = null)
+        Type contract, Type type, JsonSerializerOptions? json = null, ServiceRegistrations? registrations = null, string? name = null)
     {
         var (read, faults) = ServiceContract.Of(contract, json);
+        read = name is null ? read : read?.WithName(name);
         var found = new List<string>(faults);
         var constructors = type.GetConstructors();
         var chosen = constructors.Length == 1
@@ -76,14 +89,19 @@ internal sealed record ServiceClass(
             return (null, [.. found]);
         }
 
-        var own = chosen.GetParameters().Select(parameter => parameter.ParameterType).Where(IsOfRequest).ToArray();
+        var own = chosen.GetParameters().Select(parameter => parameter.ParameterType).Where(RequestParameter.Is).ToArray();
         ImmutableArray<Type> requestTypes = [.. own, .. DependencyGraph.FindRequestTypes(chosen, registrations).Except(own)];
         var states = requestTypes.Where(StateParameters.IsState).Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
         found.AddRange(requestTypes
-            .Where(parameter => IsReminders(parameter) && parameter.GenericTypeArguments[0] != contract)
+            .Where(parameter => RequestParameter.NamesOwnContract(parameter) && parameter.GenericTypeArguments[0] != contract)
             .Select(parameter =>
-                $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}, but a service can set reminders only for itself. Use "
-                + $"IReminders<{TypeNames.Of(contract)}>."));
+                $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}, but a service can take that type only for itself. Use "
+                + $"{TypeNames.Of(parameter.GetGenericTypeDefinition().MakeGenericType(contract))}."));
+        found.AddRange(type.GetMethods()
+            .Where(method => method.IsDefined(typeof(MeshInternalAttribute), inherit: false))
+            .Select(method =>
+                $"{TypeNames.Of(type)}.{method.Name} has [MeshInternal], which has no effect on a class. Move the attribute to the method "
+                + $"of {TypeNames.Of(contract)}."));
         found.AddRange(type.GetMethods()
             .Where(method => method.GetCustomAttributes(inherit: false).OfType<IOnAttribute>().Any())
             .Select(method =>
@@ -113,13 +131,38 @@ internal sealed record ServiceClass(
     public static ServiceContract? ContractOf(Type host, JsonSerializerOptions json) =>
         IsHost(host) ? ServiceContract.Of(host.GenericTypeArguments[0], json).Contract : null;
 
-    /// <summary>Whether a constructor gets values of this type from its request, not from the service provider.</summary>
-    public static bool IsOfRequest(Type type) =>
-        type == typeof(MeshKey) || type == typeof(IMesh) || type == typeof(IMessages) || type == typeof(IEvents)
-        || StateParameters.IsState(type) || IsReminders(type);
+    /// <summary>Returns the attributes of the contract, the class, the contract's method and the class's method, in that order.</summary>
+    public ImmutableArray<object> GetAttributes(ContractMethod method)
+    {
+        var implementation = FindImplementation(method);
+        var ofMethod = method.Info.GetCustomAttributes(inherit: false);
+        return
+        [
+            .. method.Attributes[..^ofMethod.Length],
+            .. Type.GetCustomAttributes(inherit: true),
+            .. ofMethod,
+            .. implementation == method.Info ? [] : implementation.GetCustomAttributes(inherit: true),
+        ];
+    }
 
-    /// <summary>Whether a type is an <see cref="IReminders{T}"/>.</summary>
-    public static bool IsReminders(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IReminders<>);
+    /// <summary>Returns the method of the class that implements a method of the contract.</summary>
+    public MethodInfo FindImplementation(ContractMethod method)
+    {
+        var map = Type.GetInterfaceMap(method.Info.DeclaringType!);
+        var index = Array.IndexOf(map.InterfaceMethods, method.Info);
+        return index < 0 ? method.Info : map.TargetMethods[index];
+    }
+
+    /// <summary>Returns a key as a <see cref="MeshKey"/> or as a reference to the service; null for any other type of parameter.</summary>
+    public object? FindKeyParameter(Type type, string key)
+    {
+        if (type == typeof(MeshKey))
+        {
+            return new MeshKey(key);
+        }
+
+        return type == _referenceType ? Activator.CreateInstance(type, Contract.Name, key) : null;
+    }
 
     /// <summary>Records at startup that a dependency can resolve the request's <see cref="IMesh"/>, which constructors may not show.</summary>
     public void AssumeCalls() => _makesCalls = true;

@@ -1,7 +1,9 @@
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
@@ -24,10 +26,16 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     private Type? _registeredType;
 
     /// <summary>Whether a request without a key can't be handled.</summary>
-    public bool NeedsKey { get; } = service.RequestTypes.Contains(typeof(MeshKey));
+    public bool NeedsKey { get; } = service.RequestTypes.Any(RequestParameter.IdentifiesKey);
 
-    /// <summary>Whether the object, or anything that it takes, comes from the container.</summary>
-    public bool UsesContainer => _scopes is not null;
+    /// <summary>The node's filters and context types.</summary>
+    public CallPipeline Pipeline => client.Pipeline;
+
+    /// <summary>The node's root provider.</summary>
+    public IServiceProvider Provider => provider;
+
+    /// <summary>Opens the logging scope of each request; null only in tests.</summary>
+    public ILogger? Log { get; init; }
 
     /// <summary>Whether something is to be disposed of after a request.</summary>
     public bool NeedDisposal => _isDisposable || _scopes is not null;
@@ -36,6 +44,13 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <param name="registeredType">The class or the contract.</param>
     public void UseRegistration(Type registeredType) =>
         (_registeredType, _scopes) = (registeredType, provider.GetRequiredService<IServiceScopeFactory>());
+
+    /// <summary>
+    /// A class that takes nothing from the container has no logger, so its requests do not pay for a scope. Call this only from an async
+    /// method, which keeps the scope out of its caller's execution context.
+    /// </summary>
+    public IDisposable? BeginLogScope(string method, string? key) =>
+        _scopes is null ? null : Log?.BeginScope(new RequestLogScope(service.Contract.Name, key, method));
 
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
     public object Create(in Request request, RequestState? state) =>
@@ -78,9 +93,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         for (var i = 0; i < arguments.Length; i++)
         {
             var type = service.RequestParameters[i];
-            arguments[i] = type == typeof(MeshKey) ? new MeshKey(key!)
-                : type == typeof(IMesh) ? mesh ?? client
-                : state!.Of(type);
+            arguments[i] = type == typeof(IMesh) ? mesh ?? client : service.FindKeyParameter(type, key!) ?? state!.Of(type);
         }
 
         return arguments;
@@ -89,7 +102,9 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request));
 
     private CallingRequest? CallerOf(in Request request) =>
-        request is { IsStored: true, AttemptsId: { } id } ? new CallingRequest(request, id, clock.GetTimestamp()) : null;
+        request is { IsStored: true, AttemptsId: { } id }
+            ? new CallingRequest(request.Service, request.Key, request.MayHaveRun, id, clock.GetTimestamp())
+            : null;
 
     /// <summary>Disposes of what was created for a constructor that threw, and throws its exception again.</summary>
     private static async ValueTask<ServiceInstance> FailAsync(AsyncServiceScope scope, Exception fault)

@@ -1,6 +1,5 @@
 using System.Text;
 using Mesh.Contracts;
-using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
@@ -16,7 +15,19 @@ namespace Mesh.TypedServices;
 internal sealed class TypedService(ServiceClass service, ServiceInstances instances, int maxReplyBytes, TimeProvider clock, string node)
     : IKeyRequests
 {
-    private readonly MethodRunner _runner = new(service.Contract, instances, maxReplyBytes, clock, node);
+    private readonly PreparedMethod[] _methods = [.. service.Contract.Methods.Select(method => new PreparedMethod(service, method))];
+    private readonly StreamRunner _streams = new(instances, maxReplyBytes, clock, node);
+
+    public MethodRunner Runner { get; } = new(instances, maxReplyBytes);
+
+    /// <summary>The timers and live objects of the service's keys on this node.</summary>
+    public LiveStatistics Live { get; } = new();
+
+    /// <summary>The clock that the service sees.</summary>
+    public TimeProvider Clock => clock;
+
+    /// <summary>The node's root provider.</summary>
+    public IServiceProvider Provider => instances.Provider;
 
     public ServiceClass Class => service;
 
@@ -24,13 +35,6 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
 
     /// <summary>Reports calls that do not fit this version; null only in tests.</summary>
     public CallWarnings? Warnings { get; init; }
-
-    /// <inheritdoc cref="MethodRunner.Log"/>
-    public ILogger? Log
-    {
-        get => _runner.Log;
-        init => _runner.Log = value;
-    }
 
     public HotReloadGuard HotReload { get; init; } = HotReloadGuard.Shared;
 
@@ -51,12 +55,13 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         if (!TypedCall.TryRead(request.Payload.Span, out var name, out var formatName, out var argumentBytes))
         {
             return new(CreateUnknownMethodReply(
+                request,
                 "the payload is not a method call. Call a typed service through IMesh, or name a method in the URL."));
         }
 
-        if (Contract.Find(name) is not { } method)
+        if (Contract.Find(name) is not { } method || IsHidden(method, request))
         {
-            if (EventMethod.TopicOf(name) is { } topic && Contract.FindOn(topic) is { } eventMethod)
+            if (EventMethod.TopicOf(name) is { } topic && Contract.FindOn(topic) is { } eventMethod && !IsHidden(eventMethod, request))
             {
                 return HandleEventAsync(request, topic, eventMethod, request.Payload[^argumentBytes.Length..], state, cancellation);
             }
@@ -68,6 +73,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         {
             var accepted = method.Format is null ? "JSON" : $"JSON and {method.Format.Name}";
             return new(CreateUnknownMethodReply(
+                request,
                 $"the caller uses the format '{Encoding.UTF8.GetString(formatName)}', but this node accepts only {accepted}. Another node "
                 + "may have a newer version of the service."));
         }
@@ -75,6 +81,11 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         if (request.Key is null && instances.NeedsKey)
         {
             return new(Reply.Rejected(Reason.KeyRequired, $"the service '{Contract.Name}' requires a key, but the request has no key."));
+        }
+
+        if (request.Context is { } context && instances.Pipeline.ContextTypes.FindUnknownIdentity(context) is { } unknown)
+        {
+            return new(RejectUnknownContext(request, unknown));
         }
 
         if (HotReload.ChangedType is { } changedType)
@@ -90,7 +101,7 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var format = formatName.IsEmpty ? null : method.Format;
         if (method.IsStream && format is null && StreamRequest.Of(argumentBytes) is { } next)
         {
-            return _runner.ContinueStreamAsync(request, method, next, cancellation);
+            return _streams.ContinueAsync(request, method, next, cancellation);
         }
 
         var isExactMatch = true;
@@ -109,7 +120,20 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         }
 
         var call = new MethodCall(method, arguments, format, state?.Begin(method.IsReadOnly));
-        return method.IsStream ? _runner.OpenStreamAsync(request, call, cancellation) : _runner.RunAsync(request, call, cancellation);
+        var prepared = _methods[method.Index];
+        return method.IsStream
+            ? _streams.OpenAsync(request, prepared, call, cancellation)
+            : Runner.RunAsync(request, prepared, call, cancellation);
+    }
+
+    private static bool IsHidden(ContractMethod method, in Request request) => method.IsInternal && request.IsExternal;
+
+    /// <summary>A version of the application that does not know who the caller is has no filter that checks the caller either.</summary>
+    private Reply RejectUnknownContext(in Request request, string name)
+    {
+        var detail = $"the call has '{name}' in its request context, but the node {node} does not register that type. Deploy "
+            + "mesh.AddContext to all nodes before you set the value.";
+        return request.Kind.IsDeferred() ? Postpone(detail) : Reply.Rejected(Reason.ContextUnsupported, detail);
     }
 
     /// <summary>Converts the delivery of an event into a call of the method that handles its topic.</summary>
@@ -153,13 +177,13 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var detail = $"the service has no method '{name}' on this node. Another node may have a newer version of the service.";
         if (!request.Kind.IsDeferred())
         {
-            return CreateUnknownMethodReply(detail);
+            return CreateUnknownMethodReply(request, detail);
         }
 
         var remedy = EventMethod.TopicOf(name) is { } topic
             ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]."
             : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
-        return Postpone(CreateUnknownMethodReply($"{detail} {remedy}").Detail!);
+        return Postpone(CreateUnknownMethodReply(request, $"{detail} {remedy}").Detail!);
     }
 
     /// <summary>Makes a deferred call wait for another version of the service. The attempt does not count toward parking it.</summary>
@@ -169,7 +193,9 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         return Reply.Rejected(Reason.UnknownMethod, detail);
     }
 
-    private Reply CreateUnknownMethodReply(string detail) => Reply.Rejected(
-        Reason.UnknownMethod,
-        $"{detail} The methods of '{Contract.Name}': {string.Join(", ", Contract.Methods.Select(method => method.Name))}.");
+    private Reply CreateUnknownMethodReply(Request request, string detail)
+    {
+        var names = Contract.Methods.Where(method => !IsHidden(method, request)).Select(method => method.Name);
+        return Reply.Rejected(Reason.UnknownMethod, $"{detail} The methods of '{Contract.Name}': {string.Join(", ", names)}.");
+    }
 }

@@ -18,9 +18,8 @@ internal sealed class TypedServiceSet(IEnumerable<TypedService> services, JsonSe
     public ImmutableArray<ServiceContract> Contracts =>
         [.. _byName.Values.Select(service => service.Contract).OrderBy(contract => contract.Name, StringComparer.Ordinal)];
 
+    public IEnumerable<TypedService> All => _byName.Values;
+
     /// <summary>Finds a service by name; null if it has no contract, or this node doesn't offer it.</summary>
     public TypedService? Find(string name) => _byName.GetValueOrDefault(name);
-
-    /// <summary>Returns the service of a contract that this node offers.</summary>
-    public TypedService Of(Type contract) => _byName.Values.First(service => service.Contract.Type == contract);
 }

@@ -16,6 +16,9 @@ internal sealed class IncompatibleStateException : MeshException
     /// <summary>The reply to the request. It is not stored: the same request may succeed on the key's next node.</summary>
     public Reply Answer => IsRefusal ? ToReply() with { Outcome = Outcome } : Reply.Rejected(Reason, Message, RetryAfterUpgrade);
 
+    /// <summary>Returns a refusal with the code and the message.</summary>
+    public Reply ToReply() => Reply.Refusal(this, ContractJson.Options);
+
     /// <summary>The state can't be read. <see cref="IState{T}.Value"/> throws it.</summary>
     /// <param name="text">What was found, what is wanted, and how to go on.</param>
     /// <param name="cause">What the serializer has thrown.</param>

@@ -6,8 +6,21 @@ internal abstract class KeyState
     /// <summary>Whether there is no state.</summary>
     public abstract bool IsEmpty { get; }
 
+    /// <summary>Changes whenever the state has been loaded from the store again. Always 0 for state in memory.</summary>
+    public virtual int LoadNumber => 0;
+
+    /// <summary>Whether each owner of the key activates it without a call. Only a stored key can ask for that.</summary>
+    public virtual bool KeepsActive
+    {
+        get => false;
+        set => throw new NotSupportedException("Only a stored key can be kept active.");
+    }
+
     /// <summary>Returns the state for one request.</summary>
     public abstract RequestState Begin(bool isReadOnly);
+
+    /// <summary>Runs something brief when the accepted changes are known to hold. For state in memory, that is at once.</summary>
+    public virtual void AfterCommit(Action action) => action();
 }
 
 /// <summary>The state as one request sees and changes it; also the <see cref="IState{T}"/> of its service.</summary>

@@ -108,6 +108,9 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
     public bool ReadsAwaitCommits => _node.Safeguards.ReadsAwaitCommits;
 
+    /// <inheritdoc cref="Safeguards.LiveObjects"/>
+    public bool GuardsLiveObjects => _node.Safeguards.LiveObjects;
+
     /// <inheritdoc cref="Safeguards.Applies"/>
     public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
 

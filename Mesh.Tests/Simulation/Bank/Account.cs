@@ -49,7 +49,14 @@ public interface IAccount
     ValueTask<ImmutableList<int>> Transfers(bool received);
 }
 
-internal sealed class AccountService(IState<Account> state, IMessages messages, IReminders<IAccount> reminders, IMesh mesh) : IAccount
+/// <summary>A live object that counts the changes of its account, so that it must always agree with the state.</summary>
+internal sealed class ChangeCounter(int changes)
+{
+    public int Changes { get; set; } = changes;
+}
+
+internal sealed class AccountService(
+    IState<Account> state, IMessages messages, IReminders<IAccount> reminders, IMesh mesh, ILocal<ChangeCounter> counter) : IAccount
 {
     /// <summary>Null where methods take no time, and make no calls.</summary>
     [ThreadStatic]
@@ -110,6 +117,13 @@ internal sealed class AccountService(IState<Account> state, IMessages messages, 
 
     private ValueTask<int> Change(Account changed)
     {
+        var live = counter.GetOrCreate(() => new(changed.Changes));
+        if (live.Changes != changed.Changes)
+        {
+            _surroundings?.Violations.Add($"a live object with {live.Changes} changes was used with state that has {changed.Changes}");
+        }
+
+        live.Changes++;
         state.Value = changed with { Changes = changed.Changes + 1 };
         return new(state.Value.Changes);
     }

@@ -93,7 +93,7 @@ internal sealed class BankRun
         }
 
         Check();
-        return new Verdict(seed, [.. _broken.Concat(_world.Faults)], _callers.Requests.Count, _world.Trace.Lines) { Test = nameof(BankTests) };
+        return new Verdict(seed, [.. _broken.Concat(_surroundings.Violations).Concat(_world.Faults)], _callers.Requests.Count, _world.Trace.Lines) { Test = nameof(BankTests) };
     }
 
     private BankAudit Audit() => new(_server.Tables, Keys);

@@ -41,6 +41,10 @@ public sealed class BankTests(ITestOutputHelper output)
     public void WithoutKeptAnswersAReminderThatFailsForLongChargesTwice() =>
         AssertBreaks(StoreSafeguards.All with { KeptAnswers = false }, "charged the card 2 times");
 
+    [Fact]
+    public void WithoutDroppingLiveObjectsOneIsUsedWithOtherState() =>
+        AssertBreaks(Safeguards.All with { LiveObjects = false }, "a live object with");
+
     /// <summary>Few seeds show it, so the search begins with one that did. When the simulation changes, it finds another.</summary>
     [Fact]
     public void WithoutWaitingForCommitsMoneyIsSeenTwice() =>

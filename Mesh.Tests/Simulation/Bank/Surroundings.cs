@@ -13,6 +13,9 @@ internal sealed class Surroundings(World world, Letters? letters = null)
     /// <summary>Whether methods fail behind the calls that they make.</summary>
     public bool FailsBehindCalls { get; set; }
 
+    /// <summary>What methods have seen that must never happen.</summary>
+    public HashSet<string> Violations { get; } = [];
+
     /// <summary>Completes after a while, in the process that waits.</summary>
     public Task WorkAsync(TimeSpan time)
     {

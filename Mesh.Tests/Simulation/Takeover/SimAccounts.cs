@@ -26,9 +26,7 @@ internal sealed class SimAccounts
         var options = new StoreOptions { Clock = process.Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
         _host.Owner = _holders = new KeyHolders(
-            _host,
-            key => new DurableKeyHandler<Account>(
-                BankNode.Accounts.Typed!, store, new DurableKey(BankNode.Service, key.Key), new ServedKey(_host, key), key.Work));
+            _host, key => StatefulKeys.Create<Account>(BankNode.Accounts.Typed!, store, isDurable: true, key, new ServedKey(_host, key)));
         process.Schedule(Interval, Look);
     }
 

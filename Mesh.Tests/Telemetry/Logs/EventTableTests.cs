@@ -13,7 +13,7 @@ public sealed partial class EventTableTests
 {
     private static readonly (string Area, LoggerMessageAttribute Message, MethodInfo Method)[] Logged =
     [
-        .. new[] { typeof(IMeshState).Assembly, typeof(GatewayLog).Assembly, typeof(NodeHost).Assembly }
+        .. new[] { typeof(IMeshState).Assembly, typeof(GatewayLog).Assembly, typeof(NodeHost).Assembly, typeof(MeshClientBuilder).Assembly }
             .SelectMany(assembly => assembly.GetTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
             .Select(method => (method.DeclaringType!.Name, method.GetCustomAttribute<LoggerMessageAttribute>()!, method))

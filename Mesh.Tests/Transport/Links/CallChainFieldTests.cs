@@ -58,7 +58,7 @@ public sealed class CallChainFieldTests
     private static byte[] Write(CallChain? chain, ushort version)
     {
         var request = new RequestTable(1, _ => { }, new CallTraffic(TimeProvider.System)).Rent()!;
-        (request.Service, request.Key, request.Payload, request.Chain) = ("s", "k", new byte[3], chain);
+        (request.Service, request.Key, request.Payload, request.Metadata) = ("s", "k", new byte[3], RequestMetadata.Create(chain));
         request.Deadline = TimeSpan.FromSeconds(1);
         var space = new byte[RequestEntry.SizeOf(request)];
         return space[..RequestEntry.Write(request, default, space, version)];

@@ -29,7 +29,7 @@ public sealed class RequestIdFormatTests
     public void NextId_RepeatedCallOfMessage_KeepsWireFormat(string? origin, string suffix)
     {
         var id = ParsedRequestId.FormatBackgroundCall("message 7", origin);
-        var caller = new CallingRequest(new Request("s", "b", default, default), id, run: 0x1f);
+        var caller = new CallingRequest("s", "b", mayHaveRun: false, id, run: 0x1f);
 
         Assert.Equal($"~c8961d5acfa1fc3610ffb07f12c6b6f5-0 1f{suffix}", caller.NextId("t", "c", "one"u8));
         Assert.Equal($"~c8961d5acfa1fc3610ffb07f12c6b6f5-1 1f{suffix}", caller.NextId("t", "c", "one"u8));

@@ -68,7 +68,8 @@ internal sealed record Backlog(string Service, long Waiting, long Parked, long L
     /// service's backlog hides none of another.
     /// </summary>
     /// <param name="late">The parameter with the time before which reminders are late.</param>
-    public static string Count(string late) => $"""
+    /// <param name="earliest">The parameter with <see cref="KeyWake.Earliest"/>.</param>
+    public static string Count(string late, string earliest) => $"""
         with recursive
           {Services("waiting", "mesh_message", "not parked", "key")},
           {Services("aside", "mesh_message", "parked", "key")},
@@ -76,7 +77,7 @@ internal sealed record Backlog(string Service, long Waiting, long Parked, long L
         select service,
           {Rows("mesh_message", "not parked")} + {Rows("mesh_message", "parked and due is not null")},
           {Rows("mesh_message", "parked and due is null")},
-          {Rows("mesh_state", $"wake <= {late}")}
+          {Rows("mesh_state", $"wake between {earliest} and {late}")}
           from (select service from waiting union select service from aside union select service from reminded) as s
          where service is not null order by service
         """;

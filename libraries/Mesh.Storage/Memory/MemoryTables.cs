@@ -24,7 +24,8 @@ internal sealed partial record MemoryTables
 
     /// <summary>Whether a message waits for its turn, or something is due.</summary>
     public bool HasWork(DateTimeOffset now) =>
-        AllMail.Any(one => !one.Mail.IsParked || one.Mail.Due <= now) || Rows.Any(row => row.Value.Stored.Wake <= now);
+        AllMail.Any(one => !one.Mail.IsParked || one.Mail.Due <= now)
+        || Rows.Any(row => row.Value.Stored.Wake is { } wake && wake <= now && wake != KeyWake.KeptActive);
 
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
     public StoredRow? Read(DurableKey key) => Rows.GetValueOrDefault(key);

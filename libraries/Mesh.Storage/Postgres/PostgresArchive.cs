@@ -145,8 +145,12 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => connections.RunAsync<IReadOnlyList<Backlog>>(
-        Backlog.Count("$1"),
-        parameters => parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz)),
+        Backlog.Count("$1", "$2"),
+        parameters =>
+        {
+            parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz));
+            parameters.Add(Nullable(KeyWake.Earliest.UtcDateTime, NpgsqlDbType.TimestampTz));
+        },
         async rows =>
         {
             var services = new List<Backlog>();

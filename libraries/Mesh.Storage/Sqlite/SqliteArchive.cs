@@ -146,9 +146,10 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => reader.RunAsync<IReadOnlyList<Backlog>>(session => session.All(
-        Backlog.Count("$0"),
+        Backlog.Count("$0", "$1"),
         row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3)),
-        (now - Backlog.LateAfter).ToUnixTimeMilliseconds()));
+        (now - Backlog.LateAfter).ToUnixTimeMilliseconds(),
+        KeyWake.Earliest.ToUnixTimeMilliseconds()));
 
     /// <inheritdoc/>
     public async Task PingAsync(CancellationToken cancellation)

@@ -48,6 +48,11 @@ internal static class NodeVerb
             {
                 OrderBuild.AddTo(mesh);
                 NewsServices.AddTo(mesh);
+                if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
+                {
+                    mesh.AddService<ITally, TallyService>();
+                }
+
                 mesh.AddService<IVault, Vault>();
                 if (new[] { NodeSetup.PostgresVariable, NodeSetup.ClusterVariable }.Any(name => Environment.GetEnvironmentVariable(name)?.Length > 0))
                 {

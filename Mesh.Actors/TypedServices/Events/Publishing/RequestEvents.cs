@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Mesh.Storage;
+using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
 
@@ -28,7 +28,8 @@ internal sealed class RequestEvents(
     {
         var (to, json) = Check(key, value, contract.Json, maxPayloadBytes);
         Types?.Validate(Topic.Of<T>(contract.Json), json);
-        Send(to, TopicMessage.Publish, new() { Value = json });
+        var call = new StoredCall(TopicMessage.Publish, new TopicMessage { Value = json }.ToJson()) { Context = AmbientContext.Current };
+        messages.Add(call.ToMessage(to.ToDurable()), "Events cannot be published or subscribed to");
     }
 
     /// <inheritdoc/>
@@ -90,7 +91,4 @@ internal sealed class RequestEvents(
     }
 
     private string Own => key;
-
-    private void Send(in TopicKey to, string method, in TopicMessage message) =>
-        messages.Add(new OutgoingMessage(to.ToDurable(), method, message.ToJson()), "Events cannot be published or subscribed to");
 }

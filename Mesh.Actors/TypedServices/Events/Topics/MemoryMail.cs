@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
@@ -120,8 +121,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private async Task DeliverAsync(OutgoingMessage message)
     {
-        var (payload, id) = (TypedCall.ToPayload(message.Method, message.Body), NewId());
-        for (var (tries, overloads) = (0, 0); await TrySendAsync(message.To, payload, id).ConfigureAwait(false) is { } result;)
+        var call = StoredCall.Parse(message.Method, message.Body)!.Value; // this process has written it
+        var (payload, id) = (TypedCall.ToPayload(call.Method, call.Arguments), NewId());
+        for (var (tries, overloads) = (0, 0); await TrySendAsync(message.To, payload, id, call.Context).ConfigureAwait(false) is { } result;)
         {
             if (result.IsReplied)
             {
@@ -144,7 +146,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 }
 
                 node.ThrottledLog.Of($"{message.To.Service} {message.Method}")
-                    .EventFailed(message.To.Service, message.Method, message.To.Key, pause, why);
+                    .EventFailed(message.To.Service, call.Method, message.To.Key, pause, why);
                 id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
             }
 
@@ -181,10 +183,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private void LogDropped(OutgoingMessage message, int tries, string why) =>
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
-            .EventDropped(message.To.Service, message.Method, message.To.Key, tries, why);
+            .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, why);
 
     /// <summary>Returns null when the node stops.</summary>
-    private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id)
+    private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id, RequestContext? context)
     {
         if (!await _underWay.TakeAsync(stop).ConfigureAwait(false))
         {
@@ -198,6 +200,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             Idempotent = true,
             RequestId = id,
             IsSystemRequest = true,
+            Context = context,
         };
         var result = await send(to.Service, to.Key, payload, options, CancellationToken.None).ConfigureAwait(false);
         _underWay.Release();

@@ -79,7 +79,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
                 return new(Reply.Empty); // the page has no subscribers from that life of its topic's key
             }
 
-            if (Step(key, method, message, Begin(key, before, message), sent) is not { } after)
+            if (Step(key, method, message, Begin(key, before, message), request.Context, sent) is not { } after)
             {
                 return new(Malformed);
             }
@@ -134,16 +134,17 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         : state;
 
     /// <summary>Returns the state after a message, and adds what that sends; null if it is no message for this key.</summary>
-    private TopicState? Step(in TopicKey key, string method, in TopicMessage message, TopicState state, List<OutgoingMessage> sent)
+    private TopicState? Step(
+        in TopicKey key, string method, in TopicMessage message, TopicState state, RequestContext? context, List<OutgoingMessage> sent)
     {
         switch (method, message)
         {
             case (TopicMessage.Publish, { Value.IsEmpty: false }) when key.Page.Length == 0:
                 state = state with { Number = state.Number + 1 };
-                FanOut(key, state, message with { Key = key.Key, Number = state.Number, Since = state.Since }, sent);
+                FanOut(key, state, message with { Key = key.Key, Number = state.Number, Since = state.Since }, context, sent);
                 return state;
             case (TopicMessage.Forward, { Value.IsEmpty: false }) when key.Page.Length > 0:
-                FanOut(key, state, message, sent);
+                FanOut(key, state, message, context, sent);
                 return state;
             case (TopicMessage.Subscribe or TopicMessage.Unsubscribe, { Service: { } service, Key: { } subscriber })
                 when NameRules.IsService(service)
@@ -167,7 +168,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         }
     }
 
-    private void FanOut(TopicKey key, TopicState state, in TopicMessage message, List<OutgoingMessage> sent)
+    private void FanOut(TopicKey key, TopicState state, in TopicMessage message, RequestContext? context, List<OutgoingMessage> sent)
     {
         var byContract = store.Topics.Subscribers.GetReceivers(key.Topic, key.Key);
         var byRequest = state.Subscribers
@@ -178,9 +179,10 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             .GroupBy(subscriber => subscriber.Service)
             .Where(service => Takes(key.Topic, service.Key))
             .SelectMany(service => service);
-        var (method, body) = (EventMethod.NameOf(key.Topic), message.ToJson());
+        var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = context };
+        var (method, body) = call.ToStored();
         sent.AddRange(receivers.Select(subscriber => new OutgoingMessage(subscriber, method, body)));
-        sent.AddRange(state.NextPages().Select(digit => new OutgoingMessage(key.Next(digit).ToDurable(), TopicMessage.Forward, body)));
+        sent.AddRange(state.NextPages().Select(digit => (call with { Method = TopicMessage.Forward }).ToMessage(key.Next(digit).ToDurable())));
     }
 
     /// <summary>Whether events are sent to a service: not if it is gone for good, or keeps no mailboxes any more.</summary>

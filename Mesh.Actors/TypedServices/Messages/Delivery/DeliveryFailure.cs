@@ -14,6 +14,9 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     public static DeliveryFailure CrashedProcesses { get; } = new(
         "the process stopped each time it ran this call, so the call may be what crashes it.");
 
+    public static DeliveryFailure UnreadableCall { get; } =
+        new("its stored context or schedule (the argument $mesh) is invalid. Export the key, correct the value, and import the key.");
+
     public static DeliveryFailure FromRefusedCommit(in CommitResult result) =>
         new(result.Detail ?? "the store refused the method's changes.");
 }

@@ -193,7 +193,12 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Calls a message's method. Returns null if the message is done.</summary>
     private async Task<DeliveryFailure?> DeliverAsync(StoredMessage message, KeyChanges<TState> changes, RunningTurn turn)
     {
-        var topic = EventMethod.TopicOf(message.Method);
+        if (StoredCall.Parse(message.Method, message.Body) is not { } stored)
+        {
+            return DeliveryFailure.UnreadableCall;
+        }
+
+        var topic = EventMethod.TopicOf(stored.Method);
         if (topic is not null
             && context.Service.Class?.Contract.FindOn(topic) is null
             && !Store.Topics.Subscribers.IsTaken(topic, Key.Service))
@@ -204,9 +209,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, Key.Service, Store.NodeName) : null;
         span?.SetTag(Labels.Topic, Key.Service == TopicKey.Service ? TopicKey.Parse(Key.Key)?.Topic : topic);
-        var payload = TypedCall.ToPayload(message.Method, message.Body);
         context.IsRunningMethod = true;
-        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store, message), payload);
+        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store, message), stored);
         var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
         context.IsRunningMethod = false;
         if (span is not null)

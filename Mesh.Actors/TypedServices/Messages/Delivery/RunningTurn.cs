@@ -55,7 +55,8 @@ internal sealed class RunningTurn(
             {
                 Kind = call.Kind,
                 AttemptsId = call.Id,
-                Payload = call.Payload,
+                Payload = TypedCall.ToPayload(call.Stored.Method, call.Stored.Arguments),
+                Metadata = RequestMetadata.Create(context: call.Stored.Context),
                 TimeLeft = timeout,
                 MayHaveRun = true,
                 IsStored = true,
@@ -104,5 +105,5 @@ internal sealed class RunningTurn(
 /// <summary>The call that a message or a reminder makes.</summary>
 /// <param name="Kind"><see cref="RequestKind.Message"/> or <see cref="RequestKind.Reminder"/>.</param>
 /// <param name="Id">The request id, from <see cref="BackgroundCallIds"/>.</param>
-/// <param name="Payload">The method name and the arguments.</param>
-internal readonly record struct BackgroundCall(RequestKind Kind, string Id, byte[] Payload);
+/// <param name="Stored">The method, its arguments and its context.</param>
+internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored);

@@ -42,14 +42,15 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
         var (failures, retryAt) = failure == DeliveryFailure.CrashedProcesses
             ? (before.All, null)
             : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, now);
-        var log = store.Log.Of($"{key.Service} {message.Method}");
+        var method = StoredCall.GetMethod(message.Method);
+        var log = store.Log.Of($"{key.Service} {method}");
         if (retryAt is null)
         {
-            log.MessageParked(failure.Exception, key.Service, message.Method, key.Key, message.Seq, failures, failure.Detail);
+            log.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);
         }
         else
         {
-            log.MessageFailed(failure.Exception, key.Service, message.Method, key.Key, retryAt.Value - now, failure.Detail);
+            log.MessageFailed(failure.Exception, key.Service, method, key.Key, retryAt.Value - now, failure.Detail);
         }
 
         _taken.Remove(message.Name);

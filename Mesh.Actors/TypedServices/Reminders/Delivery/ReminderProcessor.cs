@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Mesh.Contracts;
 using Mesh.Storage;
 
@@ -84,12 +83,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         var changes = context.BeginChanges(current);
-        changes.Reminders = changes.Reminders.Remove(name); // before the call, because the method may set the reminder again
-        var payload = TypedCall.ToPayload(reminder.Method, JsonMarshal.GetRawUtf8Value(reminder.Arguments));
-        context.IsRunningMethod = true;
-        var failure = await turn.CallAsync(context.Service, changes, new(RequestKind.Reminder, id, payload), Store.MaxPayloadBytes)
-            .ConfigureAwait(false);
-        context.IsRunningMethod = false;
+        var failure = await CallAsync(turn, changes, name, reminder, id, current.Version.Version).ConfigureAwait(false);
 
         // Clear the suspicion before the main commit, because a crash from here on has another cause.
         if (failure is null && reminder.UnknownEnds > 0)
@@ -125,6 +119,33 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         return result;
     }
 
+    /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>
+    private async Task<DeliveryFailure?> CallAsync(
+        RunningTurn turn, KeyChanges<TState> changes, string name, StoredReminder reminder, string requestId, long version)
+    {
+        if (reminder.ParseCall() is not { } call)
+        {
+            return DeliveryFailure.UnreadableCall;
+        }
+
+        try
+        {
+            changes.Reminders = reminder.GetNextOccurrence(call, Store.Clock.GetUtcNow()) is { } next
+                ? changes.Reminders.Set(name, next with { Id = Store.Store.NewId(), SetIn = version })
+                : changes.Reminders.Remove(name);
+        }
+        catch (FormatException exception)
+        {
+            return new(exception.Message);
+        }
+
+        context.IsRunningMethod = true;
+        var failure = await turn.CallAsync(context.Service, changes, new(RequestKind.Reminder, requestId, call), Store.MaxPayloadBytes)
+            .ConfigureAwait(false);
+        context.IsRunningMethod = false;
+        return failure;
+    }
+
     /// <summary>Converts a reminder into a parked message to its key, which operators can list, retry or drop.</summary>
     private Task<CommitResult> ParkAsync(LoadedState<TState> loaded, string name, StoredReminder reminder)
     {
@@ -151,8 +172,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
     {
         var key = context.Key;
-        Store.Log.Of($"{key.Service} {reminder.Method}")
-            .ReminderFailed(failure.Exception, key.Service, reminder.Method, key.Key, name, retryAfter, failure.Detail);
+        var method = StoredCall.GetMethod(reminder.Method);
+        Store.Log.Of($"{key.Service} {method}").ReminderFailed(failure.Exception, key.Service, method, key.Key, name, retryAfter, failure.Detail);
     }
 
     /// <summary>An attempt that this process started.</summary>

@@ -54,7 +54,16 @@ internal sealed class DurableKeyContext<TState>
     public bool IsConfirmed(in Request request) => request.IsConfirmed && !Store.ComparesReads;
 
     /// <summary>Returns a working copy of the committed state.</summary>
-    public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded) => loaded.BeginChanges(Service.Class, Store);
+    public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded)
+    {
+        var changes = loaded.BeginChanges(Service.Class, Store);
+        if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
+        {
+            changes.KeepsActive = false; // another version has set it, and this version would not watch the key's reminders
+        }
+
+        return changes;
+    }
 
     /// <summary>Returns the committed state for a request. If the state is null, the request must not run and gets the rejection.</summary>
     /// <exception cref="IncompatibleStateException">The key's stored reminders cannot be read.</exception>
@@ -62,6 +71,11 @@ internal sealed class DurableKeyContext<TState>
     {
         try
         {
+            if (request.Kind == RequestKind.Deactivation) // the key may have moved, and then its commit fails if another node has claimed it
+            {
+                return (StoredKey.LastKnown, StoreReplies.Moved);
+            }
+
             var isReadOnly = request.Kind == RequestKind.ReadOnlyCall;
             var loaded = StoredKey.Loaded;
 

@@ -11,8 +11,10 @@ namespace Mesh.TypedServices;
 /// <param name="version">The key with its committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
 /// <param name="reminders">The committed reminders.</param>
+/// <param name="loadNumber">See <see cref="KeyState.LoadNumber"/>.</param>
 internal sealed class KeyChanges<T>(
-    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders) : KeyState, IKeyOutbox
+    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders, int loadNumber = 0)
+    : KeyState, IKeyOutbox
     where T : class, new()
 {
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
@@ -35,7 +37,17 @@ internal sealed class KeyChanges<T>(
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
-    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty;
+    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty && !KeepsActive;
+
+    /// <inheritdoc/>
+    public override int LoadNumber => loadNumber;
+
+    /// <inheritdoc/>
+    public override bool KeepsActive
+    {
+        get => Reminders.Metadata.KeepsActive;
+        set => Reminders = Reminders.With(Reminders.Metadata with { KeepsActive = value });
+    }
 
     /// <inheritdoc/>
     public KeySubscriptions Subscriptions
@@ -79,9 +91,9 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <inheritdoc/>
-    public void AfterCommit(Action action) => _afterCommit += action;
+    public override void AfterCommit(Action action) => _afterCommit += action;
 
-    /// <summary>Runs the callbacks of <see cref="AfterCommit"/>. Called after a successful commit.</summary>
+    /// <summary>Runs the callbacks of <see cref="AfterCommit"/>. Called after a successful commit, or if there was nothing to commit.</summary>
     public void OnCommitted() => _afterCommit?.Invoke();
 
     /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>
@@ -107,7 +119,7 @@ internal sealed class KeyChanges<T>(
         private ReminderSet _before = key.Reminders;
         private RequestReminders? _reminders;
 
-        public override object Of(Type parameter) => ServiceClass.IsReminders(parameter)
+        public override object Of(Type parameter) => RequestParameter.IsReminders(parameter)
             ? _reminders ??= key.Service.Reminders!.Begin(
                 Access, _before, key.Version.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId)
             : base.Of(parameter);

@@ -52,5 +52,6 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
 
     private bool CanExpire<T>(KeyChanges<T> changes)
         where T : class, new() =>
-        expireAfter > TimeSpan.Zero && !changes.IsEmpty && changes.Reminders.All.Count == 0 && service.MayExpire(changes.State);
+        expireAfter > TimeSpan.Zero && !changes.IsEmpty && changes.Reminders.All.Count == 0 && !changes.KeepsActive
+        && service.MayExpire(changes.State);
 }

@@ -33,11 +33,15 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
             check);
     }
 
+    /// <inheritdoc cref="KeyState.LoadNumber"/>
+    public int LoadNumber { get; init; }
+
     /// <summary>Whether nothing is stored.</summary>
     public bool IsEmpty => State.IsEmpty && Reminders.IsEmpty;
 
     /// <summary>Returns a working copy that collects the changes of requests.</summary>
-    public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) => new(service, store, Version, State.Copy(), Reminders);
+    public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) =>
+        new(service, store, Version, State.Copy(), Reminders, LoadNumber);
 
     /// <summary>Returns the commit that stores changes.</summary>
     public KeyCommit CreateCommit(KeyChanges<T> changes, StoredReply? reply) => new()

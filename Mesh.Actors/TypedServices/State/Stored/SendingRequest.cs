@@ -29,7 +29,11 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
         : Wrap(state);
 
     /// <inheritdoc/>
-    public override void OnKeyDeleted() => Subscriptions.UnsubscribeAll();
+    public override void OnKeyDeleted()
+    {
+        Subscriptions.UnsubscribeAll();
+        Wrapper?.OnKeyDeleted();
+    }
 
     /// <inheritdoc/>
     public override void Commit()

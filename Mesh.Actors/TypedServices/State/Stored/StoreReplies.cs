@@ -18,7 +18,7 @@ internal static class StoreReplies
             + "this attempt were not stored.");
 
     public static Reply RequestIdReused { get; } = Reply.Rejected(
-        Reason.RequestIdReused, "the request ID was already used with a different payload. Use a new ID for each request.");
+        Reason.RequestIdReused, "the request ID was already used with a different payload or caller. Use a new ID for each request.");
 
     public static Reply Unavailable(string detail) => Reply.Rejected(Reason.StoreUnavailable, detail, RetryAfter);
 

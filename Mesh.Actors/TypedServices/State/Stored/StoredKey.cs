@@ -17,6 +17,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private volatile bool _hasCommitted;
     private volatile bool _isInDoubt; // the last commit may still be stored, until a claim prevents that
     private volatile KeyCommit? _commitInProgress; // the commit in progress, if read-only methods must take it into account
+    private int _loadCount; // guarded by _storeLock
     private long _commitStartedAt; // monotonic time
     private long _lastReadAt = -UnclaimedReadWindow.Ticks; // monotonic time
     private long _confirmedAt; // monotonic time at which _loaded was last known to be current
@@ -27,6 +28,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     public LoadedState<T>? Loaded =>
         // Read in this order, because a commit sets the state before it clears _commitInProgress.
         IsSettled && _loaded is { } loaded && loaded.LastCheck.HoldsAt(CurrentCheck) ? loaded : null;
+
+    /// <summary>The state that this node has last loaded or committed, without a check that it is current; null if there is none.</summary>
+    public LoadedState<T>? LastKnown => _loaded;
 
     /// <summary>Whether no commit is in progress whose effects other keys or callers may already have seen.</summary>
     private bool IsSettled => _commitInProgress is not { } commit
@@ -112,7 +116,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             {
                 _lastMatchingCheck = check;
                 _unreadableClaim = claimed;
-                _loaded = Read(claimed, now);
+                _loaded = Read(claimed, now) with { LoadNumber = ++_loadCount };
                 _unreadableClaim = null;
                 Volatile.Write(ref _confirmedAt, askedAt);
             }

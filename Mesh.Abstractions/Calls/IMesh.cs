@@ -1,0 +1,111 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+
+namespace Mesh;
+
+/// <summary>Calls typed services on any node of the cluster, and listens to their events. This type is thread-safe.</summary>
+/// <remarks>
+/// <para>
+/// If a typed service, or one of its scoped or transient dependencies, takes <see cref="IMesh"/> in its constructor, the instance belongs
+/// to the current request. Calls through that instance end at the request's deadline at the latest.
+/// </para>
+/// <para>
+/// If Mesh retries the request, the method runs again. Its calls to Mesh services with stored state take effect only once, because they
+/// receive their first reply. Calls to other services and to external APIs can take effect again.
+/// </para>
+/// </remarks>
+[SuppressMessage("Naming", "CA1716", Justification = "Get is a keyword of Visual Basic only inside of properties.")]
+public interface IMesh
+{
+    /// <summary>
+    /// Returns a proxy that calls a service for one key. Creating the proxy sends no request, and the proxy can be reused.
+    /// </summary>
+    /// <remarks>
+    /// A call that fails throws a <see cref="MeshException"/>. A call that you cancel throws an <see cref="OperationCanceledException"/>.
+    /// </remarks>
+    /// <typeparam name="T">The contract of the service: an interface with <see cref="MeshServiceAttribute"/>.</typeparam>
+    /// <param name="key">The key: 1 to 1,024 bytes of UTF-8.</param>
+    /// <exception cref="ArgumentException">The interface is not a valid contract. The message lists all errors.</exception>
+    T Get<T>(string key)
+        where T : class;
+
+    /// <inheritdoc cref="Get{T}(string)" path="/*[not(self::param)]"/>
+    /// <param name="key">The key: 1 to 1,024 bytes of UTF-8.</param>
+    /// <param name="options">
+    /// The settings for all calls through the proxy. If you set <see cref="RequestOptions.RequestId"/>, use the proxy for only one call and
+    /// its retries.
+    /// </param>
+    T Get<T>(string key, RequestOptions options)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement Get with RequestOptions.");
+
+    /// <summary>Returns a proxy for the key that a reference names. Use this overload to call a named implementation of a contract.</summary>
+    /// <inheritdoc cref="Get{T}(string)" path="/*[not(self::param) and not(self::summary)]"/>
+    /// <param name="reference">The service and the key.</param>
+    [OverloadResolutionPriority(-1)]
+    T Get<T>(MeshRef<T> reference)
+        where T : class => reference?.Service == MeshRef<T>.DefaultService
+            ? Get<T>(reference!.Key)
+            : throw new NotSupportedException($"{GetType()} does not implement Get for named services.");
+
+    /// <inheritdoc cref="Get{T}(MeshRef{T})" path="/*[not(self::param)]"/>
+    /// <param name="reference">The service and the key.</param>
+    /// <param name="options">The settings for all calls through the proxy.</param>
+    [OverloadResolutionPriority(-1)]
+    T Get<T>(MeshRef<T> reference, RequestOptions options)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement Get with a reference and RequestOptions.");
+
+    /// <summary>
+    /// Returns an <see cref="IMesh"/> whose calls carry a value in their request context, in addition to the values of the current call.
+    /// </summary>
+    /// <typeparam name="T">A type that is registered with <c>AddContext</c>.</typeparam>
+    /// <param name="value">The value. It replaces an existing value of the same type.</param>
+    /// <exception cref="InvalidOperationException">The type is not registered.</exception>
+    /// <exception cref="ArgumentException">The context would exceed 4 KiB.</exception>
+    /// <exception cref="NotSupportedException">This is a client outside the cluster. The gateway sets the context of a client.</exception>
+    IMesh WithContext<T>(T value)
+        where T : class => throw new NotSupportedException($"{GetType()} does not implement WithContext.");
+
+    /// <summary>
+    /// Listens to new events of a topic key (publish/subscribe). The enumeration continues until you cancel it or the application stops.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// Listening starts when the topic key has answered, usually within a millisecond after the enumeration starts. An event that is
+    /// published at that moment may be missed. To avoid that, use <see cref="ListenAfter{T}"/>.
+    /// </para>
+    /// <para>
+    /// Events arrive in order, and at most once. The enumeration continues when other nodes fail. Events that were lost during a failure
+    /// appear as a gap in <see cref="MeshEvent{T}.Number"/>.
+    /// </para>
+    /// <para>
+    /// Publishers never wait for a listener. A listener that falls too far behind receives a <see cref="MeshException"/> with the code
+    /// <c>listener-too-slow</c>.
+    /// </para>
+    /// </remarks>
+    /// <typeparam name="T">The event type.</typeparam>
+    /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="cancellation">A token that ends the enumeration.</param>
+    /// <exception cref="ArgumentException">The type is not a valid event type, or the key is invalid.</exception>
+    [SuppressMessage("ApiDesign", "RS0027", Justification = "It was released before the overload with options.")]
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement Listen.");
+
+    /// <summary>
+    /// Listens to the events of a topic key that follow a given event number. The enumeration first returns the events that the key's node
+    /// still has in memory, and then returns new events.
+    /// </summary>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
+    /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="after">The number of the last event that the listener has received, or 0 if it has received none.</param>
+    /// <param name="cancellation">A token that ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement ListenAfter.");
+
+    /// <summary>Listens to the events of a topic key, and reports missed events to a callback.</summary>
+    /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
+    /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="options">The starting position, and the callback for missed events.</param>
+    /// <param name="cancellation">A token that ends the enumeration.</param>
+    IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
+        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement Listen with TopicListenOptions.");
+}

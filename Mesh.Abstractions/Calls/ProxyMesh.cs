@@ -1,0 +1,92 @@
+using System.Text.Json;
+using Mesh.Contracts;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The base of the implementations of <see cref="IMesh"/>. Creates proxies whose calls the derived class sends.</summary>
+internal abstract class ProxyMesh : IMesh, ICallSender
+{
+    public abstract JsonSerializerOptions Json { get; }
+
+    public virtual bool SupportsFormats => true;
+
+    public abstract FilterChain? Filters { get; }
+
+    public abstract ContextTypes ContextTypes { get; }
+
+    /// <summary>The context of all calls; null for the context of the code that makes each call.</summary>
+    protected virtual RequestContext? Context => null;
+
+    public T Get<T>(string key)
+        where T : class => CreateProxy<T>(service: null, key, default);
+
+    public T Get<T>(string key, RequestOptions options)
+        where T : class => CreateProxy<T>(service: null, key, options);
+
+    T IMesh.Get<T>(MeshRef<T> reference) => ((IMesh)this).Get(reference, default);
+
+    T IMesh.Get<T>(MeshRef<T> reference, RequestOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(reference);
+        return CreateProxy<T>(reference.Service, reference.Key, options);
+    }
+
+    public IMesh WithContext<T>(T value)
+        where T : class => new WithFixedContext(this, ContextTypes.Get<T>().AddTo(Context ?? AmbientContext.Current, value));
+
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
+        where T : notnull => Listen<T>(key, new TopicListenOptions(), cancellation);
+
+    public IAsyncEnumerable<MeshEvent<T>> ListenAfter<T>(string key, long after, CancellationToken cancellation = default)
+        where T : notnull
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(after);
+        return Listen<T>(key, new() { After = after }, cancellation);
+    }
+
+    /// <summary>Validates the arguments immediately, and not when the enumeration begins.</summary>
+    public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
+        where T : notnull
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        ArgumentNullException.ThrowIfNull(options);
+        ArgumentOutOfRangeException.ThrowIfNegative(options.After ?? 0, nameof(options));
+        return ListenTo(Topic.Taken<T>(Json), key, options, cancellation);
+    }
+
+    public abstract IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
+        Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken);
+
+    public abstract ValueTask<RequestResult> SendAsync(
+        string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);
+
+    private T CreateProxy<T>(string? service, string key, in RequestOptions options)
+        where T : class => ContractProxy.For<T>(this, service, key, options with { Context = Context });
+
+    private sealed class WithFixedContext(ProxyMesh inner, RequestContext context) : DelegatingMesh(inner)
+    {
+        protected override RequestContext Context => context;
+    }
+}
+
+/// <summary>Passes everything to another <see cref="ProxyMesh"/>. A derived class overrides what differs.</summary>
+internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
+{
+    public override JsonSerializerOptions Json => inner.Json;
+
+    public override bool SupportsFormats => inner.SupportsFormats;
+
+    public override FilterChain? Filters => inner.Filters;
+
+    public override ContextTypes ContextTypes => inner.ContextTypes;
+
+    protected ProxyMesh Inner => inner;
+
+    public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
+        Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken) =>
+        inner.ListenTo(topic, key, options, cancellationToken);
+
+    public override ValueTask<RequestResult> SendAsync(
+        string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
+        inner.SendAsync(service, key, payload, options, cancellationToken);
+}

@@ -1,0 +1,75 @@
+using System.Collections.Frozen;
+using System.Text.Json;
+using Mesh.TypedServices;
+
+namespace Mesh.Contracts;
+
+/// <summary>The types that a node accepts in a request context. Immutable.</summary>
+internal sealed class ContextTypes(IReadOnlyCollection<ContextType> types)
+{
+    private readonly FrozenDictionary<Type, ContextType> _byType = types.ToFrozenDictionary(type => type.Type);
+    private readonly FrozenSet<string> _names = types.Select(type => type.Name).ToFrozenSet();
+
+    public static ContextTypes None { get; } = new([]);
+
+    /// <exception cref="InvalidOperationException">The type is not registered.</exception>
+    public ContextType<T> Get<T>()
+        where T : class => (ContextType<T>?)_byType.GetValueOrDefault(typeof(T)) ?? throw new InvalidOperationException(
+            $"{TypeNames.Of(typeof(T))} is not a registered context type. Call mesh.AddContext<{TypeNames.Of(typeof(T))}>() in AddMesh.");
+
+    /// <summary>Returns the name of a value that identifies the caller and has no registered type; null if there is none.</summary>
+    public string? FindUnknownIdentity(RequestContext context)
+    {
+        foreach (var value in context.Values)
+        {
+            if (value.IdentifiesCaller && !_names.Contains(value.Name))
+            {
+                return value.Name;
+            }
+        }
+
+        return null;
+    }
+}
+
+/// <summary>A registered context type.</summary>
+internal abstract class ContextType(Type type, string name)
+{
+    public Type Type => type;
+
+    public string Name => name;
+}
+
+/// <summary>Writes and reads the values of a registered context type.</summary>
+internal sealed class ContextType<T>(string name, bool identifiesCaller, JsonSerializerOptions json) : ContextType(typeof(T), name)
+    where T : class
+{
+    private static readonly bool IsImmutable = Immutability.Of(typeof(T));
+
+    private readonly ValueJson<T> _json = new(json);
+
+    /// <inheritdoc cref="RequestContext.Add"/>
+    public RequestContext AddTo(RequestContext? context, T value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        return RequestContext.Add(context, new(Name, identifiesCaller, _json.Write(value, "the request context")));
+    }
+
+    /// <exception cref="JsonException">The value does not match this version of the type.</exception>
+    public T? Read(RequestContext? context)
+    {
+        if (context?.Find(Name) is not { } value)
+        {
+            return null;
+        }
+
+        if (value.Shared is T shared)
+        {
+            return shared;
+        }
+
+        var read = _json.Read(value.Json);
+        value.Shared = IsImmutable ? read : null;
+        return read;
+    }
+}

@@ -1,0 +1,14 @@
+namespace Mesh.TypedServices;
+
+/// <summary>Filters that are composed into one delegate. Immutable.</summary>
+/// <param name="filters">The filters, outermost first.</param>
+/// <param name="createScope">Creates a dependency injection scope.</param>
+internal sealed class FilterChain(IReadOnlyList<IMeshFilter> filters, Func<(IServiceProvider Services, IAsyncDisposable Scope)> createScope)
+{
+    /// <summary>Runs the first filter.</summary>
+    public MeshCallDelegate First { get; } = filters.Reverse().Aggregate(
+        (MeshCallDelegate)(static call => call.InvokeTargetAsync()),
+        static (next, filter) => call => filter.InvokeAsync(call, next));
+
+    public (IServiceProvider Services, IAsyncDisposable Scope) CreateScope() => createScope();
+}

@@ -1,0 +1,26 @@
+namespace Mesh;
+
+/// <summary>What has caused a call.</summary>
+public enum MeshCallKind
+{
+    /// <summary>A caller that waits for the result.</summary>
+    Request,
+
+    /// <summary>A caller that opens a stream. Filters run once for each stream.</summary>
+    Stream,
+
+    /// <summary>A message from another key.</summary>
+    Message,
+
+    /// <summary>A reminder of the key.</summary>
+    Reminder,
+
+    /// <summary>An event that the key subscribes to.</summary>
+    Event,
+
+    /// <summary>A timer of the key.</summary>
+    Timer,
+
+    /// <summary>An HTTP caller that starts listening to a topic key. No method runs.</summary>
+    Listen,
+}

@@ -1,0 +1,163 @@
+using System.Text.Json;
+using Mesh.Contracts;
+
+namespace Mesh;
+
+/// <summary>
+/// The exception that is thrown when a call to a typed service does not return a result. <see cref="Outcome"/> and <see cref="Reason"/>
+/// describe the failure.
+/// </summary>
+/// <remarks>
+/// <para>
+/// To refuse a request, a service throws the exception that <see cref="Refused(string, string)"/> creates. The caller receives the same code and message.
+/// </para>
+/// <para>
+/// If a service calls another service and does not catch the exception of that call, the service's own request ends as
+/// <see cref="Outcome.HandlerFailed"/>. To pass refusals on unchanged, add <see cref="ForwardRefusalsAttribute"/> to the service.
+/// </para>
+/// </remarks>
+public class MeshException : Exception
+{
+    private object? _details; // the object that the service passed; null in an exception that a caller receives
+    private ReadOnlyMemory<byte> _detailsJson;
+    private JsonSerializerOptions _json = JsonSerializerOptions.Web;
+
+    /// <summary>Creates an exception like the one that a caller receives. Use this constructor in tests that replace a service.</summary>
+    /// <param name="code">The error code: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <param name="text">The error message.</param>
+    /// <param name="outcome">The outcome of the call.</param>
+    /// <param name="reason">The reason for the outcome.</param>
+    /// <param name="innerException">The exception that caused this exception, or null.</param>
+    /// <exception cref="ArgumentException">The code is invalid, or the message is empty.</exception>
+    public MeshException(string code, string text, Outcome outcome, Reason reason, Exception? innerException = null)
+        : base(text, innerException)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(text);
+        if (!ErrorText.IsCode(code))
+        {
+            throw new ArgumentException($"Invalid error code \"{code}\". The code must be {ErrorText.WantedCode}.", nameof(code));
+        }
+
+        (Code, Outcome, Reason) = (code, outcome, reason);
+    }
+
+    /// <summary>
+    /// The error code, for use in program logic. This is the code that the service passed to <see cref="Refused(string, string)"/>, or otherwise the name
+    /// of the <see cref="Reason"/>, such as <c>deadline-exceeded</c>.
+    /// </summary>
+    public string Code { get; }
+
+    /// <summary>The outcome of the call. It is <see cref="Outcome.Refused"/> if the service refused the request.</summary>
+    public Outcome Outcome { get; }
+
+    /// <summary>The reason for the outcome.</summary>
+    public Reason Reason { get; }
+
+    /// <summary>How long to wait before a retry if the service is overloaded or its store is unavailable; otherwise null.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>The data that the service attached to its refusal, as JSON; null if there is none.</summary>
+    public JsonElement? Details => SerializeDetails(_json) is { IsEmpty: false } json ? JsonElement.Parse(json.Span) : null;
+
+    /// <summary>The call that failed, as SERVICE/KEY/METHOD; null if this exception comes from no call.</summary>
+    internal string? Call { get; private init; }
+
+    /// <summary>Whether a service refuses its own request with it; false for the exception of a nested call.</summary>
+    internal bool IsRefusal => Call is null && Outcome == Outcome.Refused;
+
+    /// <summary>Whether a service can pass it on as its own refusal. Invalid arguments of a nested call are the service's error.</summary>
+    internal bool CanBeForwarded => Outcome == Outcome.Refused && Reason != Reason.Malformed;
+
+    /// <summary>The reason with which a service's caller receives this refusal.</summary>
+    internal Reason RefusalReason => Reason is Reason.Unauthenticated or Reason.Forbidden ? Reason : Reason.Unprocessable;
+
+    /// <summary>
+    /// Creates the exception that a service throws to refuse a request. A .NET caller receives a <see cref="MeshException"/> with the same
+    /// code and message. An HTTP caller receives status 422.
+    /// </summary>
+    /// <param name="code">
+    /// The error code that callers compare: 1 to 63 lowercase letters, digits and hyphens, starting with a letter. Keep the code stable
+    /// when you change the message.
+    /// </param>
+    /// <param name="text">
+    /// The error message. It should name the invalid value and the allowed values. Keep it within 400 characters, because a longer message
+    /// may be truncated.
+    /// </param>
+    /// <exception cref="ArgumentException">The code is invalid, or the message is empty.</exception>
+    public static MeshException Refused(string code, string text) => new(code, text, Outcome.Refused, Reason.Unprocessable);
+
+    /// <summary>Creates a refusal that carries data, such as the number of items that are still in stock.</summary>
+    /// <param name="code">The error code: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
+    /// <param name="text">The error message.</param>
+    /// <param name="details">
+    /// The data, which is sent as JSON. A .NET caller reads it with <see cref="GetDetails{T}"/>. An HTTP caller finds it in the member
+    /// <c>details</c> of the response.
+    /// </param>
+    /// <exception cref="ArgumentException">The code is invalid, or the message is empty.</exception>
+    public static MeshException Refused(string code, string text, object details)
+    {
+        ArgumentNullException.ThrowIfNull(details);
+        return new(code, text, Outcome.Refused, Reason.Unprocessable) { _details = details };
+    }
+
+    /// <summary>Creates a refusal with the code <c>forbidden</c>. An HTTP caller receives status 403.</summary>
+    /// <param name="text">The error message.</param>
+    public static MeshException Forbidden(string text) => new("forbidden", text, Outcome.Refused, Reason.Forbidden);
+
+    /// <summary>Creates a refusal with the code <c>unauthenticated</c>. An HTTP caller receives status 401.</summary>
+    /// <param name="text">The error message.</param>
+    public static MeshException Unauthenticated(string text) => new("unauthenticated", text, Outcome.Refused, Reason.Unauthenticated);
+
+    /// <summary>Returns the data that the service attached to its refusal, or the default value if there is none.</summary>
+    /// <typeparam name="T">The type of the data.</typeparam>
+    /// <exception cref="JsonException">The data does not match the type.</exception>
+    public T? GetDetails<T>()
+    {
+        if (_details is T details)
+        {
+            return details;
+        }
+
+        var json = SerializeDetails(_json);
+        return json.IsEmpty ? default : JsonSerializer.Deserialize<T>(json.Span, _json);
+    }
+
+    /// <summary>Creates the exception of a call that ended without a reply.</summary>
+    /// <param name="call">The call, as SERVICE/KEY/METHOD.</param>
+    /// <param name="result">How the call ended.</param>
+    /// <param name="json">The contract's JSON options, for the details of a refusal.</param>
+    /// <param name="code">A code that a gateway has reported; null for the code in the result.</param>
+    internal static MeshException Of(string call, in RequestResult result, JsonSerializerOptions? json = null, string? code = null)
+    {
+        var error = ErrorText.Of(result);
+        return new(
+            code ?? error.Code,
+            result.Outcome == Outcome.Refused
+                ? error.Text
+                : $"Call to {call} failed ({result.Outcome}, {result.Reason}): {error.Text}",
+            result.Outcome,
+            result.Reason)
+        {
+            Call = call,
+            RetryAfter = result.RetryAfter,
+            _detailsJson = result.Outcome == Outcome.Refused ? result.Payload : default,
+            _json = json ?? JsonSerializerOptions.Web,
+        };
+    }
+
+    /// <summary>Creates the exception for a reply that the caller can't read.</summary>
+    internal static MeshException Unreadable(string call, Exception fault) => new(
+        "unreadable-reply",
+        $"Cannot read the reply of {call}. The method ran, but its result does not match the caller's contract. Check that caller and "
+        + $"service use compatible versions of the contract. Cause: {fault.Message}",
+        Outcome.Replied,
+        Reason.Malformed,
+        fault)
+    {
+        Call = call,
+    };
+
+    /// <summary>Returns the details as JSON; empty if there are none.</summary>
+    internal ReadOnlyMemory<byte> SerializeDetails(JsonSerializerOptions json) =>
+        _details is null ? _detailsJson : JsonSerializer.SerializeToUtf8Bytes(_details, _details.GetType(), json);
+}

@@ -1,0 +1,115 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.TypedServices;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>The context types and the filters that an application has added.</summary>
+internal sealed class CallRegistrations
+{
+    private readonly List<ContextRegistration> _contexts = [new ContextRegistration<MeshUser>(MeshUser.ContextName, identifiesCaller: true)];
+
+    public List<Func<IServiceProvider, IMeshFilter>> Incoming { get; } = [];
+
+    public List<Func<IServiceProvider, IMeshFilter>> Outgoing { get; } = [];
+
+    /// <summary>Whether <c>[Authorize]</c> is enforced.</summary>
+    public bool Authorizes { get; set; }
+
+    /// <summary>Returns a factory for a filter that the container has registered, or that Mesh creates itself.</summary>
+    public static Func<IServiceProvider, IMeshFilter> CreateFactory<TFilter>()
+        where TFilter : class, IMeshFilter => provider =>
+    {
+        var registrations = provider.GetRequiredService<ServiceRegistrations>();
+        var scoped = typeof(TFilter).GetConstructors()
+            .SelectMany(constructor => constructor.GetParameters().Select(parameter => parameter.ParameterType))
+            .Prepend(typeof(TFilter))
+            .FirstOrDefault(type => registrations.Find(type)?.Lifetime == ServiceLifetime.Scoped);
+        if (scoped is not null)
+        {
+            throw new InvalidOperationException(
+                $"One instance of {TypeNames.Of(typeof(TFilter))} handles all calls, but {TypeNames.Of(scoped)} is scoped. In a filter, "
+                + "resolve scoped services from MeshCall.Services, and read the key from MeshCall.Key.");
+        }
+
+        return ActivatorUtilities.GetServiceOrCreateInstance<TFilter>(provider);
+    };
+
+    /// <exception cref="ArgumentException">The name is invalid, or the type or the name is already in use.</exception>
+    public void AddContext<T>(MeshContextOptions options)
+        where T : class
+    {
+        var name = options.Name ?? JsonNamingPolicy.KebabCaseLower.ConvertName(typeof(T).Name);
+        if (!NameSyntax.IsValid(name))
+        {
+            throw new ArgumentException(
+                $"The context name \"{name}\" of {TypeNames.Of(typeof(T))} is invalid. Set MeshContextOptions.Name to {NameSyntax.Description}.");
+        }
+
+        if (_contexts.Find(known => known.Name == name || known.Type == typeof(T)) is { } existing)
+        {
+            throw new ArgumentException(
+                $"Cannot add the context type {TypeNames.Of(typeof(T))} as '{name}', because {TypeNames.Of(existing.Type)} is already added "
+                + $"as '{existing.Name}'. Add each type once, and give each type its own MeshContextOptions.Name.");
+        }
+
+        _contexts.Add(new ContextRegistration<T>(name, options.IdentifiesCaller));
+    }
+
+    /// <summary>Returns an error for each part of a context type that JSON would lose.</summary>
+    public IEnumerable<string> Validate(JsonSerializerOptions json) =>
+        from context in _contexts.Skip(1)
+        from error in new JsonTypeCheck(json, context.Type.Assembly).FaultsOf(context.Type, "the value")
+        select $"The context type {TypeNames.Of(context.Type)} is invalid: {error}";
+
+    public void AddTo(IServiceCollection services, JsonSerializerOptions json)
+    {
+        var types = new ContextTypes([.. _contexts.Select(context => context.AddTo(services, json))]);
+        ImmutableArray<Func<IServiceProvider, IMeshFilter>> incoming = Authorizes ? [CreateFactory<AuthorizationFilter>(), .. Incoming] : [.. Incoming];
+        services.AddSingleton(this);
+        services.AddSingleton(provider => new CallPipeline(types, () => CreateChain(incoming, provider), () => CreateChain(Outgoing, provider)));
+        if (!Authorizes)
+        {
+            return;
+        }
+
+        // A web application adds the authorization middleware by itself, which needs more services. Those need routing.
+        _ = services.Any(service => service.ServiceType == typeof(IWebHostEnvironment)) ? services.AddAuthorization() : services.AddAuthorizationCore();
+    }
+
+    private static FilterChain? CreateChain(IReadOnlyList<Func<IServiceProvider, IMeshFilter>> factories, IServiceProvider provider)
+    {
+        return factories.Count == 0 ? null : new([.. factories.Select(create => create(provider))], CreateScope);
+
+        (IServiceProvider, IAsyncDisposable) CreateScope()
+        {
+            var scope = provider.CreateAsyncScope();
+            return (scope.ServiceProvider, scope);
+        }
+    }
+
+    private abstract class ContextRegistration(Type type, string name)
+    {
+        public Type Type => type;
+
+        public string Name => name;
+
+        /// <summary>Registers the type's <see cref="IMeshContext{T}"/>.</summary>
+        public abstract ContextType AddTo(IServiceCollection services, JsonSerializerOptions json);
+    }
+
+    private sealed class ContextRegistration<T>(string name, bool identifiesCaller) : ContextRegistration(typeof(T), name)
+        where T : class
+    {
+        public override ContextType AddTo(IServiceCollection services, JsonSerializerOptions json)
+        {
+            // The format of Mesh's own value must not depend on the application's options.
+            var type = new ContextType<T>(Name, identifiesCaller, typeof(T) == typeof(MeshUser) ? ContractJson.Options : json);
+            services.AddSingleton<IMeshContext<T>>(new MeshContext<T>(type));
+            return type;
+        }
+    }
+}

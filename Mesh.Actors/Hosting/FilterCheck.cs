@@ -1,0 +1,52 @@
+using Mesh.TypedServices;
+using Microsoft.AspNetCore.Authorization;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Creates a node's filters at startup, and checks that the policies of its services exist.</summary>
+internal static class FilterCheck
+{
+    /// <summary>Returns an error for each problem.</summary>
+    public static async Task<IReadOnlyList<string>> RunAsync(IServiceProvider provider)
+    {
+        try
+        {
+            var pipeline = provider.GetRequiredService<CallPipeline>();
+            _ = (pipeline.Incoming, pipeline.Outgoing);
+        }
+        catch (Exception exception) // constructors may throw anything
+        {
+            return [$"Cannot create a filter: {exception.Message}"];
+        }
+
+        return provider.GetRequiredService<CallRegistrations>().Authorizes ? await ValidatePoliciesAsync(provider).ConfigureAwait(false) : [];
+    }
+
+    private static async Task<IReadOnlyList<string>> ValidatePoliciesAsync(IServiceProvider provider)
+    {
+        var uses =
+            from service in provider.GetRequiredService<TypedServiceSet>().All
+            from method in service.Contract.Methods
+            from attribute in service.Class.GetAttributes(method).OfType<IAuthorizeData>()
+            select (Service: service.Contract.Name, attribute.Policy, attribute.AuthenticationSchemes);
+        var errors = new List<string>();
+        var policies = provider.GetRequiredService<IAuthorizationPolicyProvider>();
+        foreach (var (service, policy, schemes) in uses.Distinct())
+        {
+            if (!string.IsNullOrWhiteSpace(policy) && await policies.GetPolicyAsync(policy).ConfigureAwait(false) is null)
+            {
+                errors.Add($"The service '{service}' uses the authorization policy '{policy}', which does not exist. Add the policy with "
+                    + "services.AddAuthorizationBuilder().AddPolicy.");
+            }
+
+            if (!string.IsNullOrWhiteSpace(schemes))
+            {
+                errors.Add($"The service '{service}' has [Authorize] with AuthenticationSchemes, which Mesh cannot check. Choose the schemes "
+                    + "on the HTTP endpoint instead.");
+            }
+        }
+
+        return errors;
+    }
+}

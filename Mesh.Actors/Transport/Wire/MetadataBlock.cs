@@ -1,0 +1,59 @@
+using Mesh.Contracts;
+using Mesh.Primitives;
+
+namespace Mesh.Transport;
+
+/// <summary>The extensible part of a request: a count (u8), and that many fields. A field is a tag (u8), a length (u16) and its bytes.</summary>
+/// <remarks>Readers skip unknown tags. A field that a node must not ignore therefore also needs a new protocol version.</remarks>
+internal static class MetadataBlock
+{
+    private const byte ContextTag = 1;
+    private const byte ExternalTag = 2;
+    private const int FieldHeaderBytes = 3;
+
+    /// <summary>Whether there is anything to write. The call chain has its own field, which older versions know.</summary>
+    public static bool IsNeeded(RequestMetadata metadata) => metadata.Context is not null || metadata.IsExternal;
+
+    /// <summary>Returns an upper bound of the block's length.</summary>
+    public static int SizeOf(RequestMetadata metadata) => 1 + (2 * FieldHeaderBytes) + (metadata.Context?.Json.Length ?? 0);
+
+    public static void Write(ref EntryWriter writer, RequestMetadata metadata)
+    {
+        writer.WriteByte((byte)((metadata.Context is null ? 0 : 1) + (metadata.IsExternal ? 1 : 0)));
+        if (metadata.Context is { } context)
+        {
+            WriteField(ref writer, ContextTag, context.Json);
+        }
+
+        if (metadata.IsExternal)
+        {
+            WriteField(ref writer, ExternalTag, default);
+        }
+    }
+
+    /// <exception cref="WireProtocolException">The block is incomplete, or its context is invalid.</exception>
+    public static (RequestContext? Context, bool IsExternal) Read(ref EntryReader entry)
+    {
+        RequestContext? context = null;
+        var isExternal = false;
+        for (int left = entry.ReadByte(); left > 0; left--)
+        {
+            var tag = entry.ReadByte();
+            var value = entry.Take(entry.ReadUInt16());
+            isExternal |= tag == ExternalTag;
+            if (tag == ContextTag)
+            {
+                context = RequestContext.Parse(value) ?? throw new WireProtocolException("the context of a request is invalid or too large");
+            }
+        }
+
+        return (context, isExternal);
+    }
+
+    private static void WriteField(ref EntryWriter writer, byte tag, ReadOnlySpan<byte> value)
+    {
+        writer.WriteByte(tag);
+        writer.WriteUInt16((ushort)value.Length);
+        writer.WriteBytes(value);
+    }
+}

@@ -1,0 +1,68 @@
+using Mesh.Contracts;
+using Mesh.Services;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Adds timer turns and the deactivation hook to the handler of a key that has live objects, timers or hooks.</summary>
+/// <param name="key">The key's live parts.</param>
+/// <param name="inner">The handler for the key's state, which runs its methods through <paramref name="key"/>.</param>
+/// <param name="served">Reports whether this node still serves the key.</param>
+internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey served) : IKeyHandler
+{
+    public ActiveKey Key => key;
+
+    /// <summary>A key with timers, or one that is kept active, is not deactivated for being idle.</summary>
+    public bool IsEmpty => inner.IsEmpty && key.Timers.IsEmpty && !(key.IsKept && served.IsHere);
+
+    public bool IsStored => inner.IsStored;
+
+    public bool AwaitsStore => inner.AwaitsStore;
+
+    /// <summary>Starts the due reminders of a key that is kept active. Returns false if the key must be activated first. Thread-safe.</summary>
+    public bool TryRunDueReminders() => key.IsKept && ((IReminderWatch)inner).TryRunDueReminders();
+
+    public void Prefetch() => inner.Prefetch();
+
+    public Reply RefuseForStore() => inner.RefuseForStore();
+
+    public RequestKind Classify(ReadOnlySpan<byte> payload) => inner.Classify(payload);
+
+    public bool AnswersFromMemory(RequestKind kind) => inner.AnswersFromMemory(kind);
+
+    public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => inner.ReadAsync(request, cancellation);
+
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    {
+        if (request.Kind != RequestKind.TimerTurn)
+        {
+            return inner.HandleAsync(request, cancellation);
+        }
+
+        return key.Timers.TakeDue() is { Setting: var tick }
+            ? inner.HandleAsync(request with { Kind = RequestKind.Timer, Payload = tick.Payload, Metadata = tick.Metadata }, cancellation)
+            : new(Reply.Empty);
+    }
+
+    public async Task StopAsync(Deactivate order)
+    {
+        key.Timers.Stop();
+        await served.SwitchToWorkerAsync().ConfigureAwait(false); // hooks and Dispose must not block the actor that manages the keys
+        if (key.IsActivated && key.Class.HasHooks)
+        {
+            await order.RunAsync((reason, cancellationToken) => RunHookAsync(reason, order.Timeout, cancellationToken)).ConfigureAwait(false);
+        }
+
+        await inner.StopAsync(order).ConfigureAwait(false);
+    }
+
+    private async ValueTask RunHookAsync(DeactivationReason reason, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        key.StopReason = reason;
+        var request = new Request(served.Service, key.Key, Payload: default, timeout) { Kind = RequestKind.Deactivation };
+        var reply = await inner.HandleAsync(request, cancellationToken).ConfigureAwait(false);
+        if (reply.Reason != Reason.None)
+        {
+            key.Log.Of($"{served.Service} deactivation").DeactivationNotStored(key.Key, served.Service, reply.Detail ?? $"{reply.Reason}");
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+
+namespace Mesh.TypedServices;
+
+/// <summary>A method of a service with everything that its calls need, so that a call uses no reflection.</summary>
+internal sealed class PreparedMethod
+{
+    private readonly ContractMethod _method;
+    private readonly bool _forwardsRefusals;
+
+    public PreparedMethod(ServiceClass service, ContractMethod method)
+    {
+        _method = method;
+        Call = method.IsStream ? null : ServiceMethod.Create(method);
+        Stream = method.IsStream ? StreamMethod.Create(method) : null;
+        Attributes = service.GetAttributes(method);
+        _forwardsRefusals = Attributes.OfType<ForwardRefusalsAttribute>().Any();
+    }
+
+    /// <summary>Null for a stream.</summary>
+    public ServiceMethod? Call { get; }
+
+    /// <summary>Null unless the method returns a stream.</summary>
+    public StreamMethod? Stream { get; }
+
+    /// <inheritdoc cref="ServiceClass.GetAttributes"/>
+    public ImmutableArray<object> Attributes { get; }
+
+    /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
+    public bool IsAnswer(Exception exception) => exception is IncompatibleStateException or MeshException { IsRefusal: true }
+        || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true });
+
+    /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
+    public Reply ToReply(Exception exception) =>
+        exception is IncompatibleStateException incompatible ? incompatible.Answer : Reply.Refusal((MeshException)exception, _method.Json);
+}

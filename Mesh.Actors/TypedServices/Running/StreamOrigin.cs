@@ -1,0 +1,13 @@
+using Mesh.Contracts;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The call that opened a stream. Filters check only that call, so only the same caller can read further pages.</summary>
+/// <param name="Method">The method.</param>
+/// <param name="Key">The key.</param>
+/// <param name="Caller">The caller's identity; empty for none.</param>
+/// <param name="Context">The context, which lasts as long as the stream; null for none.</param>
+internal sealed record StreamOrigin(PreparedMethod Method, string? Key, Guid Caller, AmbientContext? Context)
+{
+    public bool Allows(in Request request) => request.Key == Key && request.CallerIdentity == Caller;
+}

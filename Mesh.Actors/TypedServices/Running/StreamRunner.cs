@@ -1,0 +1,85 @@
+using Mesh.Contracts;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Opens and continues the streams of one typed service.</summary>
+/// <param name="instances">Creates the service objects.</param>
+/// <param name="maxReplyBytes">The maximum size of a page.</param>
+/// <param name="clock">Measures how long streams wait.</param>
+/// <param name="node">This node's name.</param>
+internal sealed class StreamRunner(ServiceInstances instances, int maxReplyBytes, TimeProvider clock, string node)
+{
+    private readonly OpenStreams _openStreams = new(node, clock);
+
+    /// <summary>Starts a stream, and returns its first page.</summary>
+    public async ValueTask<Reply> OpenAsync(Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
+    {
+        if (_openStreams.IsFull)
+        {
+            return Reply.Rejected(Reason.Overloaded, $"too many streams of '{request.Service}' are open on this node. Retry later, and "
+                + "dispose of streams that you no longer read.");
+        }
+
+        using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
+        var context = AmbientContext.Begin(request.Context);
+        var end = new CancellationTokenSource(); // has no timer, so there is nothing to dispose of
+        var instance = default(ServiceInstance);
+        OpenStream stream;
+        try
+        {
+            stream = method.Stream!.Open(await InvokeAsync().ConfigureAwait(false), end, ReleaseAsync, clock, call.Format);
+        }
+        catch (Exception exception)
+        {
+            await ReleaseAsync().ConfigureAwait(false);
+            if (!method.IsAnswer(exception))
+            {
+                throw;
+            }
+
+            return method.ToReply(exception);
+        }
+
+        stream.MaxReplyBytes = maxReplyBytes;
+        stream.AtEnd = call.State is null ? null : call.State.Commit; // throws if the stream has changed the state
+        var origin = new StreamOrigin(method, request.Key, request.CallerIdentity, context);
+        return await _openStreams.BeginAsync(stream, origin, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
+
+        async ValueTask<object> InvokeAsync()
+        {
+            if (instances.Pipeline.Incoming is not { } filters)
+            {
+                instance = await instances.CreateAsync(request, call.State, outlivesRequest: true).ConfigureAwait(false);
+                return method.Stream!.Invoke(instance.Service, call.Arguments, end.Token);
+            }
+
+            var incoming = new IncomingCall(filters, instances, method, request, call, end.Token, cancellationToken);
+            try
+            {
+                await incoming.RunAsync().ConfigureAwait(false);
+                return incoming.GetCheckedResult(call.Method.Info.ReturnType, isMethodResult: false)!;
+            }
+            finally
+            {
+                instance = incoming.Instance;
+            }
+        }
+
+        ValueTask ReleaseAsync()
+        {
+            call.State?.End();
+            context?.End();
+            return instance.DisposeAsync();
+        }
+    }
+
+    /// <summary>Handles a further request for an open stream.</summary>
+    public async ValueTask<Reply> ContinueAsync(Request request, ContractMethod method, StreamRequest next, CancellationToken cancellationToken)
+    {
+        using var logScope = instances.BeginLogScope(method.Name, request.Key);
+        return await _openStreams.ContinueAsync(request, next, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>How long a page may wait for an item: well within the deadline of its request.</summary>
+    private static TimeSpan GetMaxItemWait(in Request request) => request.TimeLeft / 2;
+}

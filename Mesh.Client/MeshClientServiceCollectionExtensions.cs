@@ -1,0 +1,92 @@
+using Mesh.Client;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Mesh;
+
+/// <summary>Provides extension methods that add a Mesh client to an application.</summary>
+public static class MeshClientServiceCollectionExtensions
+{
+    private const string HttpClientName = "Mesh.Client";
+
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>Registers an <see cref="IMesh"/> that calls a cluster through its HTTP gateways. The client opens no port.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="configure">Sets the gateways, the token and other options.</param>
+    /// <returns>The builder of the client's <see cref="HttpClient"/>, for handlers and service discovery.</returns>
+    /// <exception cref="ArgumentException">No gateway is configured.</exception>
+    /// <exception cref="InvalidOperationException">The application already has an <see cref="IMesh"/>.</exception>
+    public static IHttpClientBuilder AddMeshClient(this IServiceCollection services, Action<MeshClientBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        if (services.Any(service => service.ServiceType == typeof(IMesh) && !service.IsKeyedService))
+        {
+            throw new InvalidOperationException(
+                "Cannot add a Mesh client, because the application already has an IMesh. To call another cluster, use AddKeyedMeshClient.");
+        }
+
+        var builder = Configure(configure);
+        services.AddSingleton<IMesh>(provider => Create(provider, builder, HttpClientName));
+        return AddHttpClient(services, HttpClientName);
+    }
+
+    /// <summary>Registers a client as a keyed service, for an application that calls several clusters or is itself a node.</summary>
+    /// <param name="services">The application's services.</param>
+    /// <param name="name">The service key. Inject the client with <c>[FromKeyedServices(name)] IMesh</c>.</param>
+    /// <param name="configure">Sets the gateways, the token and other options.</param>
+    /// <returns>The builder of the client's <see cref="HttpClient"/>, for handlers and service discovery.</returns>
+    /// <exception cref="ArgumentException">No gateway is configured.</exception>
+    public static IHttpClientBuilder AddKeyedMeshClient(this IServiceCollection services, string name, Action<MeshClientBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        ArgumentException.ThrowIfNullOrWhiteSpace(name);
+        var builder = Configure(configure);
+        services.AddKeyedSingleton<IMesh>(name, (provider, _) => Create(provider, builder, $"{HttpClientName}.{name}"));
+        return AddHttpClient(services, $"{HttpClientName}.{name}");
+    }
+
+    private static MeshClientBuilder Configure(Action<MeshClientBuilder> configure)
+    {
+        ArgumentNullException.ThrowIfNull(configure);
+        var builder = new MeshClientBuilder();
+        configure(builder);
+        return builder.Gateways.IsEmpty
+            ? throw new ArgumentException("The Mesh client has no gateway. Call UseGateways with at least one URL.", nameof(configure))
+            : builder;
+    }
+
+    /// <summary>The default loggers would write four lines for each call. Redirects would turn a POST into a GET.</summary>
+    private static IHttpClientBuilder AddHttpClient(IServiceCollection services, string name) => services
+        .AddHttpClient(name, client => client.Timeout = Timeout.InfiniteTimeSpan)
+        .RemoveAllLoggers()
+        .ConfigurePrimaryHttpMessageHandler((handler, _) =>
+        {
+            if (handler is SocketsHttpHandler sockets)
+            {
+                (sockets.AllowAutoRedirect, sockets.UseCookies, sockets.ConnectTimeout) = (false, false, ConnectTimeout);
+            }
+        });
+
+    private static HttpMesh Create(IServiceProvider provider, MeshClientBuilder builder, string httpClientName)
+    {
+        var factory = provider.GetRequiredService<IHttpClientFactory>();
+        var clock = provider.GetService<TimeProvider>() ?? TimeProvider.System;
+        var connection = new GatewayConnection(
+            () => factory.CreateClient(httpClientName),
+            builder.GetToken is { } getToken ? cancellationToken => getToken(provider, cancellationToken) : null,
+            new GatewayList(builder.Gateways, clock),
+            clock,
+            provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh.Client"));
+        return new(connection, ContractJson.With(builder.JsonConfiguration), builder.Timeout, CreateFilters);
+
+        FilterChain? CreateFilters() => builder.Filters.Count == 0 ? null : new([.. builder.Filters.Select(create => create(provider))], CreateScope);
+
+        (IServiceProvider, IAsyncDisposable) CreateScope()
+        {
+            var scope = provider.CreateAsyncScope();
+            return (scope.ServiceProvider, scope);
+        }
+    }
+}

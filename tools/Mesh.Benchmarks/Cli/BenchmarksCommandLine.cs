@@ -28,6 +28,7 @@ internal static class BenchmarksCommandLine
         StartupVerb.Command,
         IdleVerb.Command,
         KeysVerb.Command,
+        TimersVerb.Command,
         ProxyVerb.Command,
         EventsVerb.Command,
         NodeVerb.Command,

@@ -19,6 +19,7 @@ internal static class Contestants
         ("mesh-keyed", "orleans"),
         ("mesh-typed", "orleans-typed"),
         ("mesh-typed-state", "orleans-typed-state"),
+        ("mesh-filtered", "mesh-typed"),
         ("mesh-stored", "orleans-stored"),
         ("mesh-stored", "postgres"),
         ("mesh-stored-reads", "mesh-memory-reads"),
@@ -95,7 +96,7 @@ internal static class Contestants
     internal static ImmutableArray<IContender> WithListeners { get; } =
         [MeshContender.Events, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
-    private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
+    private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)

@@ -106,6 +106,15 @@ internal sealed class MeshContender : IContender
         mesh => mesh.AddService<IEcho, EchoService>(),
         (host, place) => new TypedNode(host, place, static (mesh, key, options) => mesh.Get<IEcho>(key, options).EchoAsync(Order.Sample)));
 
+    /// <summary>The same with a request context and a filter.</summary>
+    internal static MeshContender Filtered { get; } = new(
+        "mesh-filtered",
+        "mesh-typed with one filter; each call creates a context of two strings for one of 100 tenants",
+        mesh => mesh.AddService<IEcho, EchoService>().AddContext<Caller>().AddFilter<TenantFilter>(),
+        (host, place) => new TypedNode(
+            host, place, static (mesh, key, options) => mesh.WithContext(Caller.Create(key)).Get<IEcho>(key, options).EchoAsync(Order.Sample)),
+        hasCallerOutside: false);
+
     /// <summary>The same, but the record travels as MessagePack.</summary>
     internal static MeshContender TypedAsMessagePack { get; } = new(
         "mesh-typed-messagepack",

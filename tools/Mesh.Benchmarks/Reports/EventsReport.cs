@@ -11,19 +11,19 @@ internal static class EventsReport
 
     private static readonly string[] Guarantees =
     [
-        "## What differs",
+        "## Differences",
         "",
-        "| | listeners of Mesh | memory streams of Orleans |",
+        "| | Mesh listeners | Orleans memory streams |",
         "|---|---|---|",
-        "| who publishes | a key of a service, with its change: one call more for each event | any client or grain, into the queue |",
-        "| a listener that fails | gets each event at most once, and sees a gap in their numbers | is called again, for up to a minute |",
-        "| a slow listener | is cut off, and told so | is waited for, as long as the cache has its events |",
-        "| a subscription | ends with its enumeration | is stored until it is removed |",
-        "| what travels | each event once to each node | a call for each listener, with one event or a batch |",
-        "| a node is lost | the events in its memory are lost for listeners | the events in its queues are lost |",
+        "| Publisher | A key, together with its change. This costs one more call per event | Any client or grain |",
+        "| Failing listener | Gets each event at most once, and sees a gap in the numbers | Is called again for up to a minute |",
+        "| Slow listener | Is disconnected with an error | Catches up while the cache still has its events |",
+        "| Subscription | Ends with its enumeration | Is stored until it is removed |",
+        "| Network traffic | Each event once per node | One call per listener, with one event or a batch |",
+        "| Node failure | Listeners lose the events in its memory | The events in its queues are lost |",
         "",
-        "Orleans means its memory streams for development and tests. Its broadcast channel is not measured: it reaches one grain of each",
-        "type, and no program that listens.",
+        "Orleans intends its memory streams for development and tests. Its broadcast channel is not measured, because it reaches only one grain",
+        "of each type, and no listening program.",
         "",
     ];
 

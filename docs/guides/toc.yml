@@ -6,10 +6,20 @@
   href: messages.md
 - name: Reminders and scheduling
   href: reminders.md
+- name: Timers and activation hooks
+  href: timers.md
+- name: Live objects
+  href: live-objects.md
 - name: Events (publish/subscribe)
   href: events.md
 - name: Streams
   href: streams.md
+- name: References and named implementations
+  href: references.md
+- name: Request context
+  href: request-context.md
+- name: Filters and authorization
+  href: filters.md
 - name: Errors and retries
   href: errors-and-retries.md
 - name: Serialization
@@ -22,6 +32,8 @@
   href: testing.md
 - name: HTTP
   href: http.md
+- name: Client
+  href: client.md
 - name: Forwarding to HTTP servers
   href: forwarding.md
 - name: Byte-level API

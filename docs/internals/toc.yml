@@ -13,6 +13,10 @@
     href: benchmarks/durable.md
   - name: Soak test
     href: benchmarks/soak.md
+  - name: Replica mode
+    href: benchmarks/replicas.md
+  - name: Timers
+    href: benchmarks/timers.md
   - name: Events
     href: benchmarks/events.md
   - name: Byte-level API
@@ -116,3 +120,9 @@
     href: decisions/0032-stable-api.md
   - name: 33. A key's expiry and subscriptions are stored among its reminders
     href: decisions/0033-key-metadata.md
+  - name: 34. In replica mode, the key's row decides
+    href: decisions/0034-replica-mode.md
+  - name: 35. The request context is typed, trusted and never dropped
+    href: decisions/0035-request-context.md
+  - name: 36. Live objects follow the working copy, and kept keys are always due
+    href: decisions/0036-live-keys.md

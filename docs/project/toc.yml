@@ -4,6 +4,10 @@
   items:
   - name: Shopping cart
     href: ../../samples/ShoppingCart/README.md
+  - name: Multi-tenant API
+    href: ../../samples/MultiTenant/README.md
+  - name: Game
+    href: ../../samples/Game/README.md
   - name: Aspire
     href: ../../samples/Aspire/README.md
   - name: Access log

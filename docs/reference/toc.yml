@@ -8,6 +8,8 @@
   href: http-api.md
 - name: Exit codes
   href: exit-codes.md
+- name: Analyzer rules
+  href: analyzer.md
 - name: Alarms
   href: alarms.md
 - name: Log events

@@ -19,6 +19,9 @@ internal sealed class AmbientContext
     /// <summary>Makes a context current. Call this from an async method, which keeps the change from its own caller.</summary>
     public static AmbientContext? Begin(RequestContext? context) => context is null ? null : Flow.Value = new(context);
 
+    /// <summary>Leaves the calling async method without a context.</summary>
+    public static void Hide() => Flow.Value = null;
+
     /// <summary>Makes this context current again, for another request of the same call.</summary>
     public void Resume() => Flow.Value = this;
 

@@ -82,6 +82,7 @@ internal sealed class ServiceStartup(
                 {
                     await OpenStoreAsync(onAwaited, stop.Token).ConfigureAwait(false);
                     await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
+                    HideInternalMethods();
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
                     StartKeptKeySweeps();
@@ -93,6 +94,18 @@ internal sealed class ServiceStartup(
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
             {
                 // The host ends as usual.
+            }
+        }
+    }
+
+    private void HideInternalMethods()
+    {
+        var typed = provider.GetRequiredService<TypedServiceSet>();
+        foreach (var host in runtime.Services.All)
+        {
+            if (typed.Find(host.Definition.Name) is { } service && service.Contract.Methods.Any(method => method.IsInternal))
+            {
+                host.IsInternalCall = service.IsInternalCall;
             }
         }
     }

@@ -143,7 +143,7 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
             return; // the late answer of an abandoned handler whose id was forgotten meanwhile
         }
 
-        if (answer.Outcome is Outcome.Rejected or Outcome.Unreachable || !run.IsRemembered)
+        if (answer.Outcome is Outcome.Rejected or Outcome.Unreachable || !run.IsRemembered || answer.Reason.TurnsCallerAway(run.Payload.Caller))
         {
             if (run.Answer is null)
             {

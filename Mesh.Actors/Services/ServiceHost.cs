@@ -19,6 +19,9 @@ internal abstract class ServiceHost(
     /// <summary>The node's name, for its trace spans.</summary>
     public string Node { get; init; } = string.Empty;
 
+    /// <summary>Recognizes the payloads of methods that HTTP callers cannot use; null if there are none. Set before the first request.</summary>
+    public Func<ReadOnlyMemory<byte>, bool>? IsInternalCall { get; set; }
+
     /// <summary>Counts the requests that arrive.</summary>
     public KeyTraffic Traffic { get; } = new(clock);
 

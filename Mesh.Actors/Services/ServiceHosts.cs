@@ -80,7 +80,11 @@ internal sealed class ServiceHosts(
         else
         {
             host.Traffic.Count(request.Key);
-            if (request.RequestId is null || dedup is null)
+            if (request.Metadata is { IsExternal: true } && host.IsInternalCall?.Invoke(request.Payload) == true)
+            {
+                Accept(host, request with { RequestId = null }); // the service rejects it, and its ID must not find an earlier reply
+            }
+            else if (request.RequestId is null || dedup is null)
             {
                 Accept(host, request);
             }

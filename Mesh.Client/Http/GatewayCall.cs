@@ -173,8 +173,9 @@ internal sealed class GatewayCall
         return Attempt.Create(Outcome.Unknown, Reason.DeadlineExceeded, detail);
     }
 
-    /// <summary>Once an attempt may have run, no result may claim that the call did not run.</summary>
-    private Attempt Conclude(in Attempt attempt) => _mayHaveRun && attempt.Result.Outcome is Outcome.Rejected or Outcome.Unreachable
+    /// <summary>Once an attempt may have run, no result may claim that the call did not run. A gateway can deny access without asking the key.</summary>
+    private Attempt Conclude(in Attempt attempt) => _mayHaveRun
+        && attempt.Result is { Outcome: Outcome.Rejected or Outcome.Unreachable } or { Reason: Reason.Forbidden or Reason.Unauthenticated }
         ? Attempt.Create(Outcome.Unknown, attempt.Result.Reason, $"an attempt may have run before this failure: {attempt.Result.Detail}")
         : attempt;
 }

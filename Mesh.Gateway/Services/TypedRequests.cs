@@ -22,13 +22,22 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return;
         }
 
+        // A node of release 1.2 would run an internal method. Names with a dollar sign are system calls, for which no filter runs.
+        var contract = own.Find(service)?.Contract;
+        if (method.StartsWith('$') || contract?.Find(method) is { IsInternal: true })
+        {
+            var methods = contract is null ? "" : $" The methods of '{service}': {ListMethods(contract)}.";
+            await ProblemResponse.WriteAsync(context, GatewayFault.Rejected(Reason.UnknownMethod, $"The service has no method '{method}'.{methods}"));
+            return;
+        }
+
         if (await Payload.ReadAsync(context.Request, limits.MaxPayloadBytes) is not { } arguments)
         {
             await ProblemResponse.WriteAsync(context, Payload.TooLarge(context.Request, limits.MaxPayloadBytes));
             return;
         }
 
-        await SendAsync(context, service, method, JsonText.Read(arguments), FindPublicMethod(own.Find(service)?.Contract, method));
+        await SendAsync(context, service, method, JsonText.Read(arguments), FindPublicMethod(contract, method));
     }
 
     /// <summary>
@@ -67,7 +76,7 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
             return ProblemResponse.WriteAsync(context, GatewayFault.Rejected(
                 Reason.UnknownMethod,
                 $"{service} has no method {name} on this node. If another node has a newer version of the service, use POST. "
-                + $"Available methods: {string.Join(", ", contract.Methods.Where(known => !known.IsInternal).Select(known => known.Name))}."));
+                + $"Available methods: {ListMethods(contract)}."));
         }
 
         context.Response.Headers.Allow = HttpMethods.Post;
@@ -79,6 +88,9 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
                     + "Use POST, or send the request to a node that offers the service."
                 : $"The method {name} of {service} is not marked [ReadOnly]. Use POST."));
     }
+
+    private static string ListMethods(ServiceContract contract) =>
+        string.Join(", ", contract.Methods.Where(method => !method.IsInternal).Select(method => method.Name));
 
     private static ContractMethod? FindPublicMethod(ServiceContract? contract, string name) =>
         contract?.Find(name) is { IsInternal: false } method ? method : null;

@@ -55,6 +55,7 @@ public sealed class ClientTests : IDisposable
 
     [Theory]
     [InlineData(504, "unknown", "not-repeatable")]
+    [InlineData(403, "refused", "forbidden")]
     [InlineData(400, "rejected", "invalid-header")] // a gateway of release 1.2
     public async Task ARetryThatTheGatewayDeclinesHasAnUnknownOutcome(int status, string outcome, string reason)
     {

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Services;
 using Mesh.Storage;
 
 namespace Mesh.TypedServices;
@@ -53,9 +54,12 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             throw;
         }
 
+        // A caller who has no access to the key must not use up a request ID there, or postpone the key's expiry.
+        var isTurnedAway = !changes.IsUsed && reply.Reason.TurnsCallerAway(request.CallerIdentity);
+
         // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
         var isChanged = changes.DiffersFrom(loaded);
-        var canStoreReply = id is not null && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
+        var canStoreReply = id is not null && !isTurnedAway && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
         if (!isChanged && !(canStoreReply && request.MayHaveRun))
         {
             // No caller sees the result of a key's own turn, so such a turn does not pay for a check of its state.

@@ -135,8 +135,7 @@ internal abstract class RequestReminders
         private static bool IsSameRecurrence(StoredReminder? existing, in StoredCall call) => existing?.ParseCall() is { } known
             && known.Method == call.Method
             && known.Arguments.AsSpan().SequenceEqual(call.Arguments)
-            && known.Schedule.AsSpan().SequenceEqual(call.Schedule)
-            && known.Context?.Identity == call.Context?.Identity;
+            && known.Schedule.AsSpan().SequenceEqual(call.Schedule);
 
         private bool Change(Func<ReminderSet, ReminderSet> change)
         {

@@ -18,6 +18,11 @@ internal interface IKeyRequests
     /// <summary>Whether <c>expire-after</c> applies to a stored key with this state.</summary>
     bool MayExpire(KeyState state) => true;
 
+    /// <summary>Called after the commit that has deleted the key because of <c>expire-after</c>.</summary>
+    void OnExpired()
+    {
+    }
+
     /// <summary>Returns <see cref="RequestKind.ReadOnlyCall"/> or <see cref="RequestKind.Call"/>, depending on the called method.</summary>
     RequestKind Classify(ReadOnlySpan<byte> payload);
 

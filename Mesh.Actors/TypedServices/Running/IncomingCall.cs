@@ -7,7 +7,6 @@ internal sealed class IncomingCall : MeshCall
 {
     private readonly ServiceInstances _instances;
     private readonly PreparedMethod _method;
-    private readonly RequestState? _state;
     private readonly Request _request;
     private readonly CancellationToken _methodToken;
     private bool _wasInvoked;
@@ -24,10 +23,16 @@ internal sealed class IncomingCall : MeshCall
         CancellationToken methodToken, CancellationToken cancellationToken)
         : base(call.Method, method.Attributes, call.Arguments)
     {
-        (Filters, _instances, _method, _request, _state, _methodToken) = (filters, instances, method, request, call.State, methodToken);
+        (Filters, _instances, _method, _request, State, _methodToken) = (filters, instances, method, request, call.State, methodToken);
         (Service, Key, IsExternal, CancellationToken) = (request.Service, request.Key ?? "", request.IsExternal, cancellationToken);
         Kind = GetKind(request, call.Method);
     }
+
+    /// <summary>The key's state, if the call has no view of it yet. A call that the filters refuse does not touch it.</summary>
+    public KeyState? KeyState { get; init; }
+
+    /// <summary>The call's view of its key's state; null without state, or if the filters have not continued the call.</summary>
+    public RequestState? State { get; private set; }
 
     /// <summary>Whether the method has returned. Otherwise its changes must be discarded, even if a filter has supplied a result.</summary>
     public bool HasSucceeded { get; private set; }
@@ -46,7 +51,13 @@ internal sealed class IncomingCall : MeshCall
         }
 
         _wasInvoked = true;
-        Instance = await _instances.CreateAsync(_request, _state, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
+        if (KeyState is { } key)
+        {
+            await key.ActivateAsync().ConfigureAwait(false);
+            State = key.Begin(_method.IsReadOnly);
+        }
+
+        Instance = await _instances.CreateAsync(_request, State, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
         Result = _method.Stream is { } stream
             ? stream.Invoke(Instance.Service, ArgumentsByPosition, _methodToken)
             : await _method.Call!.InvokeAsync(Instance.Service, ArgumentsByPosition, _methodToken).ConfigureAwait(false);

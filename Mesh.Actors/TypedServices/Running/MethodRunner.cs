@@ -11,14 +11,24 @@ namespace Mesh.TypedServices;
 /// <param name="maxReplyBytes">The maximum size of a result.</param>
 internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes)
 {
+    /// <summary>Whether calls pass through filters.</summary>
+    public bool HasFilters => instances.Pipeline.Incoming is not null;
+
     /// <summary>Runs a call. Most calls have no filters and complete synchronously, and then no state machine is needed.</summary>
-    public ValueTask<Reply> RunAsync(in Request request, PreparedMethod method, in MethodCall call, CancellationToken cancellationToken)
+    /// <param name="request">The request.</param>
+    /// <param name="method">The method.</param>
+    /// <param name="call">The call, without a view of the state.</param>
+    /// <param name="state">The state of its key; null for a service without state.</param>
+    /// <param name="cancellationToken">The method's token.</param>
+    public ValueTask<Reply> RunAsync(in Request request, PreparedMethod method, MethodCall call, KeyState? state, CancellationToken cancellationToken)
     {
         if (instances.Pipeline.Incoming is { } filters)
         {
-            return RunFilteredAsync(new(filters, instances, method, request, call, cancellationToken, cancellationToken), request.Context, method, call);
+            var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { KeyState = state };
+            return RunFilteredAsync(incoming, request.Context, method, call);
         }
 
+        call = call with { State = state?.Begin(method.IsReadOnly) };
         return request.Context is null
             ? RunUnfiltered(request, method, call, cancellationToken)
             : RunInContextAsync(request, method, call, cancellationToken);
@@ -28,6 +38,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     public async ValueTask RunHookAsync(Request request, RequestState state, string name, Func<IKeyLifecycle, ValueTask> hook)
     {
         using var logScope = instances.BeginLogScope(name, request.Key);
+        AmbientContext.Hide();
         try
         {
             var instance = await instances.CreateAsync(request with { AttemptsId = null, Metadata = null }, state).ConfigureAwait(false);
@@ -104,7 +115,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
                 await incoming.Instance.DisposeAsync().ConfigureAwait(false);
             }
 
-            return incoming.HasSucceeded ? AcceptChanges(call, result, incoming.CancellationToken) : Reply.With(result);
+            return incoming.HasSucceeded ? AcceptChanges(call with { State = incoming.State }, result, incoming.CancellationToken) : Reply.With(result);
         }
         catch (Exception exception) when (method.IsAnswer(exception))
         {
@@ -112,7 +123,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         }
         finally
         {
-            call.State?.End();
+            incoming.State?.End();
             context?.End();
         }
     }

@@ -17,6 +17,8 @@ internal sealed class PreparedMethod
         _forwardsRefusals = Attributes.OfType<ForwardRefusalsAttribute>().Any();
     }
 
+    public bool IsReadOnly => _method.IsReadOnly;
+
     /// <summary>Null for a stream.</summary>
     public ServiceMethod? Call { get; }
 

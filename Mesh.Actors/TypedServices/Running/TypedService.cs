@@ -46,6 +46,10 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             ? RequestKind.ReadOnlyCall
             : RequestKind.Call;
 
+    /// <summary>Whether a payload calls a method that HTTP callers cannot use.</summary>
+    public bool IsInternalCall(ReadOnlyMemory<byte> payload) =>
+        TypedCall.TryRead(payload.Span, out var name, out _, out _) && Contract.Find(name) is { IsInternal: true };
+
     /// <inheritdoc cref="ServiceInstances.UseRegistration"/>
     public void UseRegistration(Type registeredType) => instances.UseRegistration(registeredType);
 
@@ -119,11 +123,11 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
             return new(Reply.Malformed(ErrorText.Join("bad-arguments", error!)));
         }
 
-        var call = new MethodCall(method, arguments, format, state?.Begin(method.IsReadOnly));
+        var call = new MethodCall(method, arguments, format, State: null);
         var prepared = _methods[method.Index];
         return method.IsStream
-            ? _streams.OpenAsync(request, prepared, call, cancellation)
-            : Runner.RunAsync(request, prepared, call, cancellation);
+            ? _streams.OpenAsync(request, prepared, call with { State = state?.Begin(method.IsReadOnly) }, cancellation)
+            : Runner.RunAsync(request, prepared, call, state, cancellation);
     }
 
     private static bool IsHidden(ContractMethod method, in Request request) => method.IsInternal && request.IsExternal;

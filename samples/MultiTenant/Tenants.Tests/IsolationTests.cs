@@ -85,6 +85,7 @@ public sealed class IsolationTests(Api api) : IClassFixture<Api>
     [InlineData("GET", "/mesh/v1/cluster")]
     [InlineData("GET", "/mesh/v1/events")]
     [InlineData("POST", "/mesh/v1/services/stock/acme%2Ftea")]
+    [InlineData("POST", "/mesh/v1/services/stock/acme%2Ftea/$mail")]
     [InlineData("POST", "/mesh/v1/services/mesh-topics/order-placed%2Facme%2Forders/replay")]
     public async Task NothingButTypedServicesAndTopicsIsExposed(string method, string path)
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Security.Claims;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
@@ -52,6 +53,8 @@ public sealed class RecurringReminderTests(ITestOutputHelper output) : EngineTes
 
         await AdvanceAsync(TimeSpan.FromMinutes(5));
         await Alarm.Every(TimeSpan.FromMinutes(10)); // does not postpone it
+        await Cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([new(ClaimTypes.Name, "ben")], "test"))))
+            .Get<IAlarm>("a").Every(TimeSpan.FromMinutes(10));
         await AdvanceAsync(TimeSpan.FromMinutes(7));
         Assert.Equal((1, start.AddMinutes(20)), (Observer.Events.Count, await Alarm.Due()));
         await AdvanceAsync(TimeSpan.FromMinutes(63));

@@ -42,6 +42,33 @@ public sealed class TimerTests(ITestOutputHelper output) : EngineTest(output)
         Assert.Equal((1, 3), (await CountTicksAsync(periods: 1), Observer.Count("tick")));
     }
 
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 3)]
+    public async Task AfterTheStateIsLoadedAgainOnlyTheTimersOfTheHookTick(bool isStartedByHook, int ticks)
+    {
+        await StartAsync();
+        await Engine.Start(keepsActive: isStartedByHook);
+        await Cluster.Database.ClaimAsync([new(new("engine", "a"), 42)]); // as another node would
+
+        await Engine.RemindInAMinute();
+
+        Assert.Equal((ticks, 2), (await CountTicksAsync(periods: 3), Observer.Count("activated")));
+    }
+
+    [Fact]
+    public async Task AKeyThatExpiresLosesItsTimersAndObjects()
+    {
+        await StartAsync(hocon: "mesh.services.engine.expire-after = 1h");
+        await Engine.Start(keepsActive: false);
+        await Engine.Turn();
+
+        await AdvanceUntilAsync("disposed", 1, TimeSpan.FromMinutes(10));
+
+        Assert.Equal((0, 1), (await CountTicksAsync(periods: 3), await Engine.Turn()));
+        Assert.Equal("1 ", await Engine.History());
+    }
+
     [Fact]
     public async Task ARequestThatFailsStartsNoTimer()
     {

@@ -71,7 +71,11 @@ internal sealed class ActiveKey : IKeyRequests
             return _service.HandleAsync(request, new View(this, state!), cancellation);
         }
 
-        DiscardWhatIsStale(state!);
+        if (DiscardWhatIsStale(state!) && request.Kind == RequestKind.Timer)
+        {
+            return HandleWithHooksAsync(request with { Kind = RequestKind.Activation }, state!, cancellation); // its timer has ended
+        }
+
         return _isActivated && request.Kind is not (RequestKind.Activation or RequestKind.Deactivation)
             ? _service.HandleAsync(request, new View(this, state!), cancellation)
             : HandleWithHooksAsync(request, state!, cancellation);
@@ -107,7 +111,15 @@ internal sealed class ActiveKey : IKeyRequests
         }
     }
 
-    private void DiscardWhatIsStale(KeyState state)
+    /// <inheritdoc/>
+    public void OnExpired()
+    {
+        DropStaleObjects();
+        Deactivate();
+    }
+
+    /// <summary>Returns true if the state has been loaded again. Timers belong to a loaded state, as live objects do.</summary>
+    private bool DiscardWhatIsStale(KeyState state)
     {
         var isReloaded = state.LoadNumber != _loadNumber;
         if (isReloaded || (_uncommittedObjects is not null && _uncommittedObjects != state))
@@ -118,41 +130,66 @@ internal sealed class ActiveKey : IKeyRequests
 
         if (isReloaded)
         {
-            (_loadNumber, _isActivated, IsKept) = (state.LoadNumber, false, false);
+            _loadNumber = state.LoadNumber;
+            Deactivate();
         }
+
+        return isReloaded;
+    }
+
+    /// <summary>Makes the key's next turn run the activation hook, which can start the timers again.</summary>
+    private void Deactivate()
+    {
+        Timers.CancelAll();
+        (_isActivated, IsKept) = (false, false);
     }
 
     private async ValueTask<Reply> HandleWithHooksAsync(Request request, KeyState state, CancellationToken cancellationToken)
     {
-        var view = new View(this, state);
         if (request.Kind == RequestKind.Deactivation)
         {
-            await RunHookAsync(nameof(IKeyLifecycle.OnDeactivatingAsync), hooks => hooks.OnDeactivatingAsync(StopReason, cancellationToken))
+            await RunHookAsync(request, state, nameof(IKeyLifecycle.OnDeactivatingAsync), hooks => hooks.OnDeactivatingAsync(StopReason, cancellationToken))
                 .ConfigureAwait(false);
             return Reply.Empty;
         }
 
+        // A caller whom the filters refuse must not be able to activate the key.
+        if (request.Kind != RequestKind.Activation && _service.Runner.HasFilters)
+        {
+            var view = new View(this, state) { Activate = () => ActivateAsync(request, state, cancellationToken) };
+            return await _service.HandleAsync(request, view, cancellationToken).ConfigureAwait(false);
+        }
+
+        await ActivateAsync(request, state, cancellationToken).ConfigureAwait(false);
+        return request.Kind == RequestKind.Activation
+            ? Reply.Empty
+            : await _service.HandleAsync(request, new View(this, state), cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask ActivateAsync(Request request, KeyState state, CancellationToken cancellationToken)
+    {
         if (!_isActivated && _uncommittedActivation != state)
         {
-            await RunHookAsync(nameof(IKeyLifecycle.OnActivatedAsync), hooks => hooks.OnActivatedAsync(cancellationToken)).ConfigureAwait(false);
+            await RunHookAsync(request, state, nameof(IKeyLifecycle.OnActivatedAsync), hooks => hooks.OnActivatedAsync(cancellationToken))
+                .ConfigureAwait(false);
             _uncommittedActivation = state;
             state.AfterCommit(() => (_isActivated, _uncommittedActivation, IsKept) = (true, null, state.KeepsActive));
         }
-
-        return request.Kind == RequestKind.Activation
-            ? Reply.Empty
-            : await _service.HandleAsync(request, view, cancellationToken).ConfigureAwait(false);
-
-        ValueTask RunHookAsync(string name, Func<IKeyLifecycle, ValueTask> hook) =>
-            Class.HasHooks ? _service.Runner.RunHookAsync(request, view.Begin(isReadOnly: false), name, hook) : default;
     }
+
+    private ValueTask RunHookAsync(Request request, KeyState state, string name, Func<IKeyLifecycle, ValueTask> hook) =>
+        Class.HasHooks ? _service.Runner.RunHookAsync(request, new LiveRequest(this, state, isReadOnly: false), name, hook) : default;
 
     /// <summary>If the key returns to this node, its hook must start the timers again.</summary>
     private void OnTimersAbandoned() => (_isActivated, IsKept) = (false, false);
 
     private sealed class View(ActiveKey key, KeyState state) : KeyState
     {
+        public Func<ValueTask>? Activate { get; init; }
+
         public override bool IsEmpty => state.IsEmpty;
+
+        public override ValueTask ActivateAsync() => Activate?.Invoke() ?? default;
 
         public override RequestState Begin(bool isReadOnly) => new LiveRequest(key, state, isReadOnly);
     }

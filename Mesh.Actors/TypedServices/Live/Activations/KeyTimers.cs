@@ -77,6 +77,15 @@ internal sealed class KeyTimers(TypedService service, string key, ServedKey serv
         }
     }
 
+    /// <summary>Ends the current timers. The key can start new ones.</summary>
+    public void CancelAll()
+    {
+        lock (_lock)
+        {
+            Clear();
+        }
+    }
+
     /// <summary>Ends all timers for good.</summary>
     public void Stop()
     {

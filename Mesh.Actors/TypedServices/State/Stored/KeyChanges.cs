@@ -30,6 +30,9 @@ internal sealed class KeyChanges<T>(
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
 
+    /// <summary>Whether a method or a hook has started on this copy.</summary>
+    public bool IsUsed { get; private set; }
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes => Sent.Sum(message => (long)message.Body.Length);
 
@@ -108,10 +111,13 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <inheritdoc/>
-    public override RequestState Begin(bool isReadOnly) =>
-        service is not null && (service.Sends || HasRemindersOrSubscriptions)
+    public override RequestState Begin(bool isReadOnly)
+    {
+        IsUsed = true;
+        return service is not null && (service.Sends || HasRemindersOrSubscriptions)
             ? new StoredKeyRequest(this, isReadOnly)
             : state.Begin(isReadOnly);
+    }
 
     private sealed class StoredKeyRequest(KeyChanges<T> key, bool isReadOnly)
         : SendingRequest(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)

@@ -44,6 +44,7 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
         {
             var (log, time) = (store.Log, expireAfter);
             changes.DeleteKey();
+            changes.AfterCommit(service.OnExpired);
             changes.AfterCommit(() => log.Of(key.Service).KeyExpired(key.Service, key.Key, time));
         }
 

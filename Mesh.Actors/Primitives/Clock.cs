@@ -4,9 +4,10 @@ namespace Mesh.Primitives;
 internal static class Clock
 {
     /// <summary>Time since an arbitrary start; only differences are meaningful.</summary>
-    public static TimeSpan Monotonic(this TimeProvider clock) => clock.GetElapsedTime(0);
+    /// <remarks>The timestamp of a fake clock is a date in ticks. <see cref="TimeProvider.GetElapsedTime(long)"/> would round it.</remarks>
+    public static TimeSpan Monotonic(this TimeProvider clock) =>
+        clock.TimestampFrequency == TimeSpan.TicksPerSecond ? new(clock.GetTimestamp()) : clock.GetElapsedTime(0);
 
     /// <inheritdoc cref="Monotonic"/>
-    public static long MonotonicMicroseconds(this TimeProvider clock) =>
-        clock.GetElapsedTime(0).Ticks / TimeSpan.TicksPerMicrosecond;
+    public static long MonotonicMicroseconds(this TimeProvider clock) => clock.Monotonic().Ticks / TimeSpan.TicksPerMicrosecond;
 }

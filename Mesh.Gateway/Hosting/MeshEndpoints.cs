@@ -2,9 +2,11 @@ using Akka.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Hosting;
+using Mesh.Gateway.Http;
 using Mesh.Hosting;
 using Mesh.Primitives;
 using Mesh.Upstreams;
+using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Http.Timeouts;
 
@@ -72,13 +74,29 @@ public static class MeshEndpoints
         var route = Map(endpoints, prefix, new EmbeddedGateway(app, servicesOnly: true));
         route.Finally(endpoint =>
         {
-            if (!endpoint.Metadata.Any(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy))
+            if (endpoint.Metadata.Any(item => item is IAllowAnonymous or IAuthorizeData or AuthorizationPolicy))
+            {
+                return;
+            }
+
+            if (endpoints.ServiceProvider.GetService<IAuthenticationSchemeProvider>() is null
+                || endpoints.ServiceProvider.GetService<IAuthorizationPolicyProvider>() is null)
+            {
+                endpoint.RequestDelegate = RefuseWithoutAuthenticationAsync; // ASP.NET Core would answer 500, and a client would retry
+            }
+            else
             {
                 endpoint.Metadata.Add(new AuthorizeAttribute());
             }
         });
         return route;
     }
+
+    private static Task RefuseWithoutAuthenticationAsync(HttpContext context) => ProblemResponse.WriteAsync(context, new GatewayFault(
+        StatusCodes.Status401Unauthorized,
+        "unauthenticated",
+        "This endpoint requires an authenticated user, but the application has no authentication. Call AddAuthentication and "
+        + "AddAuthorization, or add .AllowAnonymous() to MapMeshServices."));
 
     private static string NormalizePrefix(string prefix)
     {

@@ -43,6 +43,17 @@ public sealed class MapMeshTests
     }
 
     [Fact]
+    public async Task ServicesOfAnApplicationWithoutAuthenticationSayWhatIsMissing()
+    {
+        await using var host = await EmbeddingHost.StartAsync(app => app.MapMeshServices("/api"));
+
+        var (status, problem) = await host.GetAsync("/api/v1/services/cart/anna/count");
+
+        Assert.Equal(HttpStatusCode.Unauthorized, status);
+        Assert.Contains("AllowAnonymous", problem, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task ItFitsWhereverTheApplicationPutsIt()
     {
         await using var host = await EmbeddingHost.StartAsync(app =>

@@ -53,7 +53,11 @@ internal sealed class IncomingCall : MeshCall
         _wasInvoked = true;
         if (KeyState is { } key)
         {
-            await key.ActivateAsync().ConfigureAwait(false);
+            if (key.Activate is { } activate)
+            {
+                await activate().ConfigureAwait(false);
+            }
+
             State = key.Begin(_method.IsReadOnly);
         }
 

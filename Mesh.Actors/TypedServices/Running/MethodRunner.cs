@@ -11,9 +11,6 @@ namespace Mesh.TypedServices;
 /// <param name="maxReplyBytes">The maximum size of a result.</param>
 internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes)
 {
-    /// <summary>Whether calls pass through filters.</summary>
-    public bool HasFilters => instances.Pipeline.Incoming is not null;
-
     /// <summary>Runs a call. Most calls have no filters and complete synchronously, and then no state machine is needed.</summary>
     /// <param name="request">The request.</param>
     /// <param name="method">The method.</param>
@@ -28,10 +25,9 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             return RunFilteredAsync(incoming, request.Context, method, call);
         }
 
-        call = call with { State = state?.Begin(method.IsReadOnly) };
-        return request.Context is null
-            ? RunUnfiltered(request, method, call, cancellationToken)
-            : RunInContextAsync(request, method, call, cancellationToken);
+        return state?.Activate is null
+            ? Begin(request, method, call, state, cancellationToken)
+            : ActivateAndBeginAsync(request, method, call, state, cancellationToken);
     }
 
     /// <summary>Runs an activation or deactivation hook. Hooks have no caller, so they have neither filters nor a context.</summary>
@@ -57,6 +53,21 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         {
             state.End();
         }
+    }
+
+    private async ValueTask<Reply> ActivateAndBeginAsync(
+        Request request, PreparedMethod method, MethodCall call, KeyState state, CancellationToken cancellationToken)
+    {
+        await state.Activate!().ConfigureAwait(false);
+        return await Begin(request, method, call, state, cancellationToken).ConfigureAwait(false);
+    }
+
+    private ValueTask<Reply> Begin(in Request request, PreparedMethod method, MethodCall call, KeyState? state, CancellationToken cancellationToken)
+    {
+        call = call with { State = state?.Begin(method.IsReadOnly) };
+        return request.Context is null
+            ? RunUnfiltered(request, method, call, cancellationToken)
+            : RunInContextAsync(request, method, call, cancellationToken);
     }
 
     private ValueTask<Reply> RunUnfiltered(in Request request, PreparedMethod method, in MethodCall call, CancellationToken cancellationToken)

@@ -59,7 +59,6 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         if (!TypedCall.TryRead(request.Payload.Span, out var name, out var formatName, out var argumentBytes))
         {
             return new(CreateUnknownMethodReply(
-                request,
                 "the payload is not a method call. Call a typed service through IMesh, or name a method in the URL."));
         }
 
@@ -77,7 +76,6 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         {
             var accepted = method.Format is null ? "JSON" : $"JSON and {method.Format.Name}";
             return new(CreateUnknownMethodReply(
-                request,
                 $"the caller uses the format '{Encoding.UTF8.GetString(formatName)}', but this node accepts only {accepted}. Another node "
                 + "may have a newer version of the service."));
         }
@@ -181,13 +179,13 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         var detail = $"the service has no method '{name}' on this node. Another node may have a newer version of the service.";
         if (!request.Kind.IsDeferred())
         {
-            return CreateUnknownMethodReply(request, detail);
+            return CreateUnknownMethodReply(detail);
         }
 
         var remedy = EventMethod.TopicOf(name) is { } topic
             ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]."
             : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
-        return Postpone(CreateUnknownMethodReply(request, $"{detail} {remedy}").Detail!);
+        return Postpone(CreateUnknownMethodReply($"{detail} {remedy}").Detail!);
     }
 
     /// <summary>Makes a deferred call wait for another version of the service. The attempt does not count toward parking it.</summary>
@@ -197,9 +195,9 @@ internal sealed class TypedService(ServiceClass service, ServiceInstances instan
         return Reply.Rejected(Reason.UnknownMethod, detail);
     }
 
-    private Reply CreateUnknownMethodReply(Request request, string detail)
+    private Reply CreateUnknownMethodReply(string detail)
     {
-        var names = Contract.Methods.Where(method => !IsHidden(method, request)).Select(method => method.Name);
+        var names = Contract.Methods.Where(method => !method.IsInternal).Select(method => method.Name);
         return Reply.Rejected(Reason.UnknownMethod, $"{detail} The methods of '{Contract.Name}': {string.Join(", ", names)}.");
     }
 }

@@ -16,8 +16,8 @@ internal abstract class KeyState
         set => throw new NotSupportedException("Only a stored key can be kept active.");
     }
 
-    /// <summary>Runs the key's activation hook, if it has waited for the filters to admit a call. Called before <see cref="Begin"/>.</summary>
-    public virtual ValueTask ActivateAsync() => default;
+    /// <summary>Runs the key's activation hook, once it is certain that a method will run; null if no hook is pending.</summary>
+    public Func<ValueTask>? Activate { get; init; }
 
     /// <summary>Returns the state for one request.</summary>
     public abstract RequestState Begin(bool isReadOnly);

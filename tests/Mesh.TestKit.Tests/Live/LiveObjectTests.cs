@@ -56,6 +56,17 @@ public sealed class LiveObjectTests(ITestOutputHelper output) : EngineTest(outpu
     }
 
     [Fact]
+    public async Task ACallOfAnUnknownMethodDoesNotRunTheHook()
+    {
+        await StartAsync();
+
+        var failure = await Assert.ThrowsAsync<MeshException>(() => Cluster.Get(new MeshRef<RecurringReminderTests.IAlarm>("engine", "a")).Cancel().AsTask());
+
+        Assert.Equal(Reason.UnknownMethod, failure.Reason);
+        Assert.Empty(Observer.Events);
+    }
+
+    [Fact]
     public async Task TheActivationHookRunsAgainIfItsChangesWereNotStored()
     {
         await StartAsync();

@@ -153,17 +153,15 @@ internal sealed class ActiveKey : IKeyRequests
             return Reply.Empty;
         }
 
-        // A caller whom the filters refuse must not be able to activate the key.
-        if (request.Kind != RequestKind.Activation && _service.Runner.HasFilters)
+        if (request.Kind == RequestKind.Activation)
         {
-            var view = new View(this, state) { Activate = () => ActivateAsync(request, state, cancellationToken) };
-            return await _service.HandleAsync(request, view, cancellationToken).ConfigureAwait(false);
+            await ActivateAsync(request, state, cancellationToken).ConfigureAwait(false);
+            return Reply.Empty;
         }
 
-        await ActivateAsync(request, state, cancellationToken).ConfigureAwait(false);
-        return request.Kind == RequestKind.Activation
-            ? Reply.Empty
-            : await _service.HandleAsync(request, new View(this, state), cancellationToken).ConfigureAwait(false);
+        // A call that is invalid, or that a filter refuses, must not activate the key.
+        var view = new View(this, state) { Activate = () => ActivateAsync(request, state, cancellationToken) };
+        return await _service.HandleAsync(request, view, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask ActivateAsync(Request request, KeyState state, CancellationToken cancellationToken)
@@ -185,11 +183,7 @@ internal sealed class ActiveKey : IKeyRequests
 
     private sealed class View(ActiveKey key, KeyState state) : KeyState
     {
-        public Func<ValueTask>? Activate { get; init; }
-
         public override bool IsEmpty => state.IsEmpty;
-
-        public override ValueTask ActivateAsync() => Activate?.Invoke() ?? default;
 
         public override RequestState Begin(bool isReadOnly) => new LiveRequest(key, state, isReadOnly);
     }

@@ -26,7 +26,9 @@ internal static class ReplicaMigrationScenarios
         await Cluster.StartAsync(withSeeds);
         context.Promise("release 1.2.2 forms its cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
 
-        await new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, IsAlwaysAnswered = false }.RunAsync(async _ =>
+        // Five nodes run at once. With a reminder in every account, two processors are saturated, and a node takes a minute to start.
+        var load = new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, RemindingAccounts = 200, IsAlwaysAnswered = false };
+        await load.RunAsync(async _ =>
         {
             await replicas[0].StartAsync();
             var warnedAfter = await ReplicaScenarios.WaitUntilAsync(

@@ -48,11 +48,30 @@ internal sealed class ContextType<T>(string name, bool identifiesCaller, JsonSer
 
     private readonly ValueJson<T> _json = new(json);
 
+    /// <summary>Recent contexts with only this value, by hash. Reusing one also reuses its identity and its deserialized value.</summary>
+    private readonly RequestContext?[] _recent = new RequestContext?[512];
+
     /// <inheritdoc cref="RequestContext.Add"/>
     public RequestContext AddTo(RequestContext? context, T value)
     {
         ArgumentNullException.ThrowIfNull(value);
-        return RequestContext.Add(context, new(Name, identifiesCaller, _json.Write(value, "the request context")));
+        var bytes = _json.Write(value, "the request context");
+        if (context is not null)
+        {
+            return RequestContext.Add(context, new(Name, identifiesCaller, bytes));
+        }
+
+        var hash = default(HashCode);
+        hash.AddBytes(bytes);
+        ref var slot = ref _recent[(uint)hash.ToHashCode() % _recent.Length];
+        if (Volatile.Read(ref slot) is { } recent && recent.Values[0].Json.SequenceEqual(bytes))
+        {
+            return recent;
+        }
+
+        var created = RequestContext.Add(context: null, new(Name, identifiesCaller, bytes));
+        Volatile.Write(ref slot, created);
+        return created;
     }
 
     /// <exception cref="JsonException">The value does not match this version of the type.</exception>

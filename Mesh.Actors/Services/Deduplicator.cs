@@ -143,7 +143,7 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
             return; // the late answer of an abandoned handler whose id was forgotten meanwhile
         }
 
-        if (answer.Outcome is Outcome.Rejected or Outcome.Unreachable || !run.IsRemembered || answer.Reason.TurnsCallerAway(run.Payload.Caller))
+        if (answer.Outcome is Outcome.Rejected or Outcome.Unreachable || !run.IsRemembered || IsDenial(answer.Reason, run.Payload.Caller))
         {
             if (run.Answer is null)
             {
@@ -166,6 +166,10 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
         run.Answer = answer;
         _bytes += run.Bytes;
     }
+
+    /// <summary>A caller without access must not use up a request ID. Invalid arguments are refused before a filter checks the caller.</summary>
+    private static bool IsDenial(Reason reason, Guid caller) =>
+        reason is Reason.Forbidden or Reason.Unauthenticated || (reason == Reason.Malformed && caller != Guid.Empty);
 
     private void Evict()
     {

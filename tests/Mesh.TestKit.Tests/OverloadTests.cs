@@ -38,7 +38,7 @@ public sealed class OverloadTests
     [Fact]
     public void OfTwoOverloadsThatTakeAnAsyncLambdaOneHasPriority()
     {
-        var pairs = new[] { typeof(IMesh), typeof(MeshTestCluster) }
+        var pairs = new[] { typeof(IMesh), typeof(MeshBuilder), typeof(MeshTestCluster) }
             .SelectMany(type => type.Assembly.GetExportedTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly))
             .GroupBy(method => (method.DeclaringType, method.Name, Shape: string.Join(", ", method.GetParameters().Select(ShapeOf))))

@@ -1,6 +1,5 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
-using Mesh.Services;
 using Mesh.Storage;
 
 namespace Mesh.TypedServices;
@@ -55,7 +54,8 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // A caller who has no access to the key must not use up a request ID there, or postpone the key's expiry.
-        var isTurnedAway = !changes.IsUsed && reply.Reason.TurnsCallerAway(request.CallerIdentity);
+        var isTurnedAway = !changes.IsUsed && reply.Reason != Reason.None
+            && (request.Context is not null || reply.Reason is Reason.Forbidden or Reason.Unauthenticated);
 
         // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
         var isChanged = changes.DiffersFrom(loaded);

@@ -99,6 +99,20 @@ public sealed class MetricsTableTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task TimersAndTheirTicksAreCounted()
+    {
+        using var started = await PostAsync("v1/services/metronome/k/start", "{}");
+        started.EnsureSuccessStatusCode();
+
+        await Eventually.Async(async () => await SumAsync("mesh_service_timer_ticks_total") >= 2, () => "no ticks", TimeSpan.FromMinutes(1));
+
+        Assert.Equal((1.0, 0.0), (await SumAsync("mesh_service_timers"), await SumAsync("mesh_service_timer_ticks_failed_total")));
+
+        async Task<double?> SumAsync(string metric) =>
+            (await Task.WhenAll(ScrapeAsync(0), ScrapeAsync(1))).Sum(text => MetricsText.Value(text, metric, Label("service", "metronome")));
+    }
+
+    [Fact]
     public async Task APeerThatHasLeftIsGoneFromTheOutput()
     {
         Assert.Equal(1, MetricsText.Value(await ScrapeAsync(0), "mesh_link_up", Label("peer", "node2")));

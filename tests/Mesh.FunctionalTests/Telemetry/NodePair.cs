@@ -88,7 +88,8 @@ internal sealed class NodePair : IAsyncDisposable
             """));
         var host = new NodeHost(plan, NodeCustomization.None with
         {
-            AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>(),
+            AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>()
+                .AddService<IMetronome, MetronomeService>(),
         });
         _hosts.Add(host);
         await host.StartAsync();

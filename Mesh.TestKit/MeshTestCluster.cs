@@ -147,6 +147,11 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public T Get<T>(MeshRef<T> reference)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().Get(reference);
 
+    /// <inheritdoc cref="IMesh.Query{TContract, TState}()"/>
+    public MeshQuery<TState> Query<TContract, TState>()
+        where TContract : class
+        where TState : class => ClientNode.Services.GetRequiredService<IMesh>().Query<TContract, TState>();
+
     /// <summary>Returns an <see cref="IMesh"/> whose calls carry a value in their request context, as if a gateway had set it.</summary>
     /// <typeparam name="T">A type that is registered with <see cref="MeshBuilder.AddContext{T}()"/>, or <see cref="MeshUser"/>.</typeparam>
     /// <param name="value">The value.</param>

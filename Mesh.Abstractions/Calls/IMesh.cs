@@ -65,6 +65,21 @@ public interface IMesh
     IMesh WithContext<T>(T value)
         where T : class => throw new NotSupportedException($"{GetType()} does not implement WithContext.");
 
+    /// <summary>Returns a query for the keys of a service that has stored state. Creating the query sends no request.</summary>
+    /// <typeparam name="TContract">The contract of the service.</typeparam>
+    /// <typeparam name="TState">The type of the service's state.</typeparam>
+    /// <exception cref="ArgumentException">The interface is not a valid contract.</exception>
+    MeshQuery<TState> Query<TContract, TState>()
+        where TContract : class
+        where TState : class => throw new NotSupportedException($"{GetType()} does not implement Query.");
+
+    /// <summary>Returns a query for the keys of a named implementation of a contract.</summary>
+    /// <inheritdoc cref="Query{TContract, TState}()" path="/*[not(self::summary)]"/>
+    /// <param name="service">The service's name.</param>
+    MeshQuery<TState> Query<TContract, TState>(string service)
+        where TContract : class
+        where TState : class => throw new NotSupportedException($"{GetType()} does not implement Query.");
+
     /// <summary>
     /// Listens to new events of a topic key (publish/subscribe). The enumeration continues until you cancel it or the application stops.
     /// </summary>

@@ -34,6 +34,20 @@ internal abstract class ProxyMesh : IMesh, ICallSender
     public IMesh WithContext<T>(T value)
         where T : class => new WithFixedContext(this, ContextTypes.Get<T>().AddTo(Context ?? AmbientContext.Current, value));
 
+    public MeshQuery<TState> Query<TContract, TState>()
+        where TContract : class
+        where TState : class
+    {
+        var (contract, errors) = ServiceContract.Of(typeof(TContract), Json);
+        return Query<TContract, TState>(contract?.Name ?? throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(TContract)));
+    }
+
+    public MeshQuery<TState> Query<TContract, TState>(string service)
+        where TContract : class
+        where TState : class => NameSyntax.IsValid(service)
+            ? new(new QuerySender(this, typeof(TContract), service, Context), new())
+            : throw new ArgumentException($"The service name \"{service}\" is invalid. It must be {NameSyntax.Description}.", nameof(service));
+
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
         where T : notnull => Listen<T>(key, new TopicListenOptions(), cancellation);
 
@@ -59,6 +73,10 @@ internal abstract class ProxyMesh : IMesh, ICallSender
 
     public abstract ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);
+
+    /// <summary>Sends a <see cref="QueryDocument"/> as JSON.</summary>
+    public abstract ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken);
 
     private T CreateProxy<T>(string? service, string key, in RequestOptions options)
         where T : class => ContractProxy.For<T>(this, service, key, options with { Context = Context });
@@ -89,4 +107,8 @@ internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         inner.SendAsync(service, key, payload, options, cancellationToken);
+
+    public override ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
+        inner.SendQueryAsync(service, query, options, cancellationToken);
 }

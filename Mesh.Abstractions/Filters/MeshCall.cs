@@ -22,14 +22,15 @@ public abstract class MeshCall
     public string Service { get; private protected init; } = "";
 
     /// <summary>
-    /// The key that receives the call. For <see cref="MeshCallKind.Listen"/>, this is the topic key. It is empty for a call without a key.
+    /// The key that receives the call. For <see cref="MeshCallKind.Listen"/>, this is the topic key. For
+    /// <see cref="MeshCallKind.Query"/>, it is the key prefix. It is empty for a call without a key.
     /// </summary>
     public string Key { get; private protected init; } = "";
 
-    /// <summary>The name of the method, as it appears in URLs, or <c>listen</c> for <see cref="MeshCallKind.Listen"/>.</summary>
-    public string Method => _method?.Name ?? "listen";
+    /// <summary>The name of the method, as it appears in URLs, or <c>listen</c> or <c>query</c> if no method runs.</summary>
+    public string Method => _method?.Name ?? (Kind == MeshCallKind.Query ? "query" : "listen");
 
-    /// <summary>The method of the contract, or null for <see cref="MeshCallKind.Listen"/>.</summary>
+    /// <summary>The method of the contract, or null for a listener or a query.</summary>
     public MethodInfo? MethodInfo => _method?.Info;
 
     /// <summary>

@@ -23,4 +23,10 @@ public enum MeshCallKind
 
     /// <summary>An HTTP caller that starts listening to a topic key. No method runs.</summary>
     Listen,
+
+    /// <summary>
+    /// A query across keys. No method runs. <see cref="MeshCall.Key"/> is the key prefix, so the caller can read every key that starts
+    /// with it. Filters run once for each page.
+    /// </summary>
+    Query,
 }

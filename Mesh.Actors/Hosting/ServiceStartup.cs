@@ -83,6 +83,7 @@ internal sealed class ServiceStartup(
                     await OpenStoreAsync(onAwaited, stop.Token).ConfigureAwait(false);
                     await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     HideInternalMethods();
+                    runtime.StartQueries(provider, lifetime.ApplicationStopping);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
                     StartKeptKeySweeps();

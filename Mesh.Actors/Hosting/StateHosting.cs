@@ -48,7 +48,7 @@ internal static class StateHosting
         from service in services
         let definition = options.DefinitionOf(service.Contract.Name)
         where service.NeedsStore && !definition.IsDurable
-        select $"{TypeNames.Of(service.Type)} uses IMessages, IReminders or IKeyActivation, which need a state store. "
+        select $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. "
             + (definition.KeepsStateInMemory
                 ? $"mesh.services.{definition.Name}.state is memory; it must be auto."
                 : "Set mesh.state.postgres, or set mesh.state.store = sqlite if all nodes run on one machine.");

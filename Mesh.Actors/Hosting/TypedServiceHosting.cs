@@ -18,8 +18,11 @@ internal static class TypedServiceHosting
             provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
         {
             Listeners = provider.GetRequiredService<Listeners>(),
+            SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
             Pipeline = provider.GetRequiredService<CallPipeline>(),
         });
+        services.AddSingleton(provider => new QueryDispatcher(
+            provider.GetRequiredService<MeshClient>(), provider.GetRequiredService<MeshRuntime>().Node.RequestClock, limits.MaxPayloadBytes));
         services.AddSingleton(new ServiceRegistrations(services));
         services.AddRequestServices(classes, options);
         services.AddSingleton(provider => new TypedServiceSet(classes.Select(service => new TypedService(
@@ -58,7 +61,7 @@ internal static class TypedServiceHosting
         var states = options.Services.Select(DurableServices.StateOf).OfType<Type>().Select(state => typeof(IState<>).MakeGenericType(state));
         Type[] perContract = [typeof(IReminders<>), typeof(ITimers<>), typeof(MeshRef<>)];
         var ofContracts = classes.SelectMany(service => perContract.Select(type => type.MakeGenericType(service.Contract.Type)));
-        var locals = classes.SelectMany(service => service.RequestTypes.Where(RequestParameter.IsLocal));
+        var locals = classes.SelectMany(service => service.RequestTypes.Where(type => RequestParameter.IsLocal(type) || CollectionParameter.IsCollection(type)));
         foreach (var type in states.Concat(ofContracts).Concat(locals).Concat([typeof(IMessages), typeof(IEvents), typeof(IKeyActivation)]))
         {
             services.TryAddScoped(type, provider => ResolveRequestType(provider, type)!);

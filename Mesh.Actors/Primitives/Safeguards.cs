@@ -45,6 +45,9 @@ internal sealed record Safeguards
     /// <summary>A key's live objects are dropped when its state is loaded again, or when changes that they have seen are not stored.</summary>
     public bool LiveObjects { get; init; } = true;
 
+    /// <summary>A method sees the entries of collections only together with the state of the same commit.</summary>
+    public bool ReadsOneCommit { get; init; } = true;
+
     /// <summary>The safeguards of the store. Only the databases of simulations and of the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 

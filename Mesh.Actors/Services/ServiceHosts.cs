@@ -21,6 +21,12 @@ internal sealed class ServiceHosts(
     /// <summary>Notified of each request, so that timers run at full pace.</summary>
     public BusyState Busy { get; init; } = new();
 
+    /// <summary>
+    /// Takes the requests that belong to a service but to none of its keys, and returns false for all others. It is asked only for keys
+    /// that start with a dollar sign. Set before the first request.
+    /// </summary>
+    public Func<IncomingRequest, bool>? TryAcceptSystemRequest { get; set; }
+
     /// <summary>Whether requests wait or run here.</summary>
     public bool HasRequests
     {
@@ -77,7 +83,7 @@ internal sealed class ServiceHosts(
         {
             request.Answer(AttemptReply.Rejected(Reason.InvalidKey, fault));
         }
-        else
+        else if (request.Key is not ['$', ..] || TryAcceptSystemRequest?.Invoke(request) != true)
         {
             host.Traffic.Count(request.Key);
             if (request.Metadata is { IsExternal: true } && host.IsInternalCall?.Invoke(request.Payload) == true)

@@ -25,14 +25,10 @@ internal sealed class GatewayCall
     private readonly long _startedAt;
     private bool _mayHaveRun;
 
-    private GatewayCall(GatewayConnection connection, string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options)
+    private GatewayCall(GatewayConnection connection, string name, string path, ReadOnlyMemory<byte> arguments, RequestOptions options)
     {
-        TypedCall.TryRead(payload.Span, out var methodBytes, out _, out var arguments);
-        var method = Encoding.UTF8.GetString(methodBytes);
         (_connection, _options, _startedAt) = (connection, options, connection.Clock.GetTimestamp());
-        _name = $"{NameSyntax.DescribeKey(service, key)}/{method}";
-        _path = $"v1/services/{service}/{Uri.EscapeDataString(key)}/{Uri.EscapeDataString(method)}";
-        _arguments = payload[^arguments.Length..];
+        (_name, _path, _arguments) = (name, path, arguments);
         _requestId = options.RequestId ?? (options.IsReadOnly ? null : Guid.NewGuid().ToString("N"));
     }
 
@@ -49,10 +45,19 @@ internal sealed class GatewayCall
             return invalid.Result;
         }
 
-        var call = new GatewayCall(connection, service, key, payload, options);
-        var attempt = await call.RunAsync(options.Deadline + DeadlineMargin ?? defaultTimeout, cancellationToken).ConfigureAwait(false);
-        return attempt.Code is null || attempt.Result.Outcome == Outcome.Refused ? attempt.Result : throw attempt.ToException(call._name);
+        TypedCall.TryRead(payload.Span, out var methodBytes, out _, out var arguments);
+        var method = Encoding.UTF8.GetString(methodBytes);
+        var path = $"v1/services/{service}/{Uri.EscapeDataString(key)}/{Uri.EscapeDataString(method)}";
+        var call = new GatewayCall(connection, $"{NameSyntax.DescribeKey(service, key)}/{method}", path, payload[^arguments.Length..], options);
+        return await call.CompleteAsync(defaultTimeout, cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>Sends a query.</summary>
+    /// <inheritdoc cref="SendAsync" path="/exception"/>
+    public static ValueTask<RequestResult> SendQueryAsync(
+        GatewayConnection connection, string service, ReadOnlyMemory<byte> query, RequestOptions options, TimeSpan defaultTimeout,
+        CancellationToken cancellationToken) =>
+        new GatewayCall(connection, $"{service}/query", $"v1/queries/{service}", query, options).CompleteAsync(defaultTimeout, cancellationToken);
 
     private static Attempt? Validate(string key, in RequestOptions options)
     {
@@ -69,6 +74,12 @@ internal sealed class GatewayCall
         return options.Deadline <= TimeSpan.Zero || options.Deadline > TimeSpan.FromDays(1)
             ? Attempt.Create(Outcome.Rejected, Reason.InvalidDeadline, "the deadline must be above zero, and at most the cluster's maximum.")
             : null;
+    }
+
+    private async ValueTask<RequestResult> CompleteAsync(TimeSpan defaultTimeout, CancellationToken cancellationToken)
+    {
+        var attempt = await RunAsync(_options.Deadline + DeadlineMargin ?? defaultTimeout, cancellationToken).ConfigureAwait(false);
+        return attempt.Code is null || attempt.Result.Outcome == Outcome.Refused ? attempt.Result : throw attempt.ToException(_name);
     }
 
     private async Task<Attempt> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)

@@ -29,6 +29,10 @@ internal sealed class HttpMesh(GatewayConnection connection, JsonSerializerOptio
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         GatewayCall.SendAsync(connection, service, key, payload, options, timeout, cancellationToken);
 
+    public override ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
+        GatewayCall.SendQueryAsync(connection, service, query, options, timeout, cancellationToken);
+
     public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken)
     {

@@ -12,6 +12,9 @@ internal static class GatewayPolicies
     /// <summary>Requests to the service that the route names.</summary>
     internal static AuthorizationPolicy Invoke { get; } = Of(AccessScope.Invoke, Service);
 
+    /// <summary>Queries of the service that the route names.</summary>
+    internal static AuthorizationPolicy Query { get; } = Of(AccessScope.Query, Service);
+
     /// <summary>Requests to the upstream that the route names.</summary>
     internal static AuthorizationPolicy Forward { get; } = Of(AccessScope.Forward, Service);
 

@@ -125,6 +125,21 @@ internal static class ApiRoutes
             Responses = [new(200, new(Json, "The result."), ReplyHeaders)],
             Problems = [.. RequestProblems, (405, "The method is not read-only, or this node does not have its contract. Use POST.")],
         },
+        new("POST", "/v1/queries/{service}", "Lists or counts the keys of a service that has [AllowHttpQueries].")
+        {
+            Scope = "mesh.query:{service}",
+            Parameters = [Service, RequestHeaders[0]],
+            Body = new(Json, "A JSON object with the optional members keyPrefix, where, orderBy, descending, limit, continuationToken and count."),
+            Responses = [new(200, new(Json, "A page with the members items and continuationToken, or an object with the member count."))],
+            Problems =
+            [
+                (400, "The query is invalid."),
+                (404, "No member offers the service."),
+                (413, "The query is larger than 64 KiB."),
+                (422, "A member is not indexed, an index is not complete, or the query took too long."),
+                (503, "No node is available, or the store is unreachable."),
+            ],
+        },
         Reads("/",
             "Returns links to the other endpoints. A client that accepts text/html gets the dashboard.",
             typeof(RootDocument)) with { Scope = null },

@@ -64,6 +64,7 @@ internal static class EmbeddedServices
         Defer<TypedServiceSet>();
         Defer<Listeners>();
         Defer<CallPipeline>();
+        Defer<QueryDispatcher>();
         Defer<INodeQueryClient>();
 
         void Defer<T>()

@@ -152,6 +152,7 @@ internal static class GatewayEndpoints
     {
         MapService(app, HttpMethods.Post, "/v1/services/{service}/{key}/{method}", context => calls().PostAsync(context));
         MapService(app, HttpMethods.Get, "/v1/services/{service}/{key}/{method}", context => calls().GetAsync(context));
+        app.MapPost(QueryRequests.Path, TopicServiceGuard.Before(QueryRequests.PostAsync)).WithMetadata(GatewayPolicies.Query);
     }
 
     private static void MapService(IEndpointRouteBuilder app, string method, string path, RequestDelegate answer) =>

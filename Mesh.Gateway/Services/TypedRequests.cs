@@ -145,7 +145,8 @@ internal sealed class TypedRequests(SendRequest send, RequestLimits limits, IMes
         }
     }
 
-    private static Task WriteAsync(HttpContext context, RequestResult result)
+    /// <summary>Writes a JSON result or a problem.</summary>
+    internal static Task WriteAsync(HttpContext context, RequestResult result)
     {
         ServiceRequests.WriteHeaders(context.Response, result);
         var reply = TypedReply.Of(result);

@@ -26,12 +26,12 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
     {
         try
         {
-            var (keys, messages) = arguments.IsImport
+            var counts = arguments.IsImport
                 ? await ImportAsync(arguments.File).ConfigureAwait(false)
                 : await ExportAsync(arguments.File).ConfigureAwait(false);
             await around.Out.WriteLineAsync(string.Create(
                 CultureInfo.InvariantCulture,
-                $"Copied {keys} keys and {messages} messages from {(arguments.IsImport ? arguments.File : Name)} to "
+                $"Copied {counts} from {(arguments.IsImport ? arguments.File : Name)} to "
                 + $"{(arguments.IsImport ? Name : arguments.File)}"))
                 .ConfigureAwait(false);
             return 0;
@@ -60,9 +60,9 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         }
     }
 
-    private async Task<(long Keys, long Messages)> ExportAsync(string file)
+    private async Task<ItemCounts> ExportAsync(string file)
     {
-        var (keys, messages) = (0L, 0L);
+        var counts = default(ItemCounts);
         await UseAsync(mustExist: true, async archive =>
         {
             var output = new StreamWriter(Create(file));
@@ -72,11 +72,11 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 {
                     await foreach (var item in archive.ExportAsync(null, null, long.MaxValue, default).ConfigureAwait(false))
                     {
-                        (keys, messages) = item is KeyItem ? (keys + 1, messages) : (keys, messages + 1);
+                        counts = counts.Add(item);
                         await output.WriteLineAsync(StateLine.Of(item)).ConfigureAwait(false);
                     }
 
-                    await output.WriteLineAsync(StateLine.End(keys, messages)).ConfigureAwait(false);
+                    await output.WriteLineAsync(StateLine.End(counts)).ConfigureAwait(false);
                 }
             }
             catch
@@ -85,10 +85,10 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
                 throw;
             }
         }).ConfigureAwait(false);
-        return (keys, messages);
+        return counts;
     }
 
-    private async Task<(long Keys, long Messages)> ImportAsync(string file)
+    private async Task<ItemCounts> ImportAsync(string file)
     {
         await using var content = await OpenAsync(file).ConfigureAwait(false);
         using (var lines = new StreamReader(content, StrictUtf8, leaveOpen: true))
@@ -109,7 +109,7 @@ internal sealed class StateTransfer(StateOptions store, CommandEnvironment aroun
         using var text = new StreamReader(content, StrictUtf8);
         var reader = new StateReader(text);
         await UseAsync(mustExist: false, archive => archive.ImportAsync(reader.Read(), ImportMode.IntoEmpty)).ConfigureAwait(false);
-        return (reader.Keys, reader.Messages);
+        return reader.Counts;
     }
 
     private async Task UseAsync(bool mustExist, Func<IStateArchive, Task> use)

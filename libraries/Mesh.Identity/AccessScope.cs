@@ -16,6 +16,9 @@ public readonly record struct AccessScope(string Kind, string? Target = null)
     /// <summary>The permission to listen to the events of every key of a topic.</summary>
     public const string Listen = "mesh.listen";
 
+    /// <summary>The permission to query the keys and the state of a service that allows it.</summary>
+    public const string Query = "mesh.query";
+
     /// <summary>The permission to change upstreams.</summary>
     public const string Admin = "mesh.admin";
 
@@ -31,13 +34,14 @@ public readonly record struct AccessScope(string Kind, string? Target = null)
     /// <summary>The target that matches every service, upstream or topic.</summary>
     public const string Any = "*";
 
-    /// <summary>A text that lists the valid scopes except <see cref="Listen"/>. For the complete list, use <see cref="Choices"/>.</summary>
+    /// <summary>A text that lists the valid scopes except <see cref="Listen"/> and <see cref="Query"/>. For the complete list, use <see cref="Choices"/>.</summary>
     public const string Wanted =
         "mesh.invoke:SERVICE, mesh.forward:UPSTREAM (or * for all), mesh.admin, mesh.read, mesh.viewer or mesh.operator";
 
     /// <summary>Gets a text that lists all valid scopes, for use in error messages.</summary>
     public static string Choices =>
-        "mesh.invoke:SERVICE, mesh.forward:UPSTREAM, mesh.listen:TOPIC (or * for all), mesh.admin, mesh.read, mesh.viewer or mesh.operator";
+        "mesh.invoke:SERVICE, mesh.query:SERVICE, mesh.forward:UPSTREAM, mesh.listen:TOPIC (or * for all), "
+        + "mesh.admin, mesh.read, mesh.viewer or mesh.operator";
 
     /// <summary>Parses a scope. Returns null if the text is not a valid scope.</summary>
     public static AccessScope? Parse(string text)
@@ -48,7 +52,7 @@ public readonly record struct AccessScope(string Kind, string? Target = null)
         var (kind, target) = colon < 0 ? (text, null) : (text[..colon], text[(colon + 1)..]);
         return kind switch
         {
-            Invoke or Forward or Listen =>
+            Invoke or Query or Forward or Listen =>
                 target is Any || (target is not null && NameRules.IsService(target)) ? new(kind, target) : null,
             Admin or Read or Viewer or Operator => target is null ? new(kind) : null,
             _ => null,

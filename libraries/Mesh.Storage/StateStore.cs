@@ -24,18 +24,21 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _commits;
     private readonly GroupRunner _takes;
     private readonly GroupRunner _comparisons;
-    private readonly FifoSemaphore _readers;
+    private readonly ReadQueue _reads;
+    private readonly RowCleanup _rowCleanup;
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
     private long _olderSeenAt; // a timestamp of the clock
-    private int _reading;
 
     private StateStore(IStateDatabase database, StoreOptions options)
     {
         (_database, _options) = (database, options);
         Jobs = new JobMonitor(options.Clock);
-        _readers = NewSemaphore(Readers);
+        Collections = new(database, options);
+        Indexes = new(database, options);
+        _reads = new(Readers, options);
+        _rowCleanup = new(database, Jobs, options.Clock);
         _claims = new GroupRunner(
             group => ClaimEntry.RunAsync(database, group), Math.Min(Claimers, database.Writers), options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(
@@ -65,6 +68,13 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>The failures of background jobs.</summary>
     public JobMonitor Jobs { get; }
+
+    public CollectionStore Collections { get; }
+
+    public IndexStore Indexes { get; }
+
+    /// <inheritdoc cref="IStateDatabase.CollectionTablesError"/>
+    public string? CollectionTablesError => _database.CollectionTablesError;
 
     /// <summary>The store's operator functions. They neither wait nor retry.</summary>
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException(
@@ -169,7 +179,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// Finds the reply to a request that has run. Only for keys that the caller has claimed: otherwise it may still run elsewhere.
     /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken giveUp) => WaitAsync(() => _database.FindReplyAsync(id), giveUp);
+    public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken giveUp) => _reads.RunAsync(() => _database.FindReplyAsync(id), giveUp);
 
     /// <summary>Whether a key still has the claim and the version that its owner knows.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
@@ -181,7 +191,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// Deletes the row of a key that holds nothing, when its owner passivates it. A key with state, reminders or another owner stays.
     /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time. The row stays, which does no harm.</exception>
-    public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp) => WaitAsync(
+    public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp) => _reads.RunAsync(
         async () =>
         {
             await _database.ReleaseAsync(key.Key, key.Claim).ConfigureAwait(false);
@@ -210,7 +220,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Postpones a message; an urgent call does not wait behind reads. A node has one urgent call at a time.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task PostponeAsync(
-        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => WaitAsync(
+        DurableKey key, MessageName message, int tries, DateTimeOffset? due, bool isUrgent, CancellationToken giveUp) => _reads.RunAsync(
         async () =>
         {
             await _database.PostponeAsync(key, message, tries, due).ConfigureAwait(false);
@@ -221,7 +231,7 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <inheritdoc cref="IStateDatabase.NoteReminderAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task NoteReminderAsync(Guid id, DurableKey key, string mark, CancellationToken giveUp) => WaitAsync(
+    public Task NoteReminderAsync(Guid id, DurableKey key, string mark, CancellationToken giveUp) => _reads.RunAsync(
         async () =>
         {
             await _database.NoteReminderAsync(id, key, mark).ConfigureAwait(false);
@@ -232,13 +242,13 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.FindPostponedAsync"/>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<long?> FindPostponedAsync(DurableKey key, DateTimeOffset now, CancellationToken cancellationToken) =>
-        WaitAsync(() => _database.FindPostponedAsync(key, now), cancellationToken);
+        _reads.RunAsync(() => _database.FindPostponedAsync(key, now), cancellationToken);
 
     /// <inheritdoc cref="IStateDatabase.CountMailAsync"/>
     /// <remarks>It goes before other reads: a commit waits for it, and after a fault thousands of keys read at once.</remarks>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<int> CountMailAsync(DurableKey key, int most, CancellationToken giveUp) =>
-        WaitAsync(() => _database.CountMailAsync(key, most), isUrgent: true, giveUp);
+        _reads.RunAsync(() => _database.CountMailAsync(key, most), isUrgent: true, giveUp);
 
     /// <inheritdoc cref="IStateDatabase.FindMailAsync"/>
     /// <param name="service">The service.</param>
@@ -246,7 +256,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<MailFound> FindMailAsync(string service, string? from, CancellationToken giveUp) =>
-        WaitAsync(() => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? "")), giveUp);
+        _reads.RunAsync(() => Jobs.RunAsync(StoreJobs.MessageSearch, () => _database.FindMailAsync(service, from ?? "")), giveUp);
 
     /// <summary>
     /// Finds the keys of a service that have to be woken by now, or have a postponed message that is due: earliest first, at most 1,000.
@@ -256,7 +266,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="late">Only those that are overdue by at least this time.</param>
     /// <param name="giveUp">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) => WaitAsync(
+    public Task<DueFound> FindDueAsync(string service, DuePlace? from, TimeSpan late, CancellationToken giveUp) => _reads.RunAsync(
         () => Jobs.RunAsync(
             StoreJobs.ReminderSearch,
             () => _database.FindDueAsync(service, from ?? new(KeyWake.Earliest, ""), _options.Clock.GetUtcNow() - late)),
@@ -267,7 +277,7 @@ internal sealed class StateStore : IAsyncDisposable
     /// <param name="from">The <see cref="DueFound.Next"/> of the previous page; null for the first page.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<DueFound> FindKeptActiveAsync(string service, DuePlace? from, CancellationToken cancellationToken) => WaitAsync(
+    public Task<DueFound> FindKeptActiveAsync(string service, DuePlace? from, CancellationToken cancellationToken) => _reads.RunAsync(
         () => Jobs.RunAsync(
             StoreJobs.ReminderSearch, () => _database.FindDueAsync(service, from ?? DuePlace.First, KeyWake.Earliest.AddMilliseconds(-1))),
         cancellationToken);
@@ -277,6 +287,7 @@ internal sealed class StateStore : IAsyncDisposable
     {
         await _removalTimer.DisposeAsync().ConfigureAwait(false);
         await _removal.ConfigureAwait(false);
+        await _rowCleanup.DisposeAsync().ConfigureAwait(false);
         GroupRunner[] runners = [_claims, _commits, _takes, _comparisons];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
@@ -292,40 +303,7 @@ internal sealed class StateStore : IAsyncDisposable
     }
 
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken giveUp) =>
-        key.Fault() is null ? WaitAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
-
-    private Task<T> WaitAsync<T>(Func<Task<T>> attempt, CancellationToken giveUp) => WaitAsync(attempt, isUrgent: false, giveUp);
-
-    private async Task<T> WaitAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken giveUp)
-    {
-        try
-        {
-            return Interlocked.Increment(ref _reading) <= _options.MaxWaiting || isUrgent
-                ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, giveUp), _options, giveUp).ConfigureAwait(false)
-                : throw new StoreUnavailableException($"The store is overloaded: {_options.MaxWaiting} reads are already waiting.");
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _reading);
-        }
-    }
-
-    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken giveUp)
-    {
-        if (!await _readers.TakeAsync(isUrgent, giveUp).ConfigureAwait(false))
-        {
-            throw new DatabaseException(DatabaseFault.Delayed, "The store is busy with other reads.");
-        }
-
-        try
-        {
-            return await attempt().ConfigureAwait(false);
-        }
-        finally
-        {
-            _readers.Release();
-        }
-    }
+        key.Fault() is null ? _reads.RunAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);
 
     private void StartRemoval()
     {
@@ -333,6 +311,8 @@ internal sealed class StateStore : IAsyncDisposable
         {
             _removal = RemoveOldRepliesAsync();
         }
+
+        _rowCleanup.Start();
     }
 
     private async Task RemoveOldRepliesAsync()

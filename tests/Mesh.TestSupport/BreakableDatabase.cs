@@ -13,6 +13,12 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public IStateArchive? Archive => database.Archive;
 
+    public ICollectionTables Collections => database.Collections;
+
+    public IIndexTables Indexes => database.Indexes;
+
+    public string? CollectionTablesError => database.CollectionTablesError;
+
     /// <summary>How many commits there were.</summary>
     public int Commits { get; private set; }
 

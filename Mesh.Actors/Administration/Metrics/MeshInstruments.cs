@@ -18,6 +18,7 @@ internal sealed class MeshInstruments : IHostedService
         NodeStore store,
         StoreBacklog backlog,
         TypedServiceSet typedServices,
+        QueryDispatcher queries,
         UpstreamRegistry upstreams)
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
@@ -25,6 +26,7 @@ internal sealed class MeshInstruments : IHostedService
         StateMeter.Create(meters.Create(MeshMeters.Services), store, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), store.Topics.Counts);
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
+        QueryMeter.Create(meters.Create(MeshMeters.Services), queries);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);
         PeerMeter.Create(meters.Create(MeshMeters.Links), node.State);
         ClusterMeter.Create(meters.Create(MeshMeters.Cluster), node.State, node.StatusCounts);

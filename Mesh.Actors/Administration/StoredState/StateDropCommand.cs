@@ -9,7 +9,8 @@ internal static class StateDropCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "drop",
-        "Deletes a parked message, which then never runs, or deletes the state of a key. The key's reminders and messages are kept.",
+        "Deletes a parked message, which then never runs, or deletes the state and the collections of a key. "
+        + "The key's reminders and messages are kept.",
         [
             ArgumentDefinition.Positional("what",
                 "a message number from \"state parked\", or a service name if KEY is given") with { Kind = ValueKinds.Service },
@@ -43,18 +44,14 @@ internal static class StateDropCommand
 
     private static async Task<Output> DropStateAsync(CommandContext context, DurableKey key)
     {
-        KeyItem? row = null;
-        await foreach (var item in context.ReadStoreAsync(key.Service, key.Key, mostMessages: 0, context.Cancellation))
-        {
-            row = item as KeyItem ?? row;
-        }
-
-        if (row?.Stored.State is not { } state)
+        var view = await context.UseStoreAsync(store => StoredKeyView.ReadAsync(store, key, maxMessages: 0, context.Cancellation));
+        if (view is null or { Stored.State: null, Collections.Count: 0 })
         {
             throw new CommandFailedException($"{key} has no state.");
         }
 
-        Confirm(context, $"the state of {key}, {StoredJson.OneLine(state)}");
+        var entries = view.Collections.Count == 0 ? "" : $", with {view.Collections.Sum(one => one.Count)} entries of collections";
+        Confirm(context, $"the state of {key}, {StoredJson.OneLine(view.Stored.State ?? "null"u8)}{entries}");
         if (!await context.AskStoreAsync(store => store.ClearAsync(key)))
         {
             throw new CommandFailedException($"{key} no longer has any state.");
@@ -62,7 +59,7 @@ internal static class StateDropCommand
 
         var stale = await KeyRefresh.RunAsync(context.Services.GetRequiredService<MeshClient>(), [key]);
         return stale.Count == 0
-            ? new(StoredKeyOutput.Of(key, row.Stored, [], hasMore: false).Document, [Output.LineOf($"The state of {key} was deleted.")])
+            ? new(StoredKeyOutput.Of(view with { HasMoreMessages = false }).Document, [Output.LineOf($"The state of {key} was deleted.")])
             : throw new CommandFailedException(
                 $"The state of {key} was deleted, but the key's owner did not confirm that it reloaded the key. "
                 + $"The owner may return the old state until the key's next change. Cause: {stale.First().Why}");

@@ -1,5 +1,4 @@
 using Mesh.Inspection;
-using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -20,16 +19,16 @@ internal static class StateExportCommand
 
     private static async IAsyncEnumerable<Output> Run(CommandContext context)
     {
-        var (keys, messages) = (0L, 0L);
+        var counts = default(ItemCounts);
         await foreach (var item in context.ReadStoreAsync(
-            context.Arguments.Value("service"), context.Arguments.Value("key"), long.MaxValue, context.Cancellation))
+            context.Arguments.Value("service"), context.Arguments.Value("key"), long.MaxValue, includesEntries: true, context.Cancellation))
         {
-            (keys, messages) = item is KeyItem ? (keys + 1, messages) : (keys, messages + 1);
+            counts = counts.Add(item);
             yield return LineOf(StateLine.Of(item));
         }
 
         // A mistyped name must not pass for a backup.
-        if (keys + messages == 0 && context.Arguments.Value("service") is { } service
+        if (counts == default && context.Arguments.Value("service") is { } service
             && context.Services.GetRequiredService<IMeshState>().View.Services is var offered && !offered.ContainsKey(service))
         {
             throw new CommandFailedException(
@@ -37,7 +36,7 @@ internal static class StateExportCommand
                 + $"Available services: {string.Join(", ", offered.Keys.Order(StringComparer.Ordinal))}.");
         }
 
-        yield return LineOf(StateLine.End(keys, messages));
+        yield return LineOf(StateLine.End(counts));
     }
 
     /// <summary>The same with and without <c>--json</c>.</summary>

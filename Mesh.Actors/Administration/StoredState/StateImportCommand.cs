@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
 using Mesh.Storage;
@@ -11,12 +10,12 @@ internal static class StateImportCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "import",
-        "Imports the keys and messages of a file from \"state export\" while the nodes are running.",
+        "Imports the keys, messages and collections of a file from \"state export\" while the nodes are running.",
         [
             ArgumentDefinition.Positional("file", "the file to import") with { IsFile = true, IsLines = true },
             ArgumentDefinition.FlagOf(
                 "replace",
-                "overwrite existing keys, and delete their messages that are not in the file; without this flag, the keys must not exist",
+                "overwrite existing keys, and delete their messages and entries that are not in the file; without this flag, the keys must not exist",
                 "--replace"),
         ],
         Run)
@@ -29,11 +28,11 @@ internal static class StateImportCommand
         var items = Read(reader);
         var mode = context.Arguments.Has("replace") ? ImportMode.Replace : ImportMode.Add;
         var known = await context.AskStoreAsync(store => store.ImportAsync(items, mode));
-        var (keys, messages) = (reader.Keys, reader.Messages);
+        var counts = reader.Counts;
         var stale = await KeyRefresh.RunAsync(context.Services.GetRequiredService<MeshClient>(), known);
         yield return new(
-            new JsonObject { ["keys"] = keys, ["messages"] = messages },
-            [Output.LineOf(string.Create(CultureInfo.InvariantCulture, $"Imported {keys} keys and {messages} messages."))]);
+            new JsonObject { ["keys"] = counts.Keys, ["messages"] = counts.Messages, ["entries"] = counts.Entries },
+            [Output.LineOf($"Imported {counts}.")]);
         if (stale.Count > 0)
         {
             var (first, why) = stale.First();

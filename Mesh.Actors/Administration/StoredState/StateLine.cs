@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Mesh.Contracts;
 using Mesh.Identity;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -9,14 +10,16 @@ using Mesh.TypedServices;
 namespace Mesh.Administration;
 
 /// <summary>
-/// What a store holds, as lines of JSON: first the keys, then the messages that have not taken effect, and a last line that counts both.
+/// What a store holds, as lines of JSON: first the keys, then the messages that have not taken effect, then the entries of
+/// collections, and a last line that counts them.
 /// </summary>
 /// <remarks>
 /// A stored format, which later versions must read:
 /// <code>
 /// {"service":"account","key":"anna","version":7,"shape":0,"state":{"cents":90},"reminders":{…},"wake":"2026-12-24T18:00:00Z"}
 /// {"service":"account","key":"ben","method":"deposit","arguments":{"cents":10},"tries":20,"parked":true,"id":"5bd3…"}
-/// {"keys":1,"messages":1}
+/// {"service":"account","key":"anna","collection":"ledger","entry":"0000000000000000001","value":{"cents":90}}
+/// {"keys":1,"messages":1,"entries":1}
 /// </code>
 /// <c>answers</c> has what other services have answered to a message that has failed, or to reminders: they get the same answers the next time.
 /// State, reminders and arguments stay as they are stored, but for blanks between values. Members without a value are left out.
@@ -39,6 +42,12 @@ internal static class StateLine
             WriteRaw(json, "reminders", stored.Reminders);
             WriteTime(json, "wake", stored.Wake);
         }
+        else if (item is EntryItem entry)
+        {
+            json.WriteString("collection", entry.Collection);
+            json.WriteString("entry", entry.Entry.Key);
+            WriteRaw(json, "value", entry.Entry.Value);
+        }
         else if (item is MessageItem message)
         {
             json.WriteString("method", message.Message.Method);
@@ -56,22 +65,29 @@ internal static class StateLine
     });
 
     /// <summary>Writes the last line.</summary>
-    public static string End(long keys, long messages) => Write(json =>
+    /// <remarks>Without entries, the export stays readable for releases that have no collections.</remarks>
+    public static string End(ItemCounts counts) => Write(json =>
     {
-        json.WriteNumber("keys", keys);
-        json.WriteNumber("messages", messages);
+        json.WriteNumber("keys", counts.Keys);
+        json.WriteNumber("messages", counts.Messages);
+        if (counts.Entries > 0)
+        {
+            json.WriteNumber("entries", counts.Entries);
+        }
     });
 
     /// <summary>Reads a line.</summary>
     /// <returns>The item; or null and the counts of the last line.</returns>
     /// <exception cref="FormatException">It is none of these lines; the message says why, to follow the words "the line".</exception>
-    public static (StoredItem? Item, long Keys, long Messages) Read(string line)
+    public static (StoredItem? Item, ItemCounts Counts) Read(string line)
     {
         try
         {
             using var document = JsonDocument.Parse(line, StoredJson.Deep);
             var members = new LineMembers(document.RootElement);
-            (StoredItem?, long, long) read = members.Has("keys") ? (null, members.Number("keys"), members.Number("messages")) : (ItemOf(members), 0, 0);
+            (StoredItem?, ItemCounts) read = members.Has("keys")
+                ? (null, new(members.Number("keys"), members.Number("messages"), members.Number("entries")))
+                : (ItemOf(members), default);
             members.End();
             return read;
         }
@@ -104,6 +120,11 @@ internal static class StateLine
             throw new FormatException($"has a \"key\" that no request can reach: {error}");
         }
 
+        if (members.Has("collection"))
+        {
+            return ReadEntry(key, members);
+        }
+
         return members.Has("method")
             ? new MessageItem(
                 key,
@@ -119,6 +140,25 @@ internal static class StateLine
                 members.Flag("parked"))
             { Answers = members.Raw("answers") }
             : new KeyItem(key, StateOf(members)) { Answers = members.Raw("answers") };
+    }
+
+    private static EntryItem ReadEntry(DurableKey key, LineMembers members)
+    {
+        var (collection, entry) = (members.Text("collection"), members.Text("entry"));
+        var value = members.Raw("value") ?? throw new FormatException("has a missing or invalid \"value\"; it must be JSON other than null.");
+        if (!NameSyntax.IsValid(collection))
+        {
+            throw new FormatException($"has an invalid \"collection\"; it must be {NameSyntax.Description}.");
+        }
+
+        if (EntryKeys.Validate(entry) is { } error)
+        {
+            throw new FormatException($"has an invalid \"entry\": {error}.");
+        }
+
+        return value.Length <= CollectionChanges.MaxValueBytes
+            ? new(key, collection, new(entry, value))
+            : throw new FormatException($"has a \"value\" of {value.Length} bytes; the maximum is {CollectionChanges.MaxValueBytes}.");
     }
 
     private static StoredState StateOf(LineMembers members)

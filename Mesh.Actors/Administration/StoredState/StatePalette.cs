@@ -9,6 +9,9 @@ internal static class StatePalette
     public static Palette Create() => new("state", "Inspects and manages stored state, reminders and messages.",
     [
         StateShowCommand.Definition,
+        StateListCommand.Definition,
+        StateEntriesCommand.Definition,
+        StateIndexesCommand.Definition,
         StateParkedCommand.Definition,
         StateRetryCommand.Definition,
         StateDropCommand.Definition,

@@ -10,11 +10,8 @@ internal sealed class StateReader(TextReader lines)
 {
     private static readonly int MaxStateBytes = new StoreOptions().MaxStateBytes;
 
-    /// <summary>Keys that were read.</summary>
-    public long Keys { get; private set; }
-
-    /// <summary>Messages that were read.</summary>
-    public long Messages { get; private set; }
+    /// <summary>The items that were read.</summary>
+    public ItemCounts Counts { get; private set; }
 
     /// <summary>What is wrong with the last line, which counts what there should be; null if it is right.</summary>
     public string? Incomplete { get; private set; } = "its last line, which has the counts, is missing";
@@ -50,21 +47,16 @@ internal sealed class StateReader(TextReader lines)
     {
         try
         {
-            var (item, keys, messages) = StateLine.Read(line);
+            var (item, exported) = StateLine.Read(line);
             switch (item)
             {
                 case KeyItem { Stored: var stored } when BytesOf(stored) is var bytes && bytes > MaxStateBytes:
                     throw new FormatException($"has {bytes} bytes of state and reminders; the maximum is {MaxStateBytes}.");
-                case KeyItem:
-                    Keys++;
-                    break;
-                case MessageItem:
-                    Messages++;
+                case not null:
+                    Counts = Counts.Add(item);
                     break;
                 default:
-                    Incomplete = (keys, messages) == (Keys, Messages) ? null : string.Create(
-                        CultureInfo.InvariantCulture,
-                            $"it has {Keys} keys and {Messages} messages, but {keys} keys and {messages} messages were exported");
+                    Incomplete = exported == Counts ? null : $"it has {Counts}, but {exported} were exported";
                     break;
             }
 

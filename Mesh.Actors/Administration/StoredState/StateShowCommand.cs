@@ -10,7 +10,7 @@ internal static class StateShowCommand
 
     public static CommandDefinition Definition { get; } = new(
         "show",
-        "Shows the stored state, reminders and unprocessed messages of a key.",
+        "Shows the stored state, collections, reminders and unprocessed messages of a key.",
         [
             StoreAccess.Service("the name of the service"),
             ArgumentDefinition.Positional("key", "the key to show"),
@@ -22,21 +22,7 @@ internal static class StateShowCommand
     {
         var key = new DurableKey(context.Arguments.Required("service"), context.Arguments.Required("key"));
         var count = context.Arguments.CountOf(MostMessages);
-        var (stored, messages) = ((StoredState?)null, new List<MessageItem>());
-        await foreach (var item in context.ReadStoreAsync(key.Service, key.Key, count + 1, context.Cancellation))
-        {
-            if (item is KeyItem row)
-            {
-                stored = row.Stored;
-            }
-            else if (item is MessageItem message)
-            {
-                messages.Add(message);
-            }
-        }
-
-        yield return stored is null && messages.Count == 0
-            ? throw new CommandFailedException($"Nothing is stored for {key}.")
-            : StoredKeyOutput.Of(key, stored ?? StoredState.None, [.. messages.Take(count)], hasMore: messages.Count > count);
+        var view = await context.UseStoreAsync(store => StoredKeyView.ReadAsync(store, key, count, context.Cancellation));
+        yield return StoredKeyOutput.Of(view ?? throw new CommandFailedException($"Nothing is stored for {key}."));
     }
 }

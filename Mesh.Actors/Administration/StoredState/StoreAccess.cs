@@ -16,13 +16,17 @@ internal static class StoreAccess
 
     /// <summary>Returns the store.</summary>
     /// <exception cref="CommandFailedException">The node has none, or has not opened it yet.</exception>
-    public static IStateArchive StoreOf(CommandContext context) =>
+    public static StateStore StoreOf(CommandContext context) =>
         context.Services.GetService<NodeStore>() is { Connection.IsOpen: true } node
-            ? node.Store.Archive
+            ? node.Store
             : throw new CommandFailedException(Without(context));
 
     /// <summary>Asks the store once, and waits for its answer whatever the client does: it may have changed something.</summary>
-    public static async Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> ask)
+    public static Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> ask) =>
+        context.UseStoreAsync(store => ask(store.Archive));
+
+    /// <summary>Uses the store, and converts its failures into errors of the command.</summary>
+    public static async Task<T> UseStoreAsync<T>(this CommandContext context, Func<StateStore, Task<T>> ask)
     {
         try
         {
@@ -36,9 +40,10 @@ internal static class StoreAccess
 
     /// <summary>Reads from the store what belongs to a service or a key.</summary>
     public static async IAsyncEnumerable<StoredItem> ReadStoreAsync(
-        this CommandContext context, string? service, string? key, long mostMessages, [EnumeratorCancellation] CancellationToken cancellation)
+        this CommandContext context, string? service, string? key, long mostMessages, bool includesEntries,
+        [EnumeratorCancellation] CancellationToken cancellation)
     {
-        await using var items = StoreOf(context).ExportAsync(service, key, mostMessages, cancellation).GetAsyncEnumerator(cancellation);
+        await using var items = StoreOf(context).Archive.ExportAsync(service, key, mostMessages, includesEntries, cancellation).GetAsyncEnumerator(cancellation);
         while (await MoveNextAsync(items))
         {
             yield return items.Current;
@@ -69,7 +74,7 @@ internal static class StoreAccess
         DatabaseException { Fault: DatabaseFault.InDoubt } =>
             new($"The store did not confirm the command, which may have taken effect: {fault.Message}"),
         DatabaseException => new($"The store could not run the command: {fault.Message}"),
-        StoreRefusedException => new(fault.Message),
+        StoreRefusedException or StoreUnavailableException or MeshException => new(fault.Message),
         _ => null,
     };
 

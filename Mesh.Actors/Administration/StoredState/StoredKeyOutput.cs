@@ -15,8 +15,9 @@ internal static class StoredKeyOutput
     private const string Time = "yyyy-MM-dd HH:mm:ss";
 
     /// <summary>Creates the output of <c>state show</c>.</summary>
-    public static Output Of(DurableKey key, StoredState stored, ImmutableArray<MessageItem> messages, bool hasMore)
+    public static Output Of(StoredKeyView view)
     {
+        var (key, stored, messages, hasMore, collections) = view;
         var set = TryParseReminders(stored);
         var (reminders, metadata) = (set?.All, set?.Metadata ?? KeyMetadata.None);
         return new(
@@ -26,6 +27,7 @@ internal static class StoredKeyOutput
                 ["key"] = key.Key,
                 ["version"] = stored.Version,
                 ["state"] = NodeOf(stored.State),
+                ["collections"] = new JsonArray([.. collections.Select(one => new JsonObject { ["name"] = one.Name, ["count"] = one.Count })]),
                 ["reminders"] = reminders is null ? NodeOf(stored.Reminders) : new JsonArray([.. reminders.Select(one => DocumentOf(one.Key, one.Value))]),
                 ["subscriptions"] = new JsonArray([.. metadata.Subscriptions.Names.Select(name => (JsonNode)name)]),
                 ["changedAt"] = metadata.Expiry?.ChangedAt,
@@ -36,6 +38,7 @@ internal static class StoredKeyOutput
             [
                 Output.LineOf(new OutputSpan(key.ToString(), Tone.Strong), $", version {stored.Version}"),
                 .. stored.State is { } state ? StoredJson.Lines(state).Select(line => Output.LineOf(line)) : [Output.LineOf("No state.")],
+                .. collections.Select(one => Output.LineOf($"Collection {one.Name}: {one.Count} entries. \"state entries\" shows them.")),
                 .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders).Concat(DescribeSchedules(reminders)),
                 .. Describe(metadata),
                 .. messages.IsEmpty ? [] : MessageOutput.Table(messages, hasKey: false).Prepend(Output.LineOf("")),

@@ -27,4 +27,8 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan deadline, Calling
         var nested = _isDetached ? options : Client.LimitDeadline(options with { Caller = request }, deadline);
         return Client.SendAsync(service, key, payload, nested, cancellationToken);
     }
+
+    public override ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
+        Client.SendQueryAsync(service, query, _isDetached ? options : Client.LimitDeadline(options, deadline), cancellationToken);
 }

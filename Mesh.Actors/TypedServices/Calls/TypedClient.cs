@@ -18,6 +18,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     /// <summary>The listeners of the node; null only in tests that have none.</summary>
     public Listeners? Listeners { get; init; }
 
+    /// <summary>Sends queries; null only in tests that have none.</summary>
+    public Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>>? SendQuery { get; init; }
+
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline { get; init; } = CallPipeline.Empty;
 
@@ -34,6 +37,10 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         client.SendAsync(service, key, payload, options, cancellationToken);
+
+    public override ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
+        SendQuery!(service, query, options, cancellationToken);
 
     /// <summary>Makes a nested call end by the deadline of the request that makes it.</summary>
     /// <param name="options">The settings of the nested call.</param>

@@ -10,7 +10,7 @@ internal sealed class AuthorizationFilter(IMeshContext<MeshUser> user, IAuthoriz
 {
     public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
     {
-        var needsCheck = call.Kind is MeshCallKind.Request or MeshCallKind.Stream
+        var needsCheck = call.Kind is MeshCallKind.Request or MeshCallKind.Stream or MeshCallKind.Query
             && call.GetAttribute<IAuthorizeData>() is not null
             && call.GetAttribute<IAllowAnonymous>() is null;
         return needsCheck ? AuthorizeAsync(call, next) : next(call);

@@ -11,6 +11,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     private readonly DurableKeyContext<TState> _context;
     private readonly MailboxProcessor<TState> _mailbox;
     private readonly RequestProcessor<TState> _requests;
+    private readonly ReadProcessor<TState> _reads;
 
     /// <inheritdoc cref="DurableKeyContext{TState}(IKeyRequests, NodeStore, DurableKey, ServedKey, CancellationToken)"/>
     public DurableKeyHandler(IKeyRequests service, NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
@@ -18,6 +19,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         _context = new(service, store, key, served, stopping);
         _mailbox = new(_context);
         _requests = new(_context, _mailbox);
+        _reads = new(_context);
     }
 
     /// <inheritdoc/>
@@ -37,8 +39,8 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch
     {
         RequestKind.MailboxNotification => _mailbox.HandleNotificationAsync(cancellation),
-        RequestKind.Refresh => _requests.RefreshAsync(request),
-        _ => _requests.ReadAsync(request, cancellation),
+        RequestKind.Refresh => _reads.RefreshAsync(request),
+        _ => _reads.ReadAsync(request, cancellation),
     };
 
     /// <inheritdoc/>

@@ -1,10 +1,9 @@
-using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Runs the requests that callers send to a stored key. A request's changes and its reply are committed together.</summary>
+/// <summary>Runs the requests that may change a stored key. A request's changes and its reply are committed together.</summary>
 /// <param name="context">The key.</param>
 /// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
 internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
@@ -29,7 +28,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return earlierReply;
         }
 
-        var changes = context.BeginChanges(loaded);
+        var changes = context.BeginChanges(loaded, deadline);
         Reply reply;
         try
         {
@@ -41,6 +40,11 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
                     .ConfigureAwait(false);
             context.IsRunningMethod = false;
         }
+        catch (Exception) when (changes.Entries?.Failure is not null)
+        {
+            context.IsRunningMethod = false;
+            reply = default;
+        }
         catch (Exception) when (Store.ComparesReads && !cancellationToken.IsCancellationRequested)
         {
             // Stale state may be why the method has thrown.
@@ -51,6 +55,12 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             }
 
             throw;
+        }
+
+        if (changes.Entries?.Failure is { } readFailure)
+        {
+            return readFailure.IsStale ? await ValidateStateAsync(request, loaded, deadline, mustAskStore: true).ConfigureAwait(false) ?? StoreReplies.ClaimLost
+                : readFailure.Answer;
         }
 
         // A caller who has no access to the key must not use up a request ID there, or postpone the key's expiry.
@@ -96,75 +106,6 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         return stale ?? StoreReplies.FromCommit(result, reply);
     }
 
-    /// <summary>Runs a read-only method against the last committed state. Thread-safe.</summary>
-    public ValueTask<Reply> ReadAsync(in Request request, CancellationToken cancellationToken)
-    {
-        if (FindReadableState(request) is { } loaded)
-        {
-            return context.Service.HandleAsync(request, GetStateForRead(loaded), cancellationToken);
-        }
-
-        return LoadAndReadAsync(request, cancellationToken);
-    }
-
-    /// <summary>Handles <see cref="KeyCalls.Refresh"/>. Thread-safe.</summary>
-    public async ValueTask<Reply> RefreshAsync(Request request)
-    {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping);
-        try
-        {
-            await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
-            return Reply.Empty;
-        }
-        catch (StoreUnavailableException exception)
-        {
-            return context.HandleStoreFailure(exception);
-        }
-    }
-
-    /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
-    private LoadedState<TState>? FindReadableState(in Request request)
-    {
-        if (!Store.ComparesReads)
-        {
-            return request.IsConfirmed || !context.Served.NeedsConfirmation ? context.StoredKey.Loaded : null;
-        }
-
-        var staleReads = context.Served.Definition.StaleReads;
-        return staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && Store.Health.MayBeLost) ? FindRecentState() : null;
-    }
-
-    private LoadedState<TState>? FindRecentState() => context.StoredKey.FindConfirmedWithin(context.Served.Definition.MaxStaleness);
-
-    /// <summary>Loads the key, or returns its recent state if the store does not answer soon. A health check notices an outage later.</summary>
-    private async Task<LoadedState<TState>?> LoadOrFindRecentStateAsync(Request request)
-    {
-        var timeLeft = request.TimeLeft / 2 < ReadRules.Outage ? request.TimeLeft / 2 : ReadRules.Outage;
-        using var deadline = new StoreDeadline(Store.Clock, timeLeft, context.Stopping);
-        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
-        return loaded ?? (rejection.Reason == Reason.StoreUnavailable ? FindRecentState() : null);
-    }
-
-    private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
-    {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
-        var mayBeStale = Store.ComparesReads && context.Served.Definition.StaleReads == StaleReads.DuringOutage && FindRecentState() is not null;
-        var (loaded, rejection) = mayBeStale && await LoadOrFindRecentStateAsync(request).ConfigureAwait(false) is { } recent
-            ? (recent, default)
-            : await context.LoadAsync(request, deadline).ConfigureAwait(false);
-        if (loaded is null)
-        {
-            return rejection;
-        }
-
-        return await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, GetStateForRead(loaded), cancellationToken)
-            .ConfigureAwait(false);
-    }
-
-    /// <summary>A service that takes messages, reminders or events in its constructor needs a working copy even to read.</summary>
-    private KeyState GetStateForRead(LoadedState<TState> loaded) =>
-        context.Service.Class is { Sends: true } ? context.BeginChanges(loaded) : loaded.State;
-
     /// <summary>Returns the stored reply of an earlier attempt, or a rejection if the lookup fails; null if the method must run.</summary>
     private async Task<Reply?> FindEarlierReplyAsync(ParsedRequestId id, Request request, StoreDeadline deadline)
     {
@@ -202,12 +143,11 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
     }
 
     /// <summary>Returns null if a request without a commit has run on current state. Otherwise, returns the reply that its caller gets.</summary>
-    private async ValueTask<Reply?> ValidateStateAsync(Request request, LoadedState<TState> loaded, StoreDeadline deadline)
+    private async ValueTask<Reply?> ValidateStateAsync(Request request, LoadedState<TState> loaded, StoreDeadline deadline, bool mustAskStore = false)
     {
         try
         {
-            var isCurrent = context.IsConfirmed(request)
-                || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)
+            var isCurrent = (!mustAskStore && (context.IsConfirmed(request) || await context.StoredKey.IsNewestAsync(loaded).ConfigureAwait(false)))
                 || await context.StoredKey.IsStoredAsync(loaded, deadline.Token).ConfigureAwait(false);
             return isCurrent ? null : StoreReplies.ClaimLost;
         }

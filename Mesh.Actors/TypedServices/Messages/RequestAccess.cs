@@ -17,8 +17,8 @@ internal sealed class RequestAccess(bool isReadOnly)
         if (_hasEnded)
         {
             throw new InvalidOperationException(
-                "Cannot use messages, reminders, events, timers or live objects after their request has ended. Each request receives its own "
-                + "objects, so do not keep them or pass them to background work.");
+                "Cannot use collections, messages, reminders, events, timers or live objects after their request has ended. Each request "
+                + "receives its own objects, so do not keep them or pass them to background work.");
         }
     }
 

@@ -13,24 +13,25 @@ internal static class DependencyGraph
     /// <summary>Generic types can nest without end.</summary>
     private const int MaxTypes = 1_000;
 
-    /// <summary>Returns the distinct types such as <see cref="IState{T}"/> that the direct and indirect dependencies take.</summary>
+    /// <summary>Returns the parameters of types such as <see cref="IState{T}"/> that the direct and indirect dependencies have.</summary>
     /// <param name="constructor">The service's constructor.</param>
     /// <param name="registrations">The container's registrations so far; null for none.</param>
-    public static IEnumerable<Type> FindRequestTypes(ConstructorInfo constructor, ServiceRegistrations? registrations)
+    public static IReadOnlyList<ParameterInfo> FindRequestParameters(ConstructorInfo constructor, ServiceRegistrations? registrations)
     {
-        var found = new List<Type>();
+        var found = new List<ParameterInfo>();
         var visited = new HashSet<Type>();
         var pending = new Queue<ConstructorInfo>([constructor]);
         while (visited.Count < MaxTypes && pending.TryDequeue(out var current))
         {
             var required = current.GetParameters().Where(parameter => IsRequired(parameter) && (current == constructor || !IsNullable(parameter)));
-            foreach (var type in required.Select(parameter => parameter.ParameterType).Where(visited.Add))
+            foreach (var parameter in required)
             {
+                var type = parameter.ParameterType;
                 if (RequestParameter.Is(type))
                 {
-                    found.Add(type);
+                    found.Add(parameter);
                 }
-                else if (FindConstructor(type, registrations?.Find(type)) is { } next)
+                else if (visited.Add(type) && FindConstructor(type, registrations?.Find(type)) is { } next)
                 {
                     pending.Enqueue(next);
                 }

@@ -29,10 +29,14 @@ internal sealed class PreparedMethod
     public ImmutableArray<object> Attributes { get; }
 
     /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
-    public bool IsAnswer(Exception exception) => exception is IncompatibleStateException or MeshException { IsRefusal: true }
+    public bool IsAnswer(Exception exception) => exception is IncompatibleStateException or EntryReadException or MeshException { IsRefusal: true }
         || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true });
 
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
-    public Reply ToReply(Exception exception) =>
-        exception is IncompatibleStateException incompatible ? incompatible.Answer : Reply.Refusal((MeshException)exception, _method.Json);
+    public Reply ToReply(Exception exception) => exception switch
+    {
+        IncompatibleStateException incompatible => incompatible.Answer,
+        EntryReadException failure => failure.Answer,
+        _ => Reply.Refusal((MeshException)exception, _method.Json),
+    };
 }

@@ -8,7 +8,8 @@ internal static class RequestParameter
     /// <summary>Whether the type belongs to one key, so that the key's requests must run one at a time.</summary>
     public static bool NeedsKeyedHost(Type type) => StateParameters.IsState(type) || NeedsStore(type) || type == typeof(IEvents) || IsLive(type);
 
-    public static bool NeedsStore(Type type) => type == typeof(IMessages) || type == typeof(IKeyActivation) || IsReminders(type);
+    public static bool NeedsStore(Type type) => type == typeof(IMessages) || type == typeof(IKeyActivation) || IsReminders(type)
+        || CollectionParameter.IsCollection(type);
 
     /// <summary>Whether the type needs an <c>ActiveKey</c>.</summary>
     public static bool IsLive(Type type) => IsLocal(type) || IsTimers(type) || type == typeof(IKeyActivation);

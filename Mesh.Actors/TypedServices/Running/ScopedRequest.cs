@@ -27,7 +27,9 @@ internal sealed class ScopedRequest(ServiceClass service, string? key, RequestSt
         }
 
         service.ThrowIfUndeclared(type);
-        return state!.Of(type);
+        return CollectionParameter.IsCollection(type)
+            ? service.GetCollection(type).Create((RequestCollections)state!.Of(typeof(RequestCollections)))
+            : state!.Of(type);
     }
 
     /// <summary>Detaches the scope's <see cref="IMesh"/> from the request, because a dependency may keep it for background work.</summary>

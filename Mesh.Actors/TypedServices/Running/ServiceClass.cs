@@ -23,8 +23,13 @@ internal sealed record ServiceClass(
         ? typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type)
         : typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState));
 
-    /// <summary>Whether it takes <see cref="IMessages"/>, <see cref="IReminders{T}"/> or <see cref="IKeyActivation"/>.</summary>
+    /// <summary>Whether it takes a collection, <see cref="IMessages"/>, <see cref="IReminders{T}"/> or <see cref="IKeyActivation"/>.</summary>
     public bool NeedsStore { get; } = RequestTypes.Any(RequestParameter.NeedsStore);
+
+    /// <summary>The collections that its constructor takes, in their order, followed by those that its dependencies take.</summary>
+    public ImmutableArray<CollectionParameter> Collections { get; private init; } = [];
+
+    public bool HasCollections => !Collections.IsEmpty;
 
     /// <summary>Whether it has activation or deactivation hooks.</summary>
     public bool HasHooks { get; } = Type.IsAssignableTo(typeof(IKeyLifecycle));
@@ -89,8 +94,17 @@ internal sealed record ServiceClass(
             return (null, [.. found]);
         }
 
-        var own = chosen.GetParameters().Select(parameter => parameter.ParameterType).Where(RequestParameter.Is).ToArray();
-        ImmutableArray<Type> requestTypes = [.. own, .. DependencyGraph.FindRequestTypes(chosen, registrations).Except(own)];
+        var own = chosen.GetParameters().Where(parameter => RequestParameter.Is(parameter.ParameterType)).ToArray();
+        var ofDependencies = DependencyGraph.FindRequestParameters(chosen, registrations).Where(parameter => parameter.Member != chosen).ToArray();
+        var ownTypes = own.Select(parameter => parameter.ParameterType).ToArray();
+        ImmutableArray<Type> requestTypes = [.. ownTypes, .. ofDependencies.Select(parameter => parameter.ParameterType).Except(ownTypes)];
+        ImmutableArray<CollectionParameter> collections =
+        [
+            .. own.Concat(ofDependencies)
+                .Where(parameter => CollectionParameter.IsCollection(parameter.ParameterType))
+                .Select(parameter => new CollectionParameter(parameter, json ?? ContractJson.Options)),
+        ];
+        found.AddRange(CollectionParameter.Validate(type, collections, json ?? ContractJson.Options));
         var states = requestTypes.Where(StateParameters.IsState).Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
         found.AddRange(requestTypes
             .Where(parameter => RequestParameter.NamesOwnContract(parameter) && parameter.GenericTypeArguments[0] != contract)
@@ -108,7 +122,7 @@ internal sealed record ServiceClass(
                 $"{TypeNames.Of(type)}.{method.Name} has [On], which has no effect on a class. Move the attribute to the method of "
                 + $"{TypeNames.Of(contract)}."));
         found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
-        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault(), requestTypes), []);
+        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault(), requestTypes) { Collections = collections }, []);
     }
 
     /// <summary>
@@ -163,6 +177,14 @@ internal sealed record ServiceClass(
 
         return type == _referenceType ? Activator.CreateInstance(type, Contract.Name, key) : null;
     }
+
+    /// <summary>Returns the collection that the container supplies for a type. The container does not say which parameter asks for it.</summary>
+    /// <exception cref="InvalidOperationException">Several collections have that type.</exception>
+    public CollectionParameter GetCollection(Type type) => Collections.Where(one => one.Type == type).DistinctBy(one => one.Name).ToArray() is [var only]
+        ? only
+        : throw new InvalidOperationException(
+            $"Cannot resolve {TypeNames.Of(type)} from the container, because '{Contract.Name}' has several collections of that type. Give "
+            + $"them different value types, or take them only in the constructor of {TypeNames.Of(Type)} and do not register that class.");
 
     /// <summary>Records at startup that a dependency can resolve the request's <see cref="IMesh"/>, which constructors may not show.</summary>
     public void AssumeCalls() => _makesCalls = true;

@@ -63,6 +63,11 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     public ValueTask<ServiceInstance> CreateAsync(in Request request, RequestState? state, bool outlivesRequest = false)
     {
         var mesh = outlivesRequest ? null : CreateMesh(request);
+        if (outlivesRequest && service.HasCollections)
+        {
+            GetCollections(state).Committed.FollowCommits();
+        }
+
         if (_scopes is null)
         {
             return new(new ServiceInstance(_create(provider, CreateArguments(request.Key, state, mesh)), _isDisposable, Scope: null));
@@ -86,13 +91,21 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         }
     }
 
+    private static RequestCollections GetCollections(RequestState? state) => (RequestCollections)state!.Of(typeof(RequestCollections));
+
     /// <summary>What the constructor takes from the request.</summary>
     private object?[] CreateArguments(string? key, RequestState? state, IMesh? mesh)
     {
         var arguments = service.RequestParameters.IsEmpty ? [] : new object?[service.RequestParameters.Length];
-        for (var i = 0; i < arguments.Length; i++)
+        for (int i = 0, collection = 0; i < arguments.Length; i++)
         {
             var type = service.RequestParameters[i];
+            if (collection < service.Collections.Length && service.Collections[collection].Type == type)
+            {
+                arguments[i] = service.Collections[collection++].Create(GetCollections(state));
+                continue;
+            }
+
             arguments[i] = type == typeof(IMesh) ? mesh ?? client : service.FindKeyParameter(type, key!) ?? state!.Of(type);
         }
 

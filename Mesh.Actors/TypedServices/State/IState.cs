@@ -35,12 +35,13 @@ public interface IState<T>
     T Value { get; set; }
 
     /// <summary>
-    /// Removes the state. The key keeps its reminders and subscriptions. To remove those as well, call <see cref="DeleteKey"/>.
+    /// Removes the state and the entries of the key's collections. The key keeps its reminders and subscriptions. To remove those as
+    /// well, call <see cref="DeleteKey"/>.
     /// </summary>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void Clear();
 
-    /// <summary>Removes the state, cancels all reminders of the key, and ends its subscriptions, as part of the request's commit.</summary>
+    /// <summary>Removes the state and the collections, cancels all reminders, and ends all subscriptions, in the request's commit.</summary>
     /// <remarks>
     /// State, reminders and subscriptions that the request adds afterward are kept. Messages and events that were already sent to the key
     /// are still delivered, and their methods see empty state.

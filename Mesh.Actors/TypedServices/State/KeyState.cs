@@ -32,6 +32,11 @@ internal abstract class RequestState
     /// <summary>The request state that adds messages, reminders and subscriptions to this one; null if there is none.</summary>
     public RequestState? Wrapper { get; set; }
 
+    /// <summary>Called on the <see cref="Wrapper"/> by <see cref="IState{T}.Clear"/>.</summary>
+    public virtual void OnStateCleared()
+    {
+    }
+
     /// <summary>Called on the <see cref="Wrapper"/> by <see cref="IState{T}.DeleteKey"/>.</summary>
     public virtual void OnKeyDeleted()
     {

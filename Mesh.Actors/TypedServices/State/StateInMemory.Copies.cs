@@ -49,6 +49,9 @@ internal sealed partial class StateInMemory<T>
     /// <summary>Whether neither this state nor its copy has changed since the copy was made.</summary>
     public bool IsSameAs(StateInMemory<T> other) => ReferenceEquals(_kept, other._kept);
 
+    /// <summary>Returns the state outside a request. The caller must not change it.</summary>
+    public T GetValue() => Read(_kept);
+
     /// <summary>Returns the state as JSON; null if there is none.</summary>
     public byte[]? ToJson() => _whole ?? _kept switch
     {

@@ -85,6 +85,7 @@ internal sealed partial class StateInMemory<T> : KeyState
         {
             ThrowIfReadOnly();
             (_value, _given, _change, _isCleared) = (null, null, Change.Cleared, true);
+            Wrapper?.OnStateCleared();
         }
 
         public void DeleteKey()

@@ -21,7 +21,7 @@ internal static class StateParameters
                 + "into one type.";
         }
 
-        foreach (var fault in states.SelectMany(state => new JsonTypeCheck(json, taker.Assembly).FaultsOf(state, "the state")))
+        foreach (var fault in states.SelectMany(state => new JsonTypeCheck(json, taker.Assembly).FaultsOf(state, "the state").Concat(StateIndexes.Validate(state))))
         {
             yield return $"{TypeNames.Of(taker)}: {fault}";
         }

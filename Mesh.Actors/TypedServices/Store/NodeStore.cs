@@ -111,6 +111,9 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Safeguards.LiveObjects"/>
     public bool GuardsLiveObjects => _node.Safeguards.LiveObjects;
 
+    /// <inheritdoc cref="Safeguards.ReadsOneCommit"/>
+    public bool ReadsOneCommit => _node.Safeguards.ReadsOneCommit;
+
     /// <inheritdoc cref="Safeguards.Applies"/>
     public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
 

@@ -44,6 +44,11 @@ internal sealed class PrimaryReader
     public Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
         AskAsync(static (store, key, token) => store.ReadFromPrimaryAsync(key, token), key, cancellationToken);
 
+    /// <summary>Runs a query.</summary>
+    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
+    public Task<T> QueryAsync<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
+        AskAsync(static (_, query, _) => query(), query, cancellationToken);
+
     private async Task<TResult> AskAsync<TArgument, TResult>(
         Func<StateStore, TArgument, CancellationToken, Task<TResult>> ask, TArgument argument, CancellationToken cancellationToken)
     {

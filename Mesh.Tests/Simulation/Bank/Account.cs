@@ -10,6 +10,7 @@ public sealed record Account
     /// <summary>What each account has at first.</summary>
     public const int FirstCents = 100;
 
+    [Indexed]
     public int Cents { get; init; } = FirstCents;
 
     /// <summary>How often it was changed.</summary>
@@ -44,6 +45,10 @@ public interface IAccount
     [ReadOnly]
     ValueTask<int> Changes();
 
+    /// <summary>Returns the balance in the state, and the balance that the ledger gives.</summary>
+    [ReadOnly]
+    ValueTask<int[]> Balances();
+
     /// <summary>Returns the numbers of the transfers that this account has sent, or got.</summary>
     [ReadOnly]
     ValueTask<ImmutableList<int>> Transfers(bool received);
@@ -56,7 +61,8 @@ internal sealed class ChangeCounter(int changes)
 }
 
 internal sealed class AccountService(
-    IState<Account> state, IMessages messages, IReminders<IAccount> reminders, IMesh mesh, ILocal<ChangeCounter> counter) : IAccount
+    IState<Account> state, IMessages messages, IReminders<IAccount> reminders, IMesh mesh, ILocal<ChangeCounter> counter,
+    IStateMap<int, int> ledger) : IAccount
 {
     /// <summary>Null where methods take no time, and make no calls.</summary>
     [ThreadStatic]
@@ -89,6 +95,11 @@ internal sealed class AccountService(
             await _surroundings.WorkAsync(TimeSpan.FromMilliseconds(20 * (number % 100))); // the database may fail over meanwhile
         }
 
+        if (number % 5 == 0 && await Balances() is [var stated, var summed] && stated != summed)
+        {
+            _surroundings?.Violations.Add($"a message saw a balance of {stated} and a ledger of {summed}");
+        }
+
         await Change(state.Value with { Cents = state.Value.Cents + cents, Received = state.Value.Received.Add(number) });
     }
 
@@ -113,6 +124,8 @@ internal sealed class AccountService(
 
     public ValueTask<int> Changes() => new(state.Value.Changes);
 
+    public async ValueTask<int[]> Balances() => [state.Value.Cents, Account.FirstCents + await ledger.Values().SumAsync()];
+
     public ValueTask<ImmutableList<int>> Transfers(bool received) => new(received ? state.Value.Received : state.Value.Sent);
 
     private ValueTask<int> Change(Account changed)
@@ -124,6 +137,11 @@ internal sealed class AccountService(
         }
 
         live.Changes++;
+        if (changed.Cents != state.Value.Cents)
+        {
+            ledger.Set(changed.Changes, changed.Cents - state.Value.Cents);
+        }
+
         state.Value = changed with { Changes = changed.Changes + 1 };
         return new(state.Value.Changes);
     }

@@ -26,6 +26,14 @@ internal sealed class BankAudit(MemoryTables tables, IReadOnlyCollection<string>
             : $"the accounts have {owned} cents, and {underWay} are on their way: that is not {wanted}";
     }
 
+    /// <summary>Describes each account whose balance differs from the sum of its ledger.</summary>
+    public IEnumerable<string> FindLedgerErrors() =>
+        from account in _accounts
+        let entries = tables.Collections.GetEntries(new("account", account.Key), "default")
+        let sum = Account.FirstCents + entries.Sum(entry => JsonSerializer.Deserialize<int>(entry.Value))
+        where sum != account.Value.Cents
+        select $"{account.Key} has a balance of {account.Value.Cents}, but its stored ledger gives {sum}";
+
     /// <summary>Returns what is wrong in the end, when nothing is left to do.</summary>
     /// <param name="requests">All requests.</param>
     /// <param name="isOrdered">Whether messages arrive in their order. Others overtake those that were parked.</param>

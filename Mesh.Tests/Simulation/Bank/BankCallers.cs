@@ -53,6 +53,20 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         keys.ToList().ForEach(key => _acknowledged[key] = 0);
     }
 
+    /// <summary>Asks an account for its balance.</summary>
+    public Task<int> GetBalanceAsync(string key) => AuditAsync(new(Requests.Count, BankRequestKind.Audit, key, Id: null));
+
+    private async Task<int> AuditAsync(BankRequest request)
+    {
+        var balances = JsonSerializer.Deserialize<int[]>(await AskAsync(request, mayHaveRun: false, ToPayload("balances", "")))!;
+        if (balances[0] != balances[1])
+        {
+            Faults.Add($"a reader saw a balance of {balances[0]} and a ledger of {balances[1]}: {request.Timeline()}");
+        }
+
+        return balances[0];
+    }
+
     private BankRequest NewRequest()
     {
         var number = Requests.Count;
@@ -62,6 +76,7 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
             < 5 => BankRequestKind.Transfer,
             5 => BankRequestKind.Remind,
             6 => BankRequestKind.Compare,
+            7 => BankRequestKind.Audit,
             _ => BankRequestKind.Read,
         };
         if (kind == BankRequestKind.Compare && Requests.FindLast(request => request.Kind == BankRequestKind.Transfer) is { } last)
@@ -70,7 +85,7 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         }
 
         kind = kind == BankRequestKind.Compare ? BankRequestKind.Read : kind;
-        var id = kind == BankRequestKind.Read ? null
+        var id = kind is BankRequestKind.Read or BankRequestKind.Audit ? null
             : _random.Chance(0.5) ? $"r{number}"
             : $"node1 {number}"; // as nodes make them: with a space
         return Add(new(number, kind, key, id)
@@ -90,9 +105,9 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
     private async Task SendAsync(BankRequest request)
     {
         Waiting++;
-        if (request.Kind == BankRequestKind.Compare)
+        if (request.Kind is BankRequestKind.Compare or BankRequestKind.Audit)
         {
-            await CompareAsync(request);
+            await (request.Kind == BankRequestKind.Compare ? CompareAsync(request) : AuditAsync(request));
             Waiting--;
             return;
         }

@@ -78,6 +78,7 @@ internal sealed class BankNode : WorldProcess
         }
 
         _services = new ServiceHosts(hosts, running, new Deduplicator(Clock, Options.Dedup, running));
+        Queries = new(Service, StateIndexes.Get(typeof(Account), ContractJson.Options), store);
         Schedule(TimeSpan.Zero, new MailSweep(store, context, member.Services, view, tell).Start);
         Schedule(SweepInterval, Sweep);
     }
@@ -91,6 +92,9 @@ internal sealed class BankNode : WorldProcess
     public override string Name => Member.Name;
 
     public VirtualClock Clock { get; }
+
+    /// <summary>The queries of the accounts. The first query of any node registers the index.</summary>
+    public ServiceQueries Queries { get; }
 
     /// <summary>Makes a member that offers some services; null for the accounts.</summary>
     public static MeshMember NewMember(string name, int incarnation, IReadOnlyList<StoredService>? services = null) =>

@@ -47,4 +47,7 @@ internal enum BankRequestKind
 
     /// <summary>Reads which messages an account has got, and then which ones their sender has sent.</summary>
     Compare,
+
+    /// <summary>Reads an account's balance together with its ledger.</summary>
+    Audit,
 }

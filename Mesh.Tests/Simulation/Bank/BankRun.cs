@@ -27,6 +27,7 @@ internal sealed class BankRun
     private readonly Letters _letters;
     private readonly BankCallers _callers;
     private readonly BankFaults _faults;
+    private readonly BankQueries _queries;
     private readonly Surroundings _surroundings;
     private readonly List<string> _broken = [];
     private int _starts;
@@ -44,6 +45,7 @@ internal sealed class BankRun
         _surroundings = new Surroundings(_world, _letters) { FailsBehindCalls = true, HasSlowMessages = isFailover };
         _callers = new BankCallers(_world, _letters, Keys);
         _faults = new BankFaults(_world, _owners, _server, _callers, Start) { IsFailover = isFailover };
+        _queries = new BankQueries(_world, _owners, _server);
     }
 
     /// <summary>Runs one seed, on a thread of its own: nothing else runs there, and it has no context.</summary>
@@ -68,6 +70,7 @@ internal sealed class BankRun
 
             _faults.Draw(TimeSpan.Zero, Suffered);
             _callers.Run(Suffered, perSecond: 12);
+            _queries.Start(Suffered);
         });
         _world.RunUntil(Suffered);
         while (_world.Now < _faults.HealedAt)
@@ -93,14 +96,16 @@ internal sealed class BankRun
         }
 
         Check();
-        return new Verdict(seed, [.. _broken.Concat(_surroundings.Violations).Concat(_world.Faults)], _callers.Requests.Count, _world.Trace.Lines) { Test = nameof(BankTests) };
+        return new Verdict(seed, [.. _broken.Concat(_surroundings.Violations).Concat(_server.Violations).Concat(_world.Faults)], _callers.Requests.Count, _world.Trace.Lines) { Test = nameof(BankTests) };
     }
 
     private BankAudit Audit() => new(_server.Tables, Keys);
 
     private void CheckSum()
     {
-        if (Audit().SumFault() is { } fault)
+        var audit = Audit();
+        _broken.AddRange(audit.FindLedgerErrors());
+        if (audit.SumFault() is { } fault)
         {
             _broken.Add($"after {_world.Now.TotalSeconds} s {fault}");
         }
@@ -122,6 +127,40 @@ internal sealed class BankRun
         else
         {
             _broken.AddRange(Audit().Faults(_callers.Requests, isOrdered: !_hasRetried));
+            CheckQuery();
+        }
+    }
+
+    /// <summary>At the end, a query must agree with the accounts' own answers.</summary>
+    private void CheckQuery()
+    {
+        var comparison = CompareAsync();
+        for (var end = _world.Now + Patience; !comparison.IsCompleted && _world.Now < end;)
+        {
+            _world.RunUntil(_world.Now + (Step / 10));
+        }
+
+        if (!comparison.IsCompletedSuccessfully)
+        {
+            _broken.Add($"all was well for {Patience}, and no query was answered: {comparison.Exception}");
+        }
+
+        async Task CompareAsync()
+        {
+            Dictionary<string, int>? found = null;
+            while (found is null)
+            {
+                found = await _queries.FindAsync(cents: 0);
+            }
+
+            foreach (var key in Keys)
+            {
+                // An account without state has its first balance.
+                if (await _callers.GetBalanceAsync(key) is var own && own != found.GetValueOrDefault(key, Account.FirstCents))
+                {
+                    _broken.Add($"a query disagrees with {key}, which says that it has {own} cents");
+                }
+            }
         }
     }
 

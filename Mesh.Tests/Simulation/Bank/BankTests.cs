@@ -45,10 +45,29 @@ public sealed class BankTests(ITestOutputHelper output)
     public void WithoutDroppingLiveObjectsOneIsUsedWithOtherState() =>
         AssertBreaks(Safeguards.All with { LiveObjects = false }, "a live object with");
 
+    [Fact]
+    public void WithoutEntriesInTheCommitABalanceDiffersFromItsLedger() =>
+        AssertBreaks(StoreSafeguards.All with { RowsInCommit = false }, "its stored ledger gives");
+
+    [Fact]
+    public void WithoutReadingOneCommitAReaderSeesABalanceThatDiffersFromItsLedger() =>
+        AssertBreaks(Safeguards.All with { ReadsOneCommit = false }, "a reader saw a balance");
+
+    [Fact]
+    public void WithoutTheBacklogAQueryMissesTheChangesOfAnOlderBuild() => AssertBreaks(StoreSafeguards.All with { IndexBacklog = false }, "a query found");
+
+    [Fact]
+    public void WithoutWaitingForCompleteIndexesAQueryReturnsAPartialResult() =>
+        AssertBreaks(StoreSafeguards.All with { CompleteIndexes = false }, "a query found");
+
+    [Fact]
+    public void WithoutComparingTheStateTheBuilderOverwritesANewerValue() =>
+        AssertBreaks(StoreSafeguards.All with { IndexComparesState = false }, "a query found");
+
     /// <summary>Few seeds show it, so the search begins with one that did. When the simulation changes, it finds another.</summary>
     [Fact]
     public void WithoutWaitingForCommitsMoneyIsSeenTwice() =>
-        AssertBreaks(Safeguards.All with { ReadsAwaitCommits = false }, "has not sent", firstSeed: 631);
+        AssertBreaks(Safeguards.All with { ReadsAwaitCommits = false }, "has not sent", firstSeed: 1346);
 
     private static void AssertBreaks(StoreSafeguards safeguards, string promise) => AssertBreaks(Safeguards.All with { Store = safeguards }, promise);
 

@@ -24,6 +24,10 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public OlderNodes Older { get; } = new();
 
+    public ICollectionTables Collections => new StoreRows(this, server);
+
+    public IIndexTables Indexes => new StoreRows(this, server);
+
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => RunAsync(database =>
@@ -34,9 +38,16 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public async Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
     {
+        commits = server.LacksIndexes(process) ? [.. commits.Select(commit => commit with { IndexValues = [] })] : commits;
         if (server.Safeguards.OneTransaction)
         {
-            return await RunAsync(database => CommitAsync(database, commits), isSynced: true);
+            var committed = await RunAsync(database => CommitAsync(database, commits), isSynced: true);
+            if (!server.Safeguards.RowsInCommit)
+            {
+                await RunAsync(_ => Task.FromResult(server.StoreRows(commits.Where((_, index) => committed[index]))), isSynced: true);
+            }
+
+            return committed;
         }
 
         var stored = await RunAsync(database => CommitAsync(database, [.. commits.Select(StateOf)]), isSynced: true);
@@ -103,15 +114,17 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
         State = commit.State,
         Reminders = commit.Reminders,
         Wake = commit.Wake,
+        Collections = commit.Collections,
+        IndexValues = commit.IndexValues,
     };
 
-    private static async Task<bool> Done(Task transaction)
+    public static async Task<bool> Done(Task transaction)
     {
         await transaction;
         return true;
     }
 
-    private Task<T> RunAsync<T>(Func<IStateDatabase, Task<T>> transaction, bool isSynced = false)
+    public Task<T> RunAsync<T>(Func<IStateDatabase, Task<T>> transaction, bool isSynced = false)
     {
         var result = new TaskCompletionSource<T>();
         if (!server.IsUp)

@@ -23,6 +23,12 @@ internal sealed class StoreServer(World world, StoreSafeguards safeguards)
     /// <summary>How much longer each transaction takes.</summary>
     public TimeSpan Slowness { get; set; }
 
+    /// <summary>Whether a process currently commits as a build without indexes would.</summary>
+    public Func<WorldProcess, bool> LacksIndexes { get; set; } = _ => false;
+
+    /// <summary>The wrong results that queries have returned.</summary>
+    public List<string> Violations { get; } = [];
+
     /// <summary>Connects a process.</summary>
     public StoreConnection Connect(WorldProcess process)
     {
@@ -44,6 +50,13 @@ internal sealed class StoreServer(World world, StoreSafeguards safeguards)
     public bool RunRest(IEnumerable<KeyCommit> commits)
     {
         _database.Tables = commits.Aggregate(Tables, (tables, commit) => tables.CommitRest(commit, safeguards));
+        return true;
+    }
+
+    /// <summary>Stores the entries and index values of commits, if the safeguard that stores them with the state is off.</summary>
+    public bool StoreRows(IEnumerable<KeyCommit> commits)
+    {
+        _database.Tables = commits.Aggregate(Tables, (tables, commit) => tables.CommitRows(commit, safeguards));
         return true;
     }
 

@@ -12,7 +12,12 @@ internal interface IStateArchive
     /// <param name="key">Only this key's; null for all of the service.</param>
     /// <param name="mostMessages">How many messages at most.</param>
     /// <param name="cancellation">Ends the reading.</param>
-    IAsyncEnumerable<StoredItem> ExportAsync(string? service, string? key, long mostMessages, CancellationToken cancellation);
+    IAsyncEnumerable<StoredItem> ExportAsync(string? service, string? key, long mostMessages, CancellationToken cancellation) =>
+        ExportAsync(service, key, mostMessages, includesEntries: true, cancellation);
+
+    /// <summary>Does the same as the other overload. The entries of collections come last, and can be left out.</summary>
+    IAsyncEnumerable<StoredItem> ExportAsync(
+        string? service, string? key, long mostMessages, bool includesEntries, CancellationToken cancellation);
 
     /// <summary>
     /// Stores items in one transaction, and takes their keys from their owners. Messages get new numbers, in the order of the items.
@@ -37,11 +42,11 @@ internal interface IStateArchive
     Task<bool> DropAsync(long seq);
 
     /// <summary>
-    /// Deletes the state of a key, and takes the key from its owner. Its reminders and messages stay. Returns whether it had a state.
+    /// Deletes the state and the collections of a key, and takes the key from its owner. Returns whether it had any.
     /// </summary>
     Task<bool> ClearAsync(DurableKey key);
 
-    /// <summary>Returns keys that have state or reminders, ordered by service and key, without the replies to their calls.</summary>
+    /// <summary>Returns keys that have state, reminders or collections, ordered by service and key, without the replies to their calls.</summary>
     /// <param name="from">The lowest key to return.</param>
     /// <param name="count">The maximum number of keys.</param>
     Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count);

@@ -27,6 +27,15 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The nodes that use it; null if only one cluster can reach it.</summary>
     INodeTable? Nodes => null;
 
+    /// <summary>The collections of its keys. Available once it is open.</summary>
+    ICollectionTables Collections { get; }
+
+    /// <summary>The indexes of its services. Available once it is open.</summary>
+    IIndexTables Indexes { get; }
+
+    /// <summary>Why the optional tables of collections and indexes are missing, with the remedy; null if they exist.</summary>
+    string? CollectionTablesError => null;
+
     /// <summary>Connects, and makes or updates the tables.</summary>
     /// <exception cref="StoreRefusedException">The database can't be used.</exception>
     Task OpenAsync(CancellationToken cancellation);

@@ -12,5 +12,8 @@ internal static class ImportFaults
     public static string MessageIsThere(DurableKey key) =>
         $"A message to {key} already exists in the store, and would take effect twice. Nothing was imported.";
 
+    public static string EntryIsThere(DurableKey key) =>
+        $"An entry of a collection of {key} already exists in the store, or appears twice in the import. Nothing was imported.";
+
     public static string Twice(DurableKey key) => $"The key {key} appears twice in the import. Nothing was imported.";
 }

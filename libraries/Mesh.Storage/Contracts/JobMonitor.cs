@@ -66,6 +66,8 @@ internal static class StoreJobs
     public const string MessageSearch = "message-search";
     public const string BacklogCount = "backlog-count";
     public const string NodeTable = "node-table";
+    public const string RowCleanup = "row-cleanup";
+    public const string IndexBuild = "index-build";
 
-    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable];
+    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild];
 }

@@ -37,6 +37,12 @@ internal sealed record KeyCommit
     /// <summary>The reply, if the request may run again.</summary>
     public StoredReply? Reply { get; init; }
 
+    /// <summary>The changes to the key's collections; null for none.</summary>
+    public CollectionWrites? Collections { get; init; }
+
+    /// <summary>The values of <see cref="State"/> for the indexes that the writer knows. See <see cref="IIndexTables"/>.</summary>
+    public IReadOnlyList<IndexValue> IndexValues { get; init; } = [];
+
     /// <summary>
     /// Whether it was given to the database, and may have taken place: then others may see what it does before its owner knows.
     /// </summary>
@@ -47,7 +53,7 @@ internal sealed record KeyCommit
     }
 
     /// <summary>The size of all that is stored.</summary>
-    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length);
+    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length) + (Collections?.Bytes ?? 0);
 
     /// <summary>The size of state and reminders that counts toward the limit of a key.</summary>
     public int CountedBytes => StateBytes - UncountedBytes;

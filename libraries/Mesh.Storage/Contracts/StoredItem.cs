@@ -1,6 +1,6 @@
 namespace Mesh.Storage;
 
-/// <summary>One of the things that a store holds of a key: its row, or a message to it.</summary>
+/// <summary>One of the things that a store holds of a key: its row, a message to it, or an entry of one of its collections.</summary>
 /// <param name="Key">The key.</param>
 internal abstract record StoredItem(DurableKey Key)
 {
@@ -12,12 +12,36 @@ internal abstract record StoredItem(DurableKey Key)
     /// UTF-8, which the databases write and read; null for none.
     /// </summary>
     public byte[]? Answers { get; init; }
+
+    /// <summary>The size of its JSON.</summary>
+    public abstract int Bytes { get; }
 }
 
 /// <summary>A key's row.</summary>
 /// <param name="Key">The key.</param>
 /// <param name="Stored">What it holds.</param>
-internal sealed record KeyItem(DurableKey Key, StoredState Stored) : StoredItem(Key);
+internal sealed record KeyItem(DurableKey Key, StoredState Stored) : StoredItem(Key)
+{
+    /// <inheritdoc/>
+    public override int Bytes => (Stored.State?.Length ?? 0) + (Stored.Reminders?.Length ?? 0);
+}
+
+/// <summary>An entry of a key's collection.</summary>
+/// <param name="Key">The collection's owner.</param>
+/// <param name="Collection">The collection's name.</param>
+/// <param name="Entry">The entry.</param>
+internal sealed record EntryItem(DurableKey Key, string Collection, StoredEntry Entry) : StoredItem(Key)
+{
+    /// <inheritdoc/>
+    public override int Bytes => Entry.Value.Length;
+
+    /// <summary>Returns the query of an export, for both databases.</summary>
+    /// <param name="filter">A condition for a service or a key, or <see cref="StoredItem.All"/>.</param>
+    public static string Query(string filter) => $"""
+        select service, key, name, entry, value from mesh_collection c join mesh_entry e on e.collection = c.id
+         where {filter} order by service, key, name, entry
+        """;
+}
 
 /// <summary>A message to a key that has not taken effect.</summary>
 /// <param name="Key">To whom.</param>
@@ -26,6 +50,9 @@ internal sealed record KeyItem(DurableKey Key, StoredState Stored) : StoredItem(
 /// <param name="IsParked">Whether it was given up, and waits for an operator.</param>
 internal sealed record MessageItem(DurableKey Key, StoredMessage Message, DateTimeOffset? Due, bool IsParked) : StoredItem(Key)
 {
+    /// <inheritdoc/>
+    public override int Bytes => Message.Body.Length;
+
     /// <summary>The query of an export, for both databases.</summary>
     /// <param name="columns">What to read of <c>mesh_message m</c>.</param>
     /// <param name="filter">A condition for a service or a key, or <see cref="StoredItem.All"/>.</param>

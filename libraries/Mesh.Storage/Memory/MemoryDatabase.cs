@@ -37,6 +37,12 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     public OlderNodes Older { get; } = new();
 
     /// <inheritdoc/>
+    public ICollectionTables Collections => new MemoryCollectionTables(this);
+
+    /// <inheritdoc/>
+    public IIndexTables Indexes => new MemoryIndexTables(this, _safeguards);
+
+    /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <inheritdoc/>
@@ -57,6 +63,7 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
                 if (tables.CommitState(commits[index], _safeguards) is { } after)
                 {
                     (stored[index], tables) = (true, after.CommitRest(commits[index], _safeguards));
+                    tables = _safeguards.RowsInCommit ? tables.CommitRows(commits[index], _safeguards) : tables;
                 }
             }
 
@@ -116,6 +123,19 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
+    /// <summary>Runs a transaction.</summary>
+    public Task<T> RunAsync<T>(Func<MemoryTables, (MemoryTables Tables, T Result)> transaction)
+    {
+        lock (_lock)
+        {
+            (Tables, var result) = transaction(Tables);
+            return Task.FromResult(result);
+        }
+    }
+
+    /// <summary>Runs a transaction that changes nothing.</summary>
+    public Task<T> ReadAsync<T>(Func<MemoryTables, T> read) => RunAsync(tables => (tables, read(tables)));
+
     private static bool HasFault(KeyCommit commit) =>
         !(IsJson(commit.State) && IsJson(commit.Reminders) && commit.Sent.All(message => IsJson(message.Body)));
 
@@ -138,15 +158,6 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
         catch (JsonException)
         {
             return false;
-        }
-    }
-
-    private Task<T> RunAsync<T>(Func<MemoryTables, (MemoryTables Tables, T Result)> transaction)
-    {
-        lock (_lock)
-        {
-            (Tables, var result) = transaction(Tables);
-            return Task.FromResult(result);
         }
     }
 }

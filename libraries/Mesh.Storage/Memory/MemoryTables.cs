@@ -16,6 +16,12 @@ internal sealed partial record MemoryTables
     /// <summary>The number of the last message.</summary>
     private long LastSeq { get; init; }
 
+    public MemoryCollections Collections { get; private init; } = MemoryCollections.Empty;
+
+    public ImmutableList<MemoryIndex> Indexes { get; init; } = [];
+
+    public long LastIndexId { get; init; }
+
     /// <summary>Every key that has a row, with it.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
@@ -36,7 +42,7 @@ internal sealed partial record MemoryTables
 
     /// <inheritdoc cref="IStateDatabase.ReleaseAsync"/>
     public MemoryTables Release(DurableKey key, long claim) =>
-        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim
+        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim && Collections.List(key).Count == 0
             ? this with { Rows = Rows.Remove(key) }
             : this;
 
@@ -67,6 +73,15 @@ internal sealed partial record MemoryTables
             : before);
         return commit.Sent.Aggregate(tables, (before, message) => before.Send(message)).Keep(commit.Reply, safeguards);
     }
+
+    /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
+    public MemoryTables CommitRows(KeyCommit commit, StoreSafeguards safeguards) => this with
+    {
+        Collections = commit.Collections is { } writes ? Collections.Apply(commit.Before.Key, writes) : Collections,
+        Indexes = Indexes.IsEmpty
+            ? Indexes
+            : Indexes.ConvertAll(index => index.Service == commit.Before.Key.Service ? index.Apply(commit, safeguards) : index),
+    };
 
     /// <summary>Returns the messages that are ready in a mailbox; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
     public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now)

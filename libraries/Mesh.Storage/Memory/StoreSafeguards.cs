@@ -29,4 +29,16 @@ internal sealed record StoreSafeguards
 
     /// <summary>Messages are returned in the order in which they were sent.</summary>
     public bool Order { get; init; } = true;
+
+    /// <summary>The entries of collections and the values of indexes are stored in the same transaction as the state.</summary>
+    public bool RowsInCommit { get; init; } = true;
+
+    /// <summary>A change of state without a value for a registered index adds its key to that index's backlog.</summary>
+    public bool IndexBacklog { get; init; } = true;
+
+    /// <summary>An index that is being built gets a value only if the key still has the state from which the value was computed.</summary>
+    public bool IndexComparesState { get; init; } = true;
+
+    /// <summary>A query is answered only if its indexes are complete.</summary>
+    public bool CompleteIndexes { get; init; } = true;
 }

@@ -9,15 +9,16 @@ internal static class CommitArrays
     /// <summary>Classifies a group by its contents.</summary>
     public static CommitGroup Of(IReadOnlyList<KeyCommit> commits)
     {
+        var group = commits.Count == 1 ? CommitGroup.One : CommitGroup.States;
         for (var index = 0; index < commits.Count; index++)
         {
-            if (commits[index] is { Consumed.Count: > 0 } or { Sent.Count: > 0 } or { Reply.Origin: not null })
-            {
-                return CommitGroup.WithMessages;
-            }
+            var commit = commits[index];
+            group |= commit is { Consumed.Count: > 0 } or { Sent.Count: > 0 } or { Reply.Origin: not null } ? CommitGroup.WithMessages : 0;
+            group |= commit.Collections is null ? 0 : CommitGroup.WithCollections;
+            group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
         }
 
-        return commits.Count == 1 ? CommitGroup.One : CommitGroup.States;
+        return group == CommitGroup.One ? group : group | CommitGroup.States;
     }
 
     /// <summary>Adds a group to a command.</summary>
@@ -34,9 +35,19 @@ internal static class CommitArrays
         Add(NpgsqlDbType.Uuid, commit => commit.Reply?.Id);
         Add(NpgsqlDbType.Bigint, commit => commit.Reply?.Digest);
         Add(NpgsqlDbType.Bytea, commit => commit.Reply?.Answer);
-        if (group == CommitGroup.WithMessages)
+        if (group.HasFlag(CommitGroup.WithMessages))
         {
             AddMessages(parameters, commits);
+        }
+
+        if (group.HasFlag(CommitGroup.WithCollections))
+        {
+            CollectionCommit.AddParameters(parameters, [.. commits.Select(commit => commit.Collections)]);
+        }
+
+        if (group.HasFlag(CommitGroup.WithIndexes))
+        {
+            IndexCommit.AddParameters(parameters, commits);
         }
 
         void Add<TValue>(NpgsqlDbType type, Func<KeyCommit, TValue> value)
@@ -65,6 +76,21 @@ internal static class CommitArrays
         parameters.Add(new NpgsqlParameter<TValue[]> { TypedValue = values, NpgsqlDbType = NpgsqlDbType.Array | type });
     }
 
+    /// <summary>Flattens a list of each owner, such as a commit of a group. Each item has its owner's position, from 1.</summary>
+    public static List<(long Place, TItem Item)> Flatten<TOwner, TItem>(IReadOnlyList<TOwner> owners, Func<TOwner, IReadOnlyList<TItem>> items)
+    {
+        var all = new List<(long, TItem)>();
+        for (var index = 0; index < owners.Count; index++)
+        {
+            foreach (var item in items(owners[index]))
+            {
+                all.Add((index + 1, item));
+            }
+        }
+
+        return all;
+    }
+
     private static void AddMessages(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits)
     {
         var consumed = Flatten(commits, commit => commit.Consumed);
@@ -80,27 +106,11 @@ internal static class CommitArrays
         Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
         Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
 
-        var answers = Flatten<CallOrigin>(commits, commit => commit.Reply?.Origin is { } origin ? [origin] : []);
+        var answers = Flatten<KeyCommit, CallOrigin>(commits, commit => commit.Reply?.Origin is { } origin ? [origin] : []);
         Add(parameters, NpgsqlDbType.Bigint, answers, one => one.Place);
         Add(parameters, NpgsqlDbType.Bigint, answers, one => one.Item.Message);
         Add(parameters, NpgsqlDbType.Uuid, answers, one => one.Item.Id);
 
         Add(parameters, NpgsqlDbType.Smallint, sent, one => (short)one.Item.Tries);
-    }
-
-    /// <summary>Flattens a list of each commit of a group; each item has its commit's position, from 1.</summary>
-    private static List<(long Place, TItem Item)> Flatten<TItem>(
-        IReadOnlyList<KeyCommit> commits, Func<KeyCommit, IReadOnlyList<TItem>> items)
-    {
-        var all = new List<(long, TItem)>();
-        for (var index = 0; index < commits.Count; index++)
-        {
-            foreach (var item in items(commits[index]))
-            {
-                all.Add((index + 1, item));
-            }
-        }
-
-        return all;
     }
 }

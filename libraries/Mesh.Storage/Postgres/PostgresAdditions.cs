@@ -15,6 +15,10 @@ internal static class PostgresAdditions
             $"not exists (select from pg_class where relname = 'mesh_node' and relnamespace = {PostgresNodes.Schema})",
             $"has_schema_privilege({PostgresNodes.Schema}, 'create')",
             PostgresNodes.Create),
+        new(
+            $"not {PostgresCollectionSchema.Exists}",
+            $"has_schema_privilege({PostgresNodes.Schema}, 'create') and pg_has_role((select relowner from pg_class where oid = 'mesh_state'::regclass), 'usage')",
+            PostgresCollectionSchema.Create),
         .. TablesWithoutPrimaryKey.Select(table => new Addition(
             $"(select relreplident in ('d', 'n') from pg_class where oid = '{table}'::regclass)",
             $"(select pg_has_role(relowner, 'usage') from pg_class where oid = '{table}'::regclass)",

@@ -7,7 +7,7 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>The operator functions for PostgreSQL.</summary>
-internal sealed class PostgresArchive(PostgresConnections connections) : IStateArchive
+internal sealed class PostgresArchive(PostgresConnections connections, bool hasCollectionTables) : IStateArchive
 {
     private const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
 
@@ -36,6 +36,24 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         ) b where place = 1 or bytes <= 1048576 order by seq
         """;
 
+    private const string Clear =
+        "update mesh_state set claim = $3, version = version + 1, state = null where service = $1 and key = $2 and state is not null returning 1";
+
+    private const string LockKey = "select from mesh_state where service = $1 and key = $2 for update";
+
+    /// <summary>Follows <see cref="LockKey"/>, so that its snapshot has the collections of the key's last commit.</summary>
+    private const string ClearCollections = """
+        with removed as (
+          delete from mesh_collection where service = $1 and key = $2 returning id
+        ), cleared as (
+          insert into mesh_cleared select id from removed
+        ), taken as (
+          update mesh_state set claim = $3, version = version + 1, state = null
+           where service = $1 and key = $2 and (state is not null or exists (select from removed)) returning 1
+        )
+        select 1 from taken union all select 1 from removed
+        """;
+
     private const string Retry = $"""
         update mesh_message set parked = false, tries = 0
          where {IsParked} and ($1::text is null or service = $1) and ($2::bigint is null or seq = $2) returning 1
@@ -43,12 +61,12 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
-        string? service, string? key, long mostMessages, [EnumeratorCancellation] CancellationToken cancellation)
+        string? service, string? key, long mostMessages, bool includesEntries, [EnumeratorCancellation] CancellationToken cancellation)
     {
         await using var session = await connections.OpenAsync(cancellation).ConfigureAwait(false);
         await using var transaction = await TryAsync(session, () => BeginAsync(session.Connection)).ConfigureAwait(false);
         var filter = key is not null ? "service = $1 and key = $2" : service is not null ? "service = $1" : StoredItem.All;
-        foreach (var (sql, read) in Queries(filter, mostMessages))
+        foreach (var (sql, read) in Queries(filter, mostMessages).SkipLast(includesEntries && hasCollectionTables ? 0 : 1))
         {
             await using var command = new NpgsqlCommand(sql, session.Connection) { CommandTimeout = 0 };
             foreach (var value in new[] { service, key }.OfType<string>())
@@ -68,7 +86,7 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     public async Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode)
     {
         await using var session = await connections.OpenAsync(default).ConfigureAwait(false);
-        return await TryAsync(session, () => PostgresImport.RunAsync(session.Connection, items, mode)).ConfigureAwait(false);
+        return await TryAsync(session, () => PostgresImport.RunAsync(session.Connection, items, mode, hasCollectionTables)).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -109,22 +127,32 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
         CountAsync).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
-    public async Task<bool> ClearAsync(DurableKey key) => await connections.RunAsync(
-        "update mesh_state set claim = $3, version = version + 1, state = null "
-        + "where service = $1 and key = $2 and state is not null returning 1",
-        parameters =>
+    public async Task<bool> ClearAsync(DurableKey key)
+    {
+        var claim = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
+        await using var session = await connections.OpenAsync(default).ConfigureAwait(false);
+        await using var batch = new NpgsqlBatch(session.Connection); // one message and one transaction
+        batch.BatchCommands.Add(new(LockKey) { Parameters = { new() { Value = key.Service }, new() { Value = key.Key } } });
+        batch.BatchCommands.Add(new(hasCollectionTables ? ClearCollections : Clear)
         {
-            parameters.Add(new NpgsqlParameter<string> { TypedValue = key.Service });
-            parameters.Add(new NpgsqlParameter<string> { TypedValue = key.Key });
-            parameters.Add(new NpgsqlParameter<long> { TypedValue = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))) });
-        },
-        CountAsync).ConfigureAwait(false) > 0;
+            Parameters = { new() { Value = key.Service }, new() { Value = key.Key }, new() { Value = claim } },
+        });
+        return await TryAsync(session, async () =>
+        {
+            await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+            await rows.NextResultAsync().ConfigureAwait(false);
+            var count = await CountAsync(rows).ConfigureAwait(false);
+            await rows.CloseAsync().ConfigureAwait(false);
+            return count > 0;
+        }).ConfigureAwait(false);
+    }
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count) => connections.RunAsync<IReadOnlyList<KeyItem>>(
-        """
-        select service, key, version, shape, state, reminders, wake, null::text from mesh_state
-         where (service, key) >= ($1, $2) and (state is not null or reminders is not null) order by service, key limit $3
+        $"""
+        select service, key, version, shape, state, reminders, wake, null::text from mesh_state s where (service, key) >= ($1, $2)
+           and (state is not null or reminders is not null or {(hasCollectionTables ? PostgresCollections.KeyHasAny : "false")})
+         order by service, key limit $3
         """,
         parameters =>
         {
@@ -165,18 +193,22 @@ internal sealed class PostgresArchive(PostgresConnections connections) : IStateA
     /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellation) => connections.PingAsync(cancellation);
 
-    /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
-    private static (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
+    /// <summary>Includes keys that have messages or entries but no row, so that an import replaces those too.</summary>
+    private (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
         ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} "
             + $"from mesh_state s where {filter} order by service, key", ReadKey),
         ($"""
-          select distinct service, key, 0::bigint, 0, null::text, null::text, null::timestamptz, null::text from mesh_message m
-           where {filter} and not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
+          select distinct service, key, 0::bigint, 0, null::text, null::text, null::timestamptz, null::text from (
+           select service, key from mesh_message where {filter}
+           {(hasCollectionTables ? $"union all select service, key from mesh_collection where {filter}" : "")}) m
+          where not exists (select from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
         (MessageItem.Query($"{Columns}, {AnswersOfMessage}", filter, mostMessages),
             row => ReadMessage(row) with { Answers = PostgresDatabase.Bytes(row, 9) }),
+        (EntryItem.Query(filter),
+            row => new EntryItem(new(row.GetString(0), row.GetString(1)), row.GetString(2), new(row.GetString(3), PostgresDatabase.Bytes(row, 4)!))),
     ];
 
     private static async Task<NpgsqlTransaction> BeginAsync(NpgsqlConnection connection)

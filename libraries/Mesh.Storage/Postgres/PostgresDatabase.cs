@@ -13,6 +13,8 @@ internal sealed class PostgresDatabase : IStateDatabase
     private readonly PostgresMailboxes _mailboxes;
     private readonly string[][] _commits; // by group, first without the replies of older nodes
     private readonly PostgresReplies _replies;
+    private volatile bool _hasCollectionTables; // an export must fail rather than leave out tables that the role cannot read
+    private volatile bool _canUseCollectionTables;
 
     /// <param name="connectionString">Npgsql's: <c>Host=…;Database=…;Username=…;Passfile=…</c></param>
     /// <param name="access">What the application supplies; null for nothing.</param>
@@ -42,10 +44,19 @@ internal sealed class PostgresDatabase : IStateDatabase
     public DatabaseId? Id { get; private set; }
 
     /// <inheritdoc/>
-    public IStateArchive Archive => new PostgresArchive(_connections);
+    public IStateArchive Archive => new PostgresArchive(_connections, _hasCollectionTables);
 
     /// <inheritdoc/>
     public INodeTable Nodes => new PostgresNodes(_connections);
+
+    /// <inheritdoc/>
+    public ICollectionTables Collections => new PostgresCollections(_connections);
+
+    /// <inheritdoc/>
+    public IIndexTables Indexes => new PostgresIndexTables(_connections);
+
+    /// <inheritdoc/>
+    public string? CollectionTablesError => _canUseCollectionTables ? null : PostgresFaults.NoCollectionTables;
 
     /// <inheritdoc/>
     public async Task OpenAsync(CancellationToken cancellation)
@@ -57,6 +68,8 @@ internal sealed class PostgresDatabase : IStateDatabase
         {
             await PostgresAdditions.TryApplyAsync(_connections).ConfigureAwait(false);
         }
+
+        await FindCollectionTablesAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -107,7 +120,7 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public Task ReleaseAsync(DurableKey key, long claim) => _connections.RunAsync(
-        PostgresStatements.Release,
+        _canUseCollectionTables ? PostgresStatements.ReleaseUnlessCollections : PostgresStatements.Release,
         parameters =>
         {
             Add(parameters, key);
@@ -143,6 +156,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     public async Task<long> RemoveOldRepliesAsync(long? passed, bool dropsOlder)
     {
         await PostgresAdditions.TryApplyAsync(_connections).ConfigureAwait(false);
+        await FindCollectionTablesAsync().ConfigureAwait(false);
         return await _replies.RemoveOldAsync(passed, dropsOlder).ConfigureAwait(false);
     }
 
@@ -150,7 +164,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
     private static string[] Commits(bool hasOlder) =>
-        [.. Enum.GetValues<CommitGroup>().Select(group => PostgresStatements.Commit(group, hasOlder))];
+        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithIndexes).Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
 
     private string StatementOf(CommitGroup group) => _commits[_replies.HasOlder ? 1 : 0][(int)group];
 
@@ -201,6 +215,15 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     /// <summary>Reads a column as bytes, or null.</summary>
     internal static byte[]? Bytes(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetFieldValue<byte[]>(column);
+
+    private async Task FindCollectionTablesAsync()
+    {
+        if (!_canUseCollectionTables
+            && await _connections.QueryAsync(PostgresCollectionSchema.ReadAccess, [], row => row.GetBoolean(0)).ConfigureAwait(false) is [var canUse])
+        {
+            (_hasCollectionTables, _canUseCollectionTables) = (true, canUse);
+        }
+    }
 
     private Task<StoredRow?> ReadAsync(string sql, DurableKey key, int seconds = 0) => _connections.RunAsync(
         sql,

@@ -9,6 +9,8 @@ internal static class PostgresFaults
     public const string ScriptAdvice =
         "As the owner of the tables, run the SQL that `Mesh.Node --state-schema` prints, and grant the privileges that it lists";
 
+    public const string NoCollectionTables = $"the tables for collections and indexes are missing, or the role has no access to them. {ScriptAdvice}";
+
     private const string RecoveryAdvice =
         "Restore the database from a backup. To start with an empty database instead, stop all nodes, and then start them again";
 

@@ -62,7 +62,7 @@ internal static class PostgresImport
 
     /// <summary>Returns the keys that had a row.</summary>
     public static async Task<IReadOnlyList<DurableKey>> RunAsync(
-        NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode)
+        NpgsqlConnection connection, IEnumerable<StoredItem> items, ImportMode mode, bool hasCollectionTables)
     {
         await using var transaction = await connection.BeginTransactionAsync().ConfigureAwait(false);
         await ExecuteAsync(connection, "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0")
@@ -76,6 +76,16 @@ internal static class PostgresImport
         foreach (var part in Parts(items))
         {
             known.AddRange(await StoreAsync(connection, [.. part.OfType<KeyItem>()], mode).ConfigureAwait(false));
+            if (hasCollectionTables)
+            {
+                await PostgresEntryImport.ClearAsync(connection, [.. part.OfType<KeyItem>()], mode).ConfigureAwait(false);
+                known.AddRange(await PostgresEntryImport.StoreAsync(connection, part.OfType<EntryItem>(), mode).ConfigureAwait(false));
+            }
+            else if (part.Exists(item => item is EntryItem))
+            {
+                throw new StoreRefusedException($"Cannot import the entries of collections: {PostgresFaults.NoCollectionTables}.");
+            }
+
             List<MessageItem> messages = [.. part.OfType<MessageItem>()];
             if (mode == ImportMode.Add && await FindAsync(connection, messages).ConfigureAwait(false) is { } receiver)
             {
@@ -87,7 +97,7 @@ internal static class PostgresImport
 
         await using var commit = new NpgsqlCommand("commit", connection) { CommandTimeout = 0 }; // it may wait for a standby
         await commit.ExecuteNonQueryAsync().ConfigureAwait(false);
-        return known;
+        return [.. known.Distinct()];
     }
 
     /// <summary>Runs statements without parameters.</summary>
@@ -200,9 +210,7 @@ internal static class PostgresImport
         foreach (var item in items)
         {
             part.Add(item);
-            bytes += item is KeyItem { Stored: var stored }
-                ? (stored.State?.Length ?? 0) + (stored.Reminders?.Length ?? 0)
-                : ((MessageItem)item).Message.Body.Length;
+            bytes += item.Bytes;
             if (part.Count == MaxItemsAtOnce || bytes > MaxBytesAtOnce)
             {
                 yield return part;

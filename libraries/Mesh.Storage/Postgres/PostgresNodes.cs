@@ -31,7 +31,7 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         """;
 
     /// <summary>A lost write is repeated within a second, so it need not wait for the disk or for a standby.</summary>
-    private const string Unsynced = "with unsynced as (select set_config('synchronous_commit', 'off', true))";
+    private const string Unsynced = PostgresStatements.Unsynced;
 
     private const string Write = $"""
         {Unsynced}
@@ -64,11 +64,11 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
         var nodes = new List<NodeRow>();
         while (await rows.ReadAsync().ConfigureAwait(false))
         {
-            nodes.Add(new(rows.GetString(0), rows.GetString(1), GetText(rows, 2), rows.GetFieldValue<string[]>(3))
+            nodes.Add(new(rows.GetString(0), rows.GetString(1), rows.GetTextOrNull(2), rows.GetFieldValue<string[]>(3))
             {
                 Age = TimeSpan.FromSeconds(rows.GetDouble(4)).Duration(),
-                CertificateHash = GetText(rows, 5),
-                Leader = GetText(rows, 6),
+                CertificateHash = rows.GetTextOrNull(5),
+                Leader = rows.GetTextOrNull(6),
             });
         }
 
@@ -84,8 +84,6 @@ internal sealed class PostgresNodes(PostgresConnections connections) : INodeTabl
     /// <inheritdoc/>
     public Task<long> CountChecksOfUnlistedNodesAsync() =>
         RunAsync(CountChecks, [], async rows => await rows.ReadAsync().ConfigureAwait(false) ? rows.GetInt64(0) : 0);
-
-    private static string? GetText(NpgsqlDataReader row, int column) => row.IsDBNull(column) ? null : row.GetString(column);
 
     private Task<bool> ExecuteAsync(string sql, params object[] values) => RunAsync(sql, values, _ => Task.FromResult(true));
 

@@ -113,7 +113,9 @@ internal static class PostgresSchema
         -- The database role of the nodes needs these privileges:
         -- grant select, insert, update, delete, truncate
         --   on mesh_schema, mesh_state, mesh_message, mesh_reply, mesh_reply_0, mesh_reply_1, mesh_reply_2,
-        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node to ROLE;
+        --      mesh_reply_3, mesh_reply_4, mesh_reply_5, mesh_answer, mesh_origin, mesh_node,
+        --      {PostgresCollectionSchema.Tables} to ROLE;
+        -- grant execute on function mesh_register_index to ROLE;
         --
         -- To upgrade large tables of version 1, first run each of the following statements separately, outside a transaction.
         -- Otherwise this script blocks all writes while it builds the indexes.

@@ -20,6 +20,9 @@ internal static class PostgresStatements
     private const string AwaitsStandby =
         "current_setting('synchronous_standby_names') <> '' and current_setting('synchronous_commit') not in ('off', 'local')";
 
+    /// <summary>Begins a statement whose commit waits neither for the disk nor for a standby. The statement must read from it.</summary>
+    public const string Unsynced = "with unsynced as (select set_config('synchronous_commit', 'off', true))";
+
     /// <summary>The settings for one transaction.</summary>
     public static readonly string SettingsOfTransaction = $"select {Set("true")}";
 
@@ -66,7 +69,7 @@ internal static class PostgresStatements
         """;
 
     /// <summary>On a standby, this expression raises the same error as a write, so that the connections look for the primary.</summary>
-    private const string FailsOnStandby = "case when pg_is_in_recovery() then txid_current() end";
+    public const string FailsOnStandby = "case when pg_is_in_recovery() then txid_current() end";
 
     /// <summary>Does the same as <see cref="ReadConfirmed"/>, and fails on a standby. Returns a row of nulls if the key has no row.</summary>
     public const string ReadFromPrimary = $"select r.*, {FailsOnStandby} from (select) one left join ({ReadConfirmed}) r on true";
@@ -89,7 +92,10 @@ internal static class PostgresStatements
 
     /// <summary>Deletes a row that holds nothing.</summary>
     public const string Release =
-        "delete from mesh_state where service = $1 and key = $2 and claim = $3 and state is null and reminders is null and wake is null";
+        "delete from mesh_state s where service = $1 and key = $2 and claim = $3 and state is null and reminders is null and wake is null";
+
+    /// <summary>Does the same in a database that has the tables of collections.</summary>
+    public const string ReleaseUnlessCollections = $"{Release} and not {PostgresCollections.KeyHasAny}";
 
     /// <summary>
     /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead
@@ -141,10 +147,19 @@ internal static class PostgresStatements
     /// <param name="hasOlder">Whether the replies of older nodes count.</param>
     public static string Commit(CommitGroup group, bool hasOlder)
     {
-        var rest = group == CommitGroup.WithMessages ? Replies + Messages + Answers : Replies;
+        var hasMessages = group.HasFlag(CommitGroup.WithMessages);
+        var (rest, nextParameter) = hasMessages ? (Replies + Messages + Answers, 25) : (Replies, 12);
+        if (group.HasFlag(CommitGroup.WithCollections))
+        {
+            rest += CollectionCommit.GetSql(nextParameter);
+            nextParameter += CollectionCommit.ParameterCount;
+        }
+
+        var hasIndexes = group.HasFlag(CommitGroup.WithIndexes);
+        rest += hasIndexes ? IndexCommit.GetSql(nextParameter) : "";
         var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){(hasOlder ? "" : $" and k.{OfThisBuild}")})"
-            + (group == CommitGroup.WithMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
-        var messagesAreThere = group == CommitGroup.WithMessages
+            + (hasMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
+        var messagesAreThere = hasMessages
             ? """
               and not exists (
                      select from unnest($12, $13, $14) as d(n, seq, id)
@@ -166,10 +181,10 @@ internal static class PostgresStatements
                  and s.version = i.version
                  and {isNew}
                  {messagesAreThere}
-              returning i.n, i.id, i.digest, i.answer
+              returning i.n, i.id, i.digest, i.answer{(group >= CommitGroup.WithCollections ? ", i.service, i.key" : "")}
             )
             {rest}
-            select n from won
+            select n from won{(hasIndexes ? $" where {IndexCommit.Declared}" : "")}
             """;
     }
 
@@ -188,14 +203,19 @@ internal static class PostgresStatements
 }
 
 /// <summary>The contents of a group of commits.</summary>
+[Flags]
 internal enum CommitGroup
 {
-    /// <summary>One commit, without messages: then each parameter is a value, not an array.</summary>
-    One,
+    /// <summary>One commit with only state and a reply. Each parameter is then a value, not an array.</summary>
+    One = 0,
 
-    /// <summary>Several, without messages.</summary>
-    States,
+    /// <summary>The parameters are arrays. Every other flag implies this one.</summary>
+    States = 1,
 
-    /// <summary>Also messages, or calls that messages and reminders have made.</summary>
-    WithMessages,
+    /// <summary>Messages, or calls that messages and reminders have made.</summary>
+    WithMessages = 2,
+
+    WithCollections = 4,
+
+    WithIndexes = 8,
 }

@@ -35,12 +35,12 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
-        string? service, string? key, long mostMessages, [EnumeratorCancellation] CancellationToken cancellation)
+        string? service, string? key, long mostMessages, bool includesEntries, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var connection = await RunAsync(() => SqliteFile.Connect(file), cancellation).ConfigureAwait(false); // others go on reading
         using var transaction = connection.BeginTransaction(deferred: true); // sees the file as it is at the first read
         var filter = key is not null ? "service = $0 and key = $1" : service is not null ? "service = $0" : StoredItem.All;
-        foreach (var (sql, read) in Queries(filter, mostMessages))
+        foreach (var (sql, read) in Queries(filter, mostMessages).SkipLast(includesEntries ? 0 : 1))
         {
             using var command = new SqliteCommand(sql, connection, transaction);
             command.Parameters.AddWithValue("$0", (object?)service ?? DBNull.Value);
@@ -63,19 +63,31 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         session =>
         {
             if (mode == ImportMode.IntoEmpty && session.First(
-                "select service, key from mesh_state union all select service, key from mesh_message limit 1",
+                "select service, key from mesh_state union all select service, key from mesh_message "
+                    + "union all select service, key from mesh_collection limit 1",
                 ReadName) is { Service: not null } there)
             {
                 throw new StoreRefusedException(ImportFaults.NotEmpty(there));
             }
 
             var known = new List<DurableKey>();
+            DurableKey? owner = null; // of the previous entry
             var waiting = new Dictionary<DurableKey, HashSet<Guid?>>(); // the ids of the messages that were there before
             foreach (var item in items)
             {
                 if (item is KeyItem row && Import(session, row, mode))
                 {
                     known.Add(row.Key);
+                }
+                else if (item is EntryItem entry)
+                {
+                    if (entry.Key != owner && TakeFromOwner(session, entry.Key))
+                    {
+                        known.Add(entry.Key);
+                    }
+
+                    owner = entry.Key;
+                    Import(session, entry, mode);
                 }
                 else if (item is MessageItem message)
                 {
@@ -104,7 +116,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
                 }
             }
 
-            return known;
+            return [.. known.Distinct()];
         });
 
     /// <inheritdoc/>
@@ -130,16 +142,25 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         session => session.Execute($"delete from mesh_message where seq = $0 and {IsParked}", seq)).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
-    public async Task<bool> ClearAsync(DurableKey key) => await writer.WriteOnceAsync(isDurable: true, session => session.Execute(
-        "update mesh_state set claim = $2, version = version + 1, state = null where service = $0 and key = $1 and state is not null",
-        key.Service, key.Key, BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))))).ConfigureAwait(false) > 0;
+    public Task<bool> ClearAsync(DurableKey key) => writer.WriteOnceAsync(isDurable: true, session =>
+    {
+        var hadState = session.Execute("update mesh_state set state = null where service = $0 and key = $1 and state is not null", key.Service, key.Key) > 0;
+        var hadCollections = SqliteCollections.Clear(session, key, name: null);
+        if (hadState || hadCollections)
+        {
+            TakeFromOwner(session, key);
+        }
+
+        return hadState || hadCollections;
+    });
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count) => reader.RunAsync<IReadOnlyList<KeyItem>>(
         session => session.All(
-            """
-            select service, key, version, shape, state, reminders, wake, null from mesh_state
-             where (service, key) >= ($0, $1) and (state is not null or reminders is not null) order by service, key limit $2
+            $"""
+            select service, key, version, shape, state, reminders, wake, null from mesh_state s
+             where (service, key) >= ($0, $1) and (state is not null or reminders is not null or {SqliteCollections.KeyHasAny})
+             order by service, key limit $2
             """,
             ReadKey,
             from.Service, from.Key, count));
@@ -165,18 +186,20 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         }
     }
 
-    /// <summary>Includes keys that have messages and no row: importing them replaces their messages.</summary>
+    /// <summary>Includes keys that have messages or entries but no row, so that an import replaces those too.</summary>
     private static (string Sql, Func<SqliteDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
     [
         ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} "
             + $"from mesh_state s where {filter} order by service, key", ReadKey),
         ($"""
-          select distinct service, key, 0, 0, null, null, null, null from mesh_message m
-           where {filter} and not exists (select 1 from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
+          select service, key, 0, 0, null, null, null, null
+           from (select service, key from mesh_message where {filter} union select service, key from mesh_collection where {filter}) m
+          where not exists (select 1 from mesh_state s where s.service = m.service and s.key = m.key) order by service, key
           """,
             ReadKey),
         (MessageItem.Query($"{Columns}, {AnswersOfMessage}", filter, mostMessages),
             row => ReadMessage(row) with { Answers = SqliteStatements.Bytes(row, 9) }),
+        (EntryItem.Query(filter), row => new EntryItem(ReadName(row), row.GetString(2), new(row.GetString(3), SqliteStatements.Bytes(row, 4)!))),
     ];
 
     private static HashSet<Guid?> IdsOf(SqliteSession session, DurableKey key) => [.. session.All<Guid?>(
@@ -187,6 +210,19 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         row => SqliteStatements.Bytes(row, 0) is { } id ? new Guid(id, bigEndian: true) : null,
         key.Service, key.Key)];
 
+    /// <summary>Makes the owner of a key load it again. Returns whether the key has a row.</summary>
+    private static bool TakeFromOwner(SqliteSession session, DurableKey key) => session.Execute(
+        "update mesh_state set claim = random(), version = version + 1 where service = $0 and key = $1", key.Service, key.Key) > 0;
+
+    private static void Import(SqliteSession session, EntryItem item, ImportMode mode)
+    {
+        var growth = SqliteCollections.Write(session, item.Key, item.Collection, [new(item.Entry.Key, item.Entry.Value)]);
+        if (growth == 0 && mode != ImportMode.Replace)
+        {
+            throw new StoreRefusedException(ImportFaults.EntryIsThere(item.Key));
+        }
+    }
+
     /// <summary>Stores a key, and returns whether it had a row.</summary>
     private static bool Import(SqliteSession session, KeyItem item, ImportMode mode)
     {
@@ -194,7 +230,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         var there = session.First(
             "select 1 + (state is not null or reminders is not null) from mesh_state where service = $0 and key = $1",
             row => row.GetInt64(0), key.Service, key.Key);
-        if (mode != ImportMode.Replace && there == 2)
+        var hadCollections = SqliteCollections.Clear(session, key, name: null); // a refusal rolls this back
+        if (mode != ImportMode.Replace && (there == 2 || hadCollections))
         {
             throw new StoreRefusedException(ImportFaults.IsThere(key));
         }
@@ -256,7 +293,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         {
             var item = read(rows);
             page.Add(item);
-            bytes += item is KeyItem { Stored: var stored } ? stored.State?.Length ?? 0 : ((MessageItem)item).Message.Body.Length;
+            bytes += item.Bytes;
         }
 
         return page;

@@ -12,6 +12,7 @@ internal sealed class SqliteDatabase : IStateDatabase
     private DirectoryLock? _lock;
     private SqliteSession? _writer;
     private SqliteSession? _reader; // waits for no commit
+    private SqliteSession? _queries; // a slow query delays no request
 
     /// <param name="directory">The directory; it is made if it is missing.</param>
     /// <param name="syncs">Whether each commit outlives the machine, and not only its process: see <see cref="SyncRule"/>.</param>
@@ -36,6 +37,12 @@ internal sealed class SqliteDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public INodeTable Nodes => new SqliteNodes(_writer!, _reader!);
+
+    /// <inheritdoc/>
+    public ICollectionTables Collections => new SqliteCollections(_writer!, _reader!);
+
+    /// <inheritdoc/>
+    public IIndexTables Indexes => new SqliteIndexTables(_writer!, _queries!);
 
     private string File => Path.Combine(_directory, FileName);
 
@@ -106,6 +113,7 @@ internal sealed class SqliteDatabase : IStateDatabase
     /// <inheritdoc/>
     public ValueTask DisposeAsync()
     {
+        _queries?.Dispose();
         _reader?.Dispose();
         _writer?.Dispose();
         _lock?.Dispose();
@@ -115,6 +123,6 @@ internal sealed class SqliteDatabase : IStateDatabase
     private void Open()
     {
         _lock ??= DirectoryLock.Take(_directory);
-        (_writer, _reader) = SqliteFile.Open(File);
+        (_writer, _reader, _queries) = SqliteFile.Open(File);
     }
 }

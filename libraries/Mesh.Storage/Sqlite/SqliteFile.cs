@@ -8,10 +8,10 @@ internal static class SqliteFile
 {
     private const int NotADatabase = 26;
 
-    /// <summary>Opens the file, which is made if it is missing, once for writing and once for reading.</summary>
+    /// <summary>Opens the file, which is made if it is missing, once for writing and twice for reading.</summary>
     /// <exception cref="StoreRefusedException">It can't be used.</exception>
     /// <exception cref="DatabaseException">Another process keeps it locked.</exception>
-    public static (SqliteSession Writer, SqliteSession Reader) Open(string file)
+    public static (SqliteSession Writer, SqliteSession Reader, SqliteSession Queries) Open(string file)
     {
         SqliteConnection? connection = null;
         try
@@ -30,7 +30,7 @@ internal static class SqliteFile
             Check(file, connection);
             var writer = new SqliteSession(connection);
             Update(writer, connection);
-            return (writer, new SqliteSession(Connect(file)));
+            return (writer, new SqliteSession(Connect(file)), new SqliteSession(Connect(file)));
         }
         catch (Exception fault)
         {
@@ -100,6 +100,11 @@ internal static class SqliteFile
             }
 
             session.ExecuteOnce("commit");
+        }
+
+        if (Read(connection, SqliteCollectionSchema.Exists) == 0)
+        {
+            session.ExecuteOnce($"begin immediate; {SqliteCollectionSchema.Create} commit");
         }
     }
 

@@ -46,6 +46,20 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
         }
     }
 
+    /// <summary>Runs several queries against one snapshot of the file.</summary>
+    public Task<T> ReadAsync<T>(Func<SqliteSession, T> work) => RunAsync(session =>
+    {
+        Execute("begin");
+        try
+        {
+            return work(session);
+        }
+        finally
+        {
+            RollBack();
+        }
+    });
+
     /// <summary>Runs something in one transaction that may write.</summary>
     /// <exception cref="DatabaseException">In doubt, if the commit itself failed: the file may have it all the same.</exception>
     public Task<T> WriteAsync<T>(bool isDurable, Func<SqliteSession, T> work, CancellationToken giveUp = default) =>
@@ -85,6 +99,16 @@ internal sealed class SqliteSession(SqliteConnection connection) : IDisposable
         }
 
         return rows;
+    }
+
+    /// <summary>Runs a query, and reads each row only when the caller asks for it.</summary>
+    public IEnumerable<T> Enumerate<T>(string sql, Func<SqliteDataReader, T> read, params object?[] values)
+    {
+        using var reader = Prepare(sql, values).ExecuteReader();
+        while (reader.Read())
+        {
+            yield return read(reader);
+        }
     }
 
     /// <inheritdoc/>

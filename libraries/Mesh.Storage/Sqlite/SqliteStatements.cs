@@ -38,7 +38,8 @@ internal sealed class SqliteStatements(SqliteReplies replies)
 
     /// <summary>Deletes a row that holds nothing.</summary>
     public static int Release(SqliteSession session, DurableKey key, long claim) => session.Execute(
-        "delete from mesh_state where service = $0 and key = $1 and claim = $2 and state is null and reminders is null and wake is null",
+        "delete from mesh_state as s where service = $0 and key = $1 and claim = $2 and state is null and reminders is null and wake is null "
+        + $"and not {SqliteCollections.KeyHasAny}",
         key.Service, key.Key, claim);
 
     /// <summary>Flushes all commits to disk; a reader may delay that until the next time.</summary>
@@ -66,6 +67,12 @@ internal sealed class SqliteStatements(SqliteReplies replies)
                 message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries);
         }
 
+        if (commit.Collections is { } writes)
+        {
+            SqliteCollections.Write(session, key, writes);
+        }
+
+        SqliteIndexTables.Write(session, key, commit.IndexValues);
         if (commit.Reply is { } reply)
         {
             replies.Add(session, reply);

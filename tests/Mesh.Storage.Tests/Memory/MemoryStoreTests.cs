@@ -7,3 +7,7 @@ public sealed class MemoryWaitingTests() : StoreWaitingContract(new MemoryTestDa
 public sealed class MemoryMailboxTests() : MailboxContract(new MemoryTestDatabase());
 
 public sealed class MemoryKeptAnswerTests() : KeptAnswerContract(new MemoryTestDatabase());
+
+public sealed class MemoryCollectionTests() : CollectionContract(new MemoryTestDatabase());
+
+public sealed class MemoryIndexTests() : IndexContract(new MemoryTestDatabase());

@@ -26,3 +26,9 @@ public sealed class PgBouncerWaitingTests(PgBouncer pooler) : StoreWaitingContra
 
 [Collection(PgBouncerTests.Name)]
 public sealed class PgBouncerMailboxTests(PgBouncer pooler) : MailboxContract(new PooledTestDatabase(pooler));
+
+[Collection(PgBouncerTests.Name)]
+public sealed class PgBouncerCollectionTests(PgBouncer pooler) : SqlCollectionContract(new PooledTestDatabase(pooler));
+
+[Collection(PgBouncerTests.Name)]
+public sealed class PgBouncerIndexTests(PgBouncer pooler) : IndexContract(new PooledTestDatabase(pooler));

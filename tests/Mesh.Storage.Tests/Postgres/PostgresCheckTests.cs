@@ -33,7 +33,7 @@ public sealed class PostgresCheckTests : StoreTest
     {
         var anna = await ClaimAsync("anna");
         await CommitAsync(anna, "1");
-        await _database.QueryAsync("drop table mesh_state, mesh_message, mesh_reply, mesh_schema, mesh_answer, mesh_origin");
+        await _database.QueryAsync("drop table mesh_state, mesh_message, mesh_reply, mesh_schema, mesh_answer, mesh_origin cascade");
 
         var empty = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(default));
         Assert.Contains("Restore the database from a backup. To start with an empty database instead, stop all nodes", empty.Message, StringComparison.Ordinal);

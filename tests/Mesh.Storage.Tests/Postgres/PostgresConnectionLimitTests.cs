@@ -47,7 +47,7 @@ public sealed class PostgresConnectionLimitTests : StoreTest
     {
         await using var store = await OpenAsRoleAsync();
         await AllowAsync(0);
-        await Beside.QueryAsync($"select pg_terminate_backend(pid, 30000) from pg_stat_activity where usename = '{_role}' and query ~ 'mesh_reply'");
+        await Beside.QueryAsync($"select pg_terminate_backend(pid, 30000) from pg_stat_activity where usename = '{_role}' and query ~ 'mesh_collection'");
         Assert.Equal(1L, await CountAsync());
 
         await ClaimAsync(store, "abc");

@@ -59,7 +59,7 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
         Assert.Contains("Mesh.Node --state-schema", missing.Message, StringComparison.Ordinal);
 
         var script = PostgresSchema.Script();
-        var grant = string.Join(' ', script.Split('\n').SkipWhile(line => !line.Contains("grant", StringComparison.Ordinal)).Take(3)
+        var grant = string.Join(' ', script.Split('\n').SkipWhile(line => !line.Contains("grant", StringComparison.Ordinal)).Take(5)
             .Select(line => line.TrimStart('-', ' '))).Replace("ROLE", node, StringComparison.Ordinal);
         await _database.QueryAsync(script);
         await _database.QueryAsync(grant);
@@ -80,6 +80,16 @@ public sealed class PostgresOpeningTests(PostgresServer server) : IAsyncLifetime
         await database.RemoveOldRepliesAsync(0, dropsOlder: false);
         await database.RemoveOldRepliesAsync(1, dropsOlder: false);
         Assert.Null(await store.FindReplyAsync(Guid.Empty, default));
+        await store.Indexes.Tables.RegisterAsync("account", [new("cents", "number")], DateTimeOffset.UnixEpoch);
+        Assert.Single(await store.Indexes.Tables.ListAsync("account"));
+
+        // A role with the grants of an earlier release can do everything that it could do before.
+        await _database.QueryAsync($"revoke all on {PostgresCollectionSchema.Tables} from {node}");
+        await using var restricted = await OpenAsync(connection.ConnectionString);
+        Assert.Contains("--state-schema", restricted.CollectionTablesError, StringComparison.Ordinal);
+        var before = new KeyVersion(key, claimed.Claim, 1);
+        Assert.Equal(CommitOutcome.Committed, (await restricted.CommitAsync(new() { Before = before, State = "1"u8.ToArray() }, default)).Outcome);
+        await restricted.ReleaseAsync(before, default);
     }
 
     [StoreFact]

@@ -25,3 +25,6 @@ public sealed class PostgresMailFormatTests(PostgresServer server) : StoredMailF
 
 [Collection(PostgresTests.Name)]
 public sealed class PostgresSplitCommitTests(PostgresServer server) : SplitCommitContract(new PostgresTestDatabase(server));
+
+[Collection(PostgresTests.Name)]
+public sealed class PostgresCollectionTests(PostgresServer server) : SqlCollectionContract(new PostgresTestDatabase(server));

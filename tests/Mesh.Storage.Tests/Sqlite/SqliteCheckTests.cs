@@ -58,7 +58,8 @@ public sealed class SqliteCheckTests : StoreTest
     [Fact]
     public async Task ACheckBehindAWriteThatDoesNotEndFailsInTime()
     {
-        var (writer, reader) = SqliteFile.Open(File);
+        var (writer, reader, queries) = SqliteFile.Open(File);
+        queries.Dispose();
         using var isFree = new ManualResetEventSlim();
         var write = writer.WriteAsync(isDurable: false, _ => isFree.Wait(TimeSpan.FromMinutes(1)));
         using var giveUp = new CancellationTokenSource(TimeSpan.FromMilliseconds(50));

@@ -90,7 +90,8 @@ public sealed class SqliteFileTests : IAsyncLifetime, IAsyncDisposable
     [Fact]
     public async Task OnlyCommitsAreSynced()
     {
-        var (writer, reader) = SqliteFile.Open(File);
+        var (writer, reader, queries) = SqliteFile.Open(File);
+        queries.Dispose();
         reader.Dispose();
 
         Assert.Equal("2 1 2", $"{await SyncAsync(true)} {await SyncAsync(false)} {await SyncAsync(true)}");

@@ -17,3 +17,7 @@ public sealed class SqliteFormatTests() : StoredFormatContract(new SqliteTestDat
 public sealed class SqliteMailFormatTests() : StoredMailFormatContract(new SqliteTestDatabase { MadeBy = "0.9.0" });
 
 public sealed class SqliteSplitCommitTests() : SplitCommitContract(new SqliteTestDatabase());
+
+public sealed class SqliteCollectionTests() : SqlCollectionContract(new SqliteTestDatabase());
+
+public sealed class SqliteIndexTests() : IndexContract(new SqliteTestDatabase());

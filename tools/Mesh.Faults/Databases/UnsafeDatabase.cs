@@ -27,6 +27,12 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public INodeTable? Nodes => inner.Nodes;
 
+    public ICollectionTables Collections => inner.Collections;
+
+    public IIndexTables Indexes => inner.Indexes;
+
+    public string? CollectionTablesError => inner.CollectionTablesError;
+
     public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => inner.ReadFromPrimaryAsync(key);
 
     public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => inner.CompareAsync(keys);

@@ -36,6 +36,14 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return null;
         }
 
+        // As after a failed commit, the messages stay in the mailbox, and the attempt does not count.
+        if (changes.Entries?.Failure is { } readFailure)
+        {
+            using var reload = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+            await context.StoredKey.RefreshAsync(reload.OrStopped).ConfigureAwait(false);
+            return new(readFailure.IsStale ? CommitOutcome.ClaimLost : CommitOutcome.Unavailable, readFailure.Message);
+        }
+
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
         var result = changes.DiffersFrom(loaded)
             ? await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
@@ -109,7 +117,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 continue;
             }
 
-            if (!isBatchEmpty && (turn.MustCommit || step != MailStep.Run || changes.SentBytes > MailRules.MaxSentBytes))
+            if (!isBatchEmpty && (turn.MustCommit || step != MailStep.Run || changes.SentBytes + changes.Collections.Bytes > MailRules.MaxSentBytes))
             {
                 break;
             }
@@ -126,6 +134,11 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 MailStep.RunAlone => await DeliverSuspectAsync(message, tries, changes, turn).ConfigureAwait(false),
                 _ => await DeliverAsync(message, changes, turn).ConfigureAwait(false),
             };
+            if (changes.Entries?.Failure is not null)
+            {
+                break;
+            }
+
             if (failure is null)
             {
                 changes.Consume(message.Name);

@@ -17,7 +17,7 @@ internal static class MailRules
     /// <summary>After this time a mailbox turn starts no further method, so that the key's callers can run.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>When messages have sent this many bytes, their changes are committed before the next one begins.</summary>
+    /// <summary>When messages have sent or written this many bytes, their changes are committed before the next one begins.</summary>
     public const int MaxSentBytes = 262_144;
 
     /// <summary>The mailbox limit, parked messages included, for messages that a caller's request sends.</summary>

@@ -24,6 +24,7 @@ internal sealed class DurableKeyContext<TState>
         Served = served;
         Stopping = stopping;
         StoredKey = new(store, key, served);
+        CommitGate = service.Class is { HasCollections: true } ? new(store.Store.Resumption, store.Clock) : null;
     }
 
     public IKeyRequests Service { get; }
@@ -38,6 +39,9 @@ internal sealed class DurableKeyContext<TState>
     public CancellationToken Stopping { get; }
 
     public StoredKey<TState> StoredKey { get; }
+
+    /// <summary>Null if the service has no collections.</summary>
+    public CommitGate? CommitGate { get; }
 
     public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
 
@@ -54,9 +58,12 @@ internal sealed class DurableKeyContext<TState>
     public bool IsConfirmed(in Request request) => request.IsConfirmed && !Store.ComparesReads;
 
     /// <summary>Returns a working copy of the committed state.</summary>
-    public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded)
+    /// <param name="loaded">The committed state.</param>
+    /// <param name="deadline">Limits the reads of collections; null for work without a caller.</param>
+    public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded, StoreDeadline? deadline = null)
     {
         var changes = loaded.BeginChanges(Service.Class, Store);
+        changes.Entries = CommitGate is null ? null : new(Store, loaded.Version, deadline?.TimeLeft);
         if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
         {
             changes.KeepsActive = false; // another version has set it, and this version would not watch the key's reminders
@@ -109,7 +116,21 @@ internal sealed class DurableKeyContext<TState>
     public async Task<CommitResult> CommitAsync(
         LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, bool isBrief, CancellationToken cancellationToken)
     {
-        var result = await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
+        if (CommitGate is not null && !await CommitGate.BeginCommitAsync(cancellationToken).ConfigureAwait(false))
+        {
+            return new(CommitOutcome.Unavailable, $"Timed out while {Key} was waiting for methods that read its collections.");
+        }
+
+        CommitResult result;
+        try
+        {
+            result = await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            CommitGate?.EndCommit();
+        }
+
         if (result.Outcome != CommitOutcome.Committed)
         {
             return result;

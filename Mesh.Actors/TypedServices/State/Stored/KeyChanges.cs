@@ -17,6 +17,8 @@ internal sealed class KeyChanges<T>(
     : KeyState, IKeyOutbox
     where T : class, new()
 {
+    private static readonly bool HasIndexes = StateIndexes.AreDeclaredBy(typeof(T));
+
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private Action? _afterCommit;
@@ -26,6 +28,12 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>The reminders.</summary>
     public ReminderSet Reminders { get; set; } = reminders;
+
+    /// <summary>The changes to the key's collections.</summary>
+    public CollectionChanges Collections { get; private set; } = CollectionChanges.None;
+
+    /// <summary>Reads the committed entries; null if the service has no collections.</summary>
+    public StoredEntries? Entries { get; set; }
 
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
@@ -40,7 +48,8 @@ internal sealed class KeyChanges<T>(
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
-    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty && !KeepsActive;
+    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty && !KeepsActive
+        && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;
@@ -76,7 +85,11 @@ internal sealed class KeyChanges<T>(
     /// <summary>Whether there is anything to commit.</summary>
     /// <param name="before">The last committed state.</param>
     public bool DiffersFrom(LoadedState<T> before) =>
-        !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null;
+        !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null || !Collections.IsEmpty;
+
+    /// <summary>Returns the values of the state's indexed members.</summary>
+    public IReadOnlyList<IndexValue> GetIndexValues() =>
+        HasIndexes && !state.IsEmpty && state.Misfit is null ? StateIndexes.Get(typeof(T), store.Json).GetValues(state.GetValue()) : [];
 
     /// <summary>Adds a message to the commit.</summary>
     public void Send(OutgoingMessage message) => (_sent ??= []).Add(message);
@@ -108,6 +121,7 @@ internal sealed class KeyChanges<T>(
         Send(Subscriptions.GetTopicKeys()
             .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
         Reminders = ReminderSet.Empty;
+        Collections = service is { HasCollections: true } ? CollectionChanges.AllCleared : Collections;
     }
 
     /// <inheritdoc/>
@@ -119,16 +133,34 @@ internal sealed class KeyChanges<T>(
             : state.Begin(isReadOnly);
     }
 
-    private sealed class StoredKeyRequest(KeyChanges<T> key, bool isReadOnly)
-        : SendingRequest(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
+    private sealed class StoredKeyRequest : SendingRequest
     {
-        private ReminderSet _before = key.Reminders;
+        private readonly KeyChanges<T> _key;
+        private readonly RequestCollections? _collections;
+        private ReminderSet _before;
         private RequestReminders? _reminders;
 
-        public override object Of(Type parameter) => RequestParameter.IsReminders(parameter)
-            ? _reminders ??= key.Service.Reminders!.Begin(
-                Access, _before, key.Version.Version, key.Store.Clock, key.Store.MaxPayloadBytes, key.Store.Store.NewId)
-            : base.Of(parameter);
+        public StoredKeyRequest(KeyChanges<T> key, bool isReadOnly)
+            : base(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
+        {
+            (_key, _before) = (key, key.Reminders);
+            _collections = key.Entries is null ? null : new(Access, key.Entries, key.Collections);
+        }
+
+        public override object Of(Type parameter)
+        {
+            if (parameter == typeof(RequestCollections))
+            {
+                return _collections!;
+            }
+
+            return RequestParameter.IsReminders(parameter)
+                ? _reminders ??= _key.Service.Reminders!.Begin(
+                    Access, _before, _key.Version.Version, _key.Store.Clock, _key.Store.MaxPayloadBytes, _key.Store.Store.NewId)
+                : base.Of(parameter);
+        }
+
+        public override void OnStateCleared() => _collections?.ClearAll();
 
         public override void OnKeyDeleted()
         {
@@ -139,8 +171,10 @@ internal sealed class KeyChanges<T>(
 
         public override void Commit()
         {
+            _collections?.Committed.ThrowIfFailed();
             base.Commit();
-            key.Reminders = (_reminders?.Current ?? _before).With(key.Reminders.Metadata);
+            _key.Reminders = (_reminders?.Current ?? _before).With(_key.Reminders.Metadata);
+            _key.Collections = _collections?.Changes ?? _key.Collections;
         }
     }
 

@@ -55,6 +55,8 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
         Consumed = changes.Consumed,
         Sent = changes.Sent,
         Reply = reply,
+        Collections = changes.Collections.ToWrites(),
+        IndexValues = changes.GetIndexValues(),
     };
 
     /// <summary>Returns the committed data after the changes have been committed.</summary>

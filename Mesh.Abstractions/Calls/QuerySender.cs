@@ -1,0 +1,49 @@
+using System.Text.Json;
+using Mesh.Contracts;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Sends queries through the outgoing filters of a node or a client.</summary>
+/// <param name="mesh">Sends the query.</param>
+/// <param name="contract">The service's contract.</param>
+/// <param name="service">The service's name.</param>
+/// <param name="context">The context of all queries; null for the context of the code that runs each query.</param>
+internal sealed class QuerySender(ProxyMesh mesh, Type contract, string service, RequestContext? context) : IQuerySender
+{
+    public string Service => service;
+
+    public JsonSerializerOptions Json => mesh.Json;
+
+    public async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
+    {
+        if (mesh.Filters is not { } filters)
+        {
+            return await SendAsync(query, context ?? AmbientContext.Current, cancellationToken).ConfigureAwait(false);
+        }
+
+        ReadOnlyMemory<byte> result = default;
+        var target = new QueryTarget(service, query.KeyPrefix ?? "", [.. contract.GetCustomAttributes(inherit: false)], IsExternal: false);
+        var call = new QueryCall(filters, target, SendFilteredAsync, cancellationToken)
+        {
+            Context = context ?? AmbientContext.Current,
+            GetContextTypes = () => mesh.ContextTypes,
+        };
+        await call.FilterAsync().ConfigureAwait(false);
+        return result;
+
+        async ValueTask SendFilteredAsync(QueryCall filtered) => result = await SendAsync(query, filtered.Context, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, RequestContext? current, CancellationToken cancellationToken)
+    {
+        var options = new RequestOptions { IsReadOnly = true, Idempotent = true, Context = current };
+        var result = await mesh.SendQueryAsync(service, query.ToJson(), options, cancellationToken).ConfigureAwait(false);
+        if (result.IsReplied)
+        {
+            return result.Payload;
+        }
+
+        cancellationToken.ThrowIfCancellationRequested();
+        throw MeshException.Of($"{service}/query", result, Json);
+    }
+}

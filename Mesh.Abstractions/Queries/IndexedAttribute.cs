@@ -1,0 +1,19 @@
+namespace Mesh;
+
+/// <summary>Lets queries filter and order by a public property or field of a stored state type.</summary>
+/// <remarks>
+/// <para>
+/// The member can be a string, a Boolean, an integer, a <see cref="decimal"/>, a <see cref="double"/>, an enum, a <see cref="Guid"/>, a
+/// date or a time, or a nullable form of these. A computed property is allowed if it depends only on the state.
+/// </para>
+/// <para>If the service already has keys, Mesh builds the index in the background, and refuses queries that need it until then.</para>
+/// </remarks>
+[AttributeUsage(AttributeTargets.Property | AttributeTargets.Field)]
+public sealed class IndexedAttribute : Attribute
+{
+    /// <summary>
+    /// Increase this number if the same stored JSON now gives another value, for example after you change a computed property or a
+    /// default value. Mesh then builds a new index.
+    /// </summary>
+    public int Version { get; set; }
+}

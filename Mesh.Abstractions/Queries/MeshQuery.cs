@@ -1,0 +1,127 @@
+using System.Linq.Expressions;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.TypedServices;
+
+namespace Mesh;
+
+/// <summary>A query for the keys of a service and their stored state. Each method returns a new query, so a query can be shared.</summary>
+/// <remarks>
+/// <para>
+/// A query reads committed state from the store, and activates no key. It finds only keys that have state. Each page and each count sees
+/// every commit that was acknowledged before it began. Different pages can see different commits.
+/// </para>
+/// <para>
+/// Without an explicit order, the result is ordered by the first member that has a range condition, and otherwise by key. Strings are
+/// ordered by Unicode code point, and null comes first.
+/// </para>
+/// <para>A query that fails throws a <see cref="MeshException"/>, for example with the code <c>not-indexed</c> or <c>index-not-ready</c>.</para>
+/// </remarks>
+/// <typeparam name="TState">The service's state type, or another type that can read the same JSON.</typeparam>
+public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TState>>
+    where TState : class
+{
+    private readonly IQuerySender _sender;
+    private readonly QueryDocument _query;
+
+    internal MeshQuery(IQuerySender sender, QueryDocument query) => (_sender, _query) = (sender, query);
+
+    /// <summary>Restricts the query to keys that start with a prefix. The prefix is literal text, and replaces an earlier prefix.</summary>
+    /// <param name="prefix">The prefix, such as <c>acme/</c>.</param>
+    public MeshQuery<TState> WithKeyPrefix(string prefix)
+    {
+        ArgumentNullException.ThrowIfNull(prefix);
+        return new(_sender, _query with { KeyPrefix = prefix });
+    }
+
+    /// <summary>Adds conditions on members that have <see cref="IndexedAttribute"/>.</summary>
+    /// <param name="predicate">
+    /// Comparisons of members with values, combined with <c>&amp;&amp;</c>. The supported operators are <c>==</c>, <c>&lt;</c>,
+    /// <c>&lt;=</c>, <c>&gt;</c>, <c>&gt;=</c>, <c>!= null</c> and <c>StartsWith</c>, which compares ordinally.
+    /// </param>
+    /// <exception cref="ArgumentException">No index could answer the predicate.</exception>
+    public MeshQuery<TState> Where(Expression<Func<TState, bool>> predicate)
+    {
+        ArgumentNullException.ThrowIfNull(predicate);
+        var conditions = new QueryTranslator(predicate.Parameters[0], _sender.Json).Translate(predicate.Body);
+        return new(_sender, _query with { Where = [.. _query.Where ?? [], .. conditions] });
+    }
+
+    /// <summary>Orders the result by an indexed member, and then by key.</summary>
+    /// <typeparam name="TMember">The member's type.</typeparam>
+    /// <param name="member">Selects the member.</param>
+    /// <exception cref="ArgumentException">The expression is not a member of the state.</exception>
+    public MeshQuery<TState> OrderBy<TMember>(Expression<Func<TState, TMember>> member) => WithOrder(GetName(member), isDescending: false);
+
+    /// <summary>Orders the result by an indexed member, and then by key, both in descending order.</summary>
+    /// <inheritdoc cref="OrderBy" path="/*[not(self::summary)]"/>
+    public MeshQuery<TState> OrderByDescending<TMember>(Expression<Func<TState, TMember>> member) => WithOrder(GetName(member), isDescending: true);
+
+    /// <summary>Orders the result by key.</summary>
+    /// <param name="descending">Whether the highest key comes first.</param>
+    public MeshQuery<TState> OrderByKey(bool descending = false) => WithOrder(QueryDocument.OrderByKey, descending);
+
+    /// <summary>Counts the matching keys. The time grows with their number.</summary>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    public async ValueTask<long> CountAsync(CancellationToken cancellationToken = default)
+    {
+        using var result = JsonDocument.Parse(await _sender.SendAsync(_query with { Count = true }, cancellationToken).ConfigureAwait(false));
+        return result.RootElement.GetProperty("count").GetInt64();
+    }
+
+    /// <summary>Returns one page of the result.</summary>
+    /// <param name="limit">The maximum number of keys, from 1 to 1,000. A page also ends at about 512 KiB.</param>
+    /// <param name="continuationToken">The token of the previous page of the same query, or null for the first page.</param>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    public async ValueTask<MeshQueryPage<TState>> GetPageAsync(
+        int limit = QueryDocument.DefaultLimit, string? continuationToken = null, CancellationToken cancellationToken = default)
+    {
+        var json = await _sender.SendAsync(_query with { Limit = limit, ContinuationToken = continuationToken }, cancellationToken).ConfigureAwait(false);
+        using var result = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = 1_024 });
+        return new(
+            [.. result.RootElement.GetProperty("items").EnumerateArray().Select(ReadItem)],
+            result.RootElement.TryGetProperty("continuationToken", out var token) ? token.GetString() : null);
+    }
+
+    /// <summary>Enumerates the whole result, and fetches each page when it is needed.</summary>
+    /// <param name="cancellationToken">Cancels the query.</param>
+    public async IAsyncEnumerator<KeyValuePair<string, TState>> GetAsyncEnumerator(CancellationToken cancellationToken = default)
+    {
+        string? token = null;
+        do
+        {
+            var limit = token is null ? QueryDocument.DefaultLimit : QueryDocument.MaxLimit; // many callers need only the first items
+            var page = await GetPageAsync(limit, token, cancellationToken).ConfigureAwait(false);
+            foreach (var item in page.Items)
+            {
+                yield return item;
+            }
+
+            token = page.ContinuationToken;
+        }
+        while (token is not null);
+    }
+
+    private MeshQuery<TState> WithOrder(string member, bool isDescending) => new(_sender, _query with { OrderBy = member, Descending = isDescending });
+
+    private string GetName(LambdaExpression member)
+    {
+        ArgumentNullException.ThrowIfNull(member);
+        return new QueryTranslator(member.Parameters[0], _sender.Json).GetMemberName(member.Body);
+    }
+
+    private KeyValuePair<string, TState> ReadItem(JsonElement item)
+    {
+        var key = item.GetProperty("key").GetString()!;
+        try
+        {
+            var state = JsonSerializer.Deserialize(JsonMarshal.GetRawUtf8Value(item.GetProperty("state")), _sender.Json.TypeOf<TState>());
+            return new(key, state ?? throw new JsonException("The stored state is null."));
+        }
+        catch (Exception exception) when (exception is JsonException or NotSupportedException)
+        {
+            throw MeshException.Unreadable($"{NameSyntax.DescribeKey(_sender.Service, key)} in a query", exception);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Mesh.Inspection;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Administration;
+
+/// <summary><c>state list</c>: a page of the keys of a service, or their number.</summary>
+internal static class StateListCommand
+{
+    private const int MaxStateCharacters = 120;
+
+    public static CommandDefinition Definition { get; } = new(
+        "list",
+        "Lists or counts the keys of a service that have state.",
+        [
+            StoreAccess.Service("the name of the service"),
+            ArgumentDefinition.Switch("prefix", "show only keys that start with this text", null, "--prefix"),
+            ArgumentDefinition.Switch("where", "conditions on indexed members, such as \"status = Unpaid and cents >= 100\"", null, "--where"),
+            ArgumentDefinition.Switch("order-by", "the indexed member that orders the keys", null, "--order-by"),
+            ArgumentDefinition.FlagOf("descending", "reverse the order", "--descending"),
+            ArgumentDefinition.Switch("count", $"the maximum number of keys to show, from 1 to {QueryDocument.MaxLimit}", "50", "-n", "--count"),
+            ArgumentDefinition.Switch("after", "the continuation token that the previous page has printed", null, "--after"),
+            ArgumentDefinition.FlagOf("total", "print only the number of matching keys", "--total"),
+        ],
+        Run);
+
+    private static async IAsyncEnumerable<Output> Run(CommandContext context)
+    {
+        var arguments = context.Arguments;
+        var query = new QueryDocument
+        {
+            KeyPrefix = arguments.Value("prefix"),
+            OrderBy = arguments.Value("order-by"),
+            Descending = arguments.Has("descending"),
+            Limit = arguments.CountOf(QueryDocument.MaxLimit),
+            ContinuationToken = arguments.Value("after"),
+            Count = arguments.Has("total"),
+        };
+        var result = await context.UseStoreAsync(_ => OperatorQueries.RunAsync(
+            context.Services.GetRequiredService<QueryDispatcher>(),
+            context.Services.GetRequiredService<NodeStore>(),
+            arguments.Required("service"),
+            query,
+            arguments.Value("where"),
+            context.Cancellation));
+        yield return query.Count
+            ? new(JsonObject.Create(result), [Output.LineOf($"{result.GetProperty("count").GetInt64()}")])
+            : DescribePage(result, arguments.Required("service"));
+    }
+
+    private static Output DescribePage(JsonElement page, string service)
+    {
+        var token = page.GetProperty("continuationToken").GetString();
+        var items = page.GetProperty("items").EnumerateArray()
+            .Select(item => (Key: item.GetProperty("key").GetString()!, State: JsonMarshal.GetRawUtf8Value(item.GetProperty("state")).ToArray()))
+            .ToArray();
+        var table = items.Length == 0
+            ? [Output.LineOf($"No key of {service} matches.")]
+            : Output.Table([new("KEY"), new("STATE")], items.Select(item => (ImmutableArray<OutputSpan>)[item.Key, Shorten(StoredJson.OneLine(item.State))]));
+        return new(
+            new JsonObject
+            {
+                ["items"] = new JsonArray([.. items.Select(item => new JsonObject { ["key"] = item.Key, ["state"] = StoredKeyOutput.NodeOf(item.State) })]),
+                ["continuationToken"] = token,
+            },
+            [.. table, .. token is null ? [] : new[] { Output.LineOf($"There are more keys. Continue with --after={token}") }]);
+    }
+
+    private static string Shorten(string text) => text.Length <= MaxStateCharacters
+        ? text
+        : $"{text.AsSpan(0, MaxStateCharacters - (char.IsLowSurrogate(text[MaxStateCharacters]) ? 1 : 0))}…";
+}

@@ -1,0 +1,55 @@
+using Mesh.Configuration;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Starts the queries and the index builders of a node.</summary>
+internal static class QueryHosting
+{
+    /// <summary>Call this when the store is open, and before the node receives requests.</summary>
+    /// <exception cref="MeshConfigurationException">A service needs tables that the store does not have.</exception>
+    public static void StartQueries(this MeshRuntime runtime, IServiceProvider provider, CancellationToken stopping)
+    {
+        var (store, typed) = (provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<TypedServiceSet>());
+        var handlers = new List<QueryHandler>();
+        foreach (var service in runtime.Options.Services.Where(service => service.Type is not null && service.Type != typeof(TopicService)))
+        {
+            var serviceClass = typed.Find(service.Name)?.Class;
+            var queries = CreateQueries(runtime, service, serviceClass, store);
+            queries?.Builder.Start(stopping);
+            object[] attributes = [.. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [], .. ServiceClass.Of(service.Type!).GetCustomAttributes(inherit: true)];
+            handlers.Add(new(service.Name, queries, [.. attributes], provider.GetRequiredService<CallPipeline>(), store));
+        }
+
+        var dispatcher = provider.GetRequiredService<QueryDispatcher>();
+        dispatcher.Start(handlers);
+        runtime.Services.TryAcceptSystemRequest = dispatcher.TryAccept;
+    }
+
+    private static ServiceQueries? CreateQueries(MeshRuntime runtime, ServiceDefinition service, ServiceClass? serviceClass, NodeStore store)
+    {
+        if (DurableServices.StateOf(service) is not { } state)
+        {
+            return null;
+        }
+
+        var indexes = StateIndexes.Get(state, store.Json);
+        if (!service.IsDurable)
+        {
+            if (!indexes.Members.IsEmpty)
+            {
+                runtime.Node.Log.SettingHasNoEffect($"[Indexed] in {TypeNames.Of(state)}", $"the state of '{service.Name}' is kept in memory");
+            }
+
+            return null;
+        }
+
+        if (store.Store.CollectionTablesError is { } error && (!indexes.Members.IsEmpty || serviceClass is { HasCollections: true }))
+        {
+            throw new MeshConfigurationException([$"The service '{service.Name}' uses IStateMap or [Indexed], but {error}."]);
+        }
+
+        return new(service.Name, indexes, store);
+    }
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Converts the keys and values of one collection for one request.</summary>
+internal sealed class StateMap<TKey, TValue>(RequestCollections collections, string name, ValueJson<TValue> json) : IStateMap<TKey, TValue>
+    where TKey : notnull
+    where TValue : notnull
+{
+    public async ValueTask<TValue?> GetAsync(TKey key, CancellationToken cancellationToken = default)
+    {
+        var text = EntryKeys.ToText(key);
+        return await collections.FindAsync(name, text, cancellationToken).ConfigureAwait(false) is { } value ? Read(text, value).Value : default;
+    }
+
+    public async ValueTask<bool> ContainsKeyAsync(TKey key, CancellationToken cancellationToken = default) =>
+        await collections.FindAsync(name, EntryKeys.ToText(key), cancellationToken).ConfigureAwait(false) is not null;
+
+    public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => collections.CountAsync(name, cancellationToken);
+
+    public IAsyncEnumerable<KeyValuePair<TKey, TValue>> Entries(
+        KeyRange<TKey> range = default, bool descending = false, int? limit = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(limit ?? 0, nameof(limit));
+        var entries = collections.EnumerateAsync(name, EntryKeys.ToTextRange(range), descending, limit, cancellationToken);
+        return (limit is { } count ? entries.Take(count) : entries).Select(entry => Read(entry.Key, entry.Value));
+    }
+
+    public void Set(TKey key, TValue value)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        collections.Write(name, EntryKeys.ToText(key), json.Write(value, "the entry"));
+    }
+
+    public void Remove(TKey key) => collections.Write(name, EntryKeys.ToText(key), value: null);
+
+    public void Clear() => collections.Clear(name);
+
+    private KeyValuePair<TKey, TValue> Read(string key, byte[] value)
+    {
+        try
+        {
+            return new(EntryKeys.Parse<TKey>(key), json.Read(value) ?? throw new JsonException("The stored value is null."));
+        }
+        catch (Exception exception) when (exception is JsonException or NotSupportedException or FormatException or OverflowException)
+        {
+            throw IncompatibleStateException.OfUnreadable(
+                $"Cannot read the entry '{key}' of the collection '{name}' as {TypeNames.Of(typeof(IStateMap<TKey, TValue>))}: {exception.Message} "
+                + "Restore the types that wrote the entry, or use a collection with another name.",
+                exception);
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using System.Linq.Expressions;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The members of a state type that have <see cref="IndexedAttribute"/>. Immutable.</summary>
+internal sealed class StateIndexes
+{
+    /// <summary>Each index adds a row to every key, and work to every commit.</summary>
+    public const int MaxCount = 16;
+
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, ConcurrentDictionary<Type, StateIndexes>> Known = [];
+
+    private StateIndexes(Type state, JsonSerializerOptions json)
+    {
+        (State, Json) = (state, json);
+        Members = [.. FindMembers(state).Select(member => new IndexedMember(member, IndexEncoding.Find(GetType(member), json)!, json))];
+    }
+
+    public Type State { get; }
+
+    public JsonSerializerOptions Json { get; }
+
+    public ImmutableArray<IndexedMember> Members { get; }
+
+    public static bool AreDeclaredBy(Type state) => FindMembers(state).Any();
+
+    /// <summary>Returns the indexes of a type that <see cref="Validate"/> has accepted.</summary>
+    public static StateIndexes Get(Type state, JsonSerializerOptions json) =>
+        Known.GetOrCreateValue(json).GetOrAdd(state, static (state, json) => new(state, json), json);
+
+    /// <summary>Returns an error for each member that cannot be indexed.</summary>
+    public static IEnumerable<string> Validate(Type state)
+    {
+        var members = FindMembers(state).ToArray();
+        foreach (var member in members)
+        {
+            var name = $"{TypeNames.Of(state)}.{member.Name}";
+            if (member is not (FieldInfo { IsPublic: true, IsStatic: false } or PropertyInfo { GetMethod: { IsPublic: true, IsStatic: false } }))
+            {
+                yield return $"{name} has [Indexed], but is not a public instance member.";
+            }
+            else if (IndexEncoding.Find(GetType(member), ContractJson.Options) is null)
+            {
+                yield return $"{name} has [Indexed], but {TypeNames.Of(GetType(member))} cannot be indexed. Index a computed property of the "
+                    + $"type {IndexEncoding.SupportedTypes}.";
+            }
+        }
+
+        if (members.Length > MaxCount)
+        {
+            yield return $"{TypeNames.Of(state)} has {members.Length} members with [Indexed]; the maximum is {MaxCount}.";
+        }
+    }
+
+    public IReadOnlyList<IndexValue> GetValues(object state) => [.. Members.Select(member => new IndexValue(member.Definition, member.GetValue(state)))];
+
+    /// <summary>Finds a member by its name in JSON, in any case.</summary>
+    public IndexedMember? Find(string name) =>
+        Members.FirstOrDefault(member => member.Name == name) ?? Members.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private static IEnumerable<MemberInfo> FindMembers(Type state) => state
+        .GetMembers(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static)
+        .Where(member => member is PropertyInfo or FieldInfo && Attribute.IsDefined(member, typeof(IndexedAttribute)))
+        .OrderBy(member => member.Name, StringComparer.Ordinal);
+
+    private static Type GetType(MemberInfo member) => member is PropertyInfo property ? property.PropertyType : ((FieldInfo)member).FieldType;
+}
+
+/// <summary>An indexed member of a state type.</summary>
+internal sealed class IndexedMember
+{
+    private readonly Func<object, object?> _get;
+
+    public IndexedMember(MemberInfo member, IndexEncoding encoding, JsonSerializerOptions json)
+    {
+        var version = member.GetCustomAttribute<IndexedAttribute>()!.Version;
+        Encoding = encoding;
+        Definition = new(QueryDocument.GetMemberName(member, json), version == 0 ? encoding.Name : $"{encoding.Name} v{version}");
+
+        var state = Expression.Parameter(typeof(object));
+        var value = Expression.MakeMemberAccess(Expression.Convert(state, member.DeclaringType!), member);
+        _get = Expression.Lambda<Func<object, object?>>(Expression.Convert(value, typeof(object)), state).Compile();
+    }
+
+    public IndexDefinition Definition { get; }
+
+    public IndexEncoding Encoding { get; }
+
+    public string Name => Definition.Member;
+
+    public byte[] GetValue(object state) => Encoding.Encode(_get(state));
+}

@@ -1,0 +1,115 @@
+using System.Buffers;
+using System.Text.Json;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Runs the queries of one stored service against the store, without filters. Thread-safe.</summary>
+internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeStore store)
+{
+    private const int MaxPageBytes = 512 * 1024;
+
+    /// <summary>A query lets the builder take this many steps, which complete the index of a small service or a short backlog.</summary>
+    private const int MaxBuildSteps = 4;
+
+    public string Service => service;
+
+    public StateIndexes Indexes => indexes;
+
+    public IndexBuilder Builder { get; } = new(service, indexes, store);
+
+    /// <summary>Returns a page or a count as JSON.</summary>
+    /// <exception cref="MeshException">The query is refused.</exception>
+    /// <exception cref="StoreUnavailableException">The store did not answer in time.</exception>
+    public async Task<byte[]> RunAsync(QueryDocument document, CancellationToken cancellationToken)
+    {
+        var query = new BoundQuery(service, indexes, document);
+        if (store.Store.CollectionTablesError is { } error)
+        {
+            throw MeshException.Refused("not-queryable", $"Cannot query '{service}', because {error}.");
+        }
+
+        // The statement checks again that the indexes are complete, so the ids can come from an earlier listing.
+        var statuses = Builder.Statuses;
+        for (var step = 0; step <= MaxBuildSteps; step++)
+        {
+            if (query.Members.All(member => Find(statuses, member) is not null)
+                && await TryRunAsync(query, document.Count, statuses, cancellationToken).ConfigureAwait(false) is { } result)
+            {
+                return result;
+            }
+
+            if (step < MaxBuildSteps)
+            {
+                await Builder.StepAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                statuses = await store.Store.Indexes.ListAsync(service, cancellationToken).ConfigureAwait(false);
+            }
+        }
+
+        var incomplete = query.Members.FirstOrDefault(member => Find(statuses, member) is not { IsComplete: true }) ?? query.Members.First();
+        throw MeshException.Refused(
+            "index-not-ready",
+            $"The index on '{incomplete.Name}' of '{service}' is not complete, so the query could miss keys. It is being built, or nodes of a "
+            + "version without the index are still writing. Retry later. \"pbm state indexes\" shows the progress.");
+    }
+
+    private static IndexStatus? Find(IReadOnlyList<IndexStatus> statuses, IndexedMember member) =>
+        statuses.FirstOrDefault(index => index.Definition == member.Definition);
+
+    private static byte[] Write(Action<Utf8JsonWriter> writeMembers)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = ContractJson.Options.Encoder }))
+        {
+            json.WriteStartObject();
+            writeMembers(json);
+            json.WriteEndObject();
+        }
+
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    private static void WritePage(Utf8JsonWriter json, BoundQuery query, KeyPage page)
+    {
+        json.WriteStartArray("items");
+        foreach (var key in page.Keys)
+        {
+            json.WriteStartObject();
+            json.WriteString("key", key.Position.Key);
+            json.WritePropertyName("state");
+            json.WriteRawValue(key.State, skipInputValidation: true);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteString("continuationToken", page.HasMore ? query.CreateToken(page.Keys[^1].Position) : null);
+    }
+
+    /// <summary>Returns null if an index is not complete.</summary>
+    private async Task<byte[]?> TryRunAsync(BoundQuery query, bool isCount, IReadOnlyList<IndexStatus> statuses, CancellationToken cancellationToken)
+    {
+        var keys = query.ToKeyQuery(member => Find(statuses, member)!.Id);
+        try
+        {
+            return await (store.ComparesReads ? store.Primary.QueryAsync(ReadAsync, cancellationToken) : ReadAsync()).ConfigureAwait(false);
+        }
+        catch (StoreRefusedException exception)
+        {
+            throw MeshException.Refused(
+                "query-too-slow", $"The query of '{service}' failed: {exception.Message}. Add a key prefix or a narrower condition.");
+        }
+
+        async Task<byte[]?> ReadAsync()
+        {
+            if (isCount)
+            {
+                var count = await store.Store.Indexes.CountAsync(keys, cancellationToken).ConfigureAwait(false);
+                return count is null ? null : Write(json => json.WriteNumber("count", count.Value));
+            }
+
+            var maxBytes = Math.Min(MaxPageBytes, store.MaxPayloadBytes / 2);
+            var page = await store.Store.Indexes.QueryAsync(keys, query.Limit, maxBytes, cancellationToken).ConfigureAwait(false);
+            return page is null ? null : Write(json => WritePage(json, query, page));
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Mesh.Primitives;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Reads the entries that belong to one committed version of a key. Thread-safe.</summary>
+/// <remarks>The store keeps only the latest entries. Each read therefore returns the key's version, and fails if that has changed.</remarks>
+/// <param name="store">The node's store.</param>
+/// <param name="version">The version of the state that the request sees.</param>
+/// <param name="timeLeft">The time to the request's deadline; null for work without a caller.</param>
+internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpan? timeLeft) : ICommittedEntries
+{
+    private readonly TimeSpan? _deadline = store.Clock.Monotonic() + timeLeft;
+    private volatile bool _followsCommits;
+    private volatile EntryReadException? _failure;
+
+    /// <summary>Why a read has failed; null if none has. The result of the method is then discarded, whatever it is.</summary>
+    public EntryReadException? Failure => _failure;
+
+    /// <inheritdoc/>
+    public void FollowCommits() => _followsCommits = true;
+
+    /// <inheritdoc/>
+    public void ThrowIfFailed()
+    {
+        if (_failure is { } failure)
+        {
+            throw new EntryReadException(failure.Message, failure.IsStale);
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task<EntryPage> ReadAsync(string collection, TextRange range, bool isDescending, int limit, CancellationToken cancellationToken) => RunAsync(
+        token => store.Store.Collections.ReadAsync(new(version.Key, collection, range, isDescending, limit), token), page => page.Version, cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<long> CountAsync(string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken) => (await RunAsync(
+        token => store.Store.Collections.CountAsync(version.Key, collection, excluded, token), count => count.Version, cancellationToken)
+        .ConfigureAwait(false)).Count;
+
+    private async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> read, Func<T, RowVersion> getVersion, CancellationToken cancellationToken)
+    {
+        ThrowIfFailed();
+        cancellationToken.ThrowIfCancellationRequested();
+        var limit = _followsCommits || _deadline is null ? MailRules.LoadTime : _deadline.Value - store.Clock.Monotonic();
+        using var deadline = new StoreDeadline(store.Clock, limit, cancellationToken, store.Deadlines);
+        T result;
+        try
+        {
+            result = await read(cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            store.Health.OnNotReached(version.Key.Service, exception.Message);
+            throw Fail($"failed to read a collection of {version.Key}: {exception.Message}", isStale: false);
+        }
+
+        return _followsCommits || !store.ReadsOneCommit || getVersion(result).Matches(version)
+            ? result
+            : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
+    }
+
+    private EntryReadException Fail(string detail, bool isStale)
+    {
+        var failure = new EntryReadException(detail, isStale);
+        _failure = _followsCommits ? null : failure; // a stream stores nothing, and may have sent items already
+        return failure;
+    }
+}

@@ -1,0 +1,22 @@
+using Mesh.Storage.Groups;
+
+namespace Mesh.Storage;
+
+/// <summary>Reads the collections of a store. A call waits for an unreachable store until its token is cancelled. Thread-safe.</summary>
+/// <exception cref="StoreUnavailableException">From every method: the store could not be reached in time, or too many calls wait.</exception>
+internal sealed class CollectionStore(IStateDatabase database, StoreOptions options)
+{
+    private readonly ReadQueue _reads = new(places: 4, options);
+
+    /// <inheritdoc cref="ICollectionTables.ReadAsync"/>
+    public Task<EntryPage> ReadAsync(EntryRead read, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => database.Collections.ReadAsync(read), cancellationToken);
+
+    /// <inheritdoc cref="ICollectionTables.CountAsync"/>
+    public Task<EntryCount> CountAsync(DurableKey key, string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => database.Collections.CountAsync(key, collection, excluded), cancellationToken);
+
+    /// <inheritdoc cref="ICollectionTables.ListAsync"/>
+    public Task<IReadOnlyList<CollectionSize>> ListAsync(DurableKey key, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => database.Collections.ListAsync(key), cancellationToken);
+}

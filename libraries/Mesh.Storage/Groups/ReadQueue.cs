@@ -1,0 +1,47 @@
+namespace Mesh.Storage.Groups;
+
+/// <summary>Runs idempotent operations, a few at a time, and retries each until its token is cancelled. Thread-safe.</summary>
+/// <param name="places">How many operations run at a time.</param>
+/// <param name="options">The clock, and how many operations may wait.</param>
+internal sealed class ReadQueue(int places, StoreOptions options)
+{
+    private readonly FifoSemaphore _places = new(places, options.Resumption);
+    private int _pending;
+
+    /// <inheritdoc cref="RunAsync{T}(Func{Task{T}}, bool, CancellationToken)"/>
+    public Task<T> RunAsync<T>(Func<Task<T>> attempt, CancellationToken cancellationToken) => RunAsync(attempt, isUrgent: false, cancellationToken);
+
+    /// <summary>Runs an operation. An urgent operation goes to the front of the queue, even if the queue is full.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many operations wait.</exception>
+    /// <exception cref="StoreRefusedException">The database does not accept the operation.</exception>
+    public async Task<T> RunAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return Interlocked.Increment(ref _pending) <= options.MaxWaiting || isUrgent
+                ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, cancellationToken), options, cancellationToken).ConfigureAwait(false)
+                : throw new StoreUnavailableException($"The store is overloaded: {options.MaxWaiting} reads are already waiting.");
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _pending);
+        }
+    }
+
+    private async Task<T> TakeTurnAsync<T>(Func<Task<T>> attempt, bool isUrgent, CancellationToken cancellationToken)
+    {
+        if (!await _places.TakeAsync(isUrgent, cancellationToken).ConfigureAwait(false))
+        {
+            throw new DatabaseException(DatabaseFault.Delayed, "The store is busy with other reads.");
+        }
+
+        try
+        {
+            return await attempt().ConfigureAwait(false);
+        }
+        finally
+        {
+            _places.Release();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Globalization;
+
+namespace Mesh.Storage.Queries;
+
+/// <summary>Translates a <see cref="QueryPlan"/> into SQL that both databases accept. Every value is a parameter.</summary>
+/// <remarks>
+/// The SQL leaves the database's planner no choice, because its statistics cannot describe one index among many in the same table.
+/// There are no joins, and each subquery can use only one database index.
+/// </remarks>
+/// <param name="plan">The plan.</param>
+/// <param name="firstParameter">The number of the first parameter: 0 in SQLite, and 1 in PostgreSQL.</param>
+internal sealed class QuerySql(QueryPlan plan, int firstParameter)
+{
+    private readonly List<object> _parameters = [];
+
+    /// <summary>The values of the parameters in all SQL that this object has returned.</summary>
+    public IReadOnlyList<object> Parameters => _parameters;
+
+    private KeyQuery Query => plan.Query;
+
+    /// <summary>Returns the parameter for a value.</summary>
+    public string Add(object value)
+    {
+        _parameters.Add(value);
+        return string.Create(CultureInfo.InvariantCulture, $"${firstParameter + _parameters.Count - 1}");
+    }
+
+    /// <summary>Returns a condition that is true if all indexes of the query are complete.</summary>
+    public string IsComplete() => string.Join(" and ", Query.Conditions.Select(condition => Add(condition.Index)).Select(id =>
+        $"exists (select 1 from mesh_index where id = {id} and scan_position is null and not dropped) "
+        + $"and not exists (select 1 from mesh_index_backlog where index_id = {id})").Prepend("true"));
+
+    /// <summary>Returns a query for the number of matching keys, up to a limit.</summary>
+    public string Count(long limit) => $"select count(*) from (select 1 from {Rows()} {SourceOrder("")} limit {Add(limit)}) as matches";
+
+    /// <summary>Returns a query for the columns <c>key</c> and <c>sort</c> of a page, in order. Without a sort index, <c>sort</c> is 0.</summary>
+    public string Page(int limit)
+    {
+        var direction = Query.IsDescending ? " desc" : "";
+        if (plan.IsInOrder)
+        {
+            var value = Query.SortIndex is null ? "0" : "d.value";
+            return $"select d.key, {value} as sort from {Rows()} {SourceOrder(direction)} limit {Add(limit)}";
+        }
+
+        var sort = Query.SortIndex is { } index ? Lookup("e.value", index) : "0";
+        var rows = $"select d.key || '' as key, {sort} as sort from {Rows()}";
+        var after = Query.After is { } position
+            ? $"where (sort, key) {(Query.IsDescending ? "<" : ">")} ({(Query.SortIndex is null ? "0" : Add(position.Value))}, {Add(position.Key)})"
+            : "";
+        return $"select key, sort from ({rows}) as matches {after} order by sort{direction}, key{direction} limit {Add(limit)}";
+    }
+
+    private string SourceOrder(string direction) =>
+        plan.Source is null ? $"order by d.key{direction}" : $"order by d.value{direction}, d.key{direction}";
+
+    private string Rows()
+    {
+        var keys = plan.IsInOrder && Query.SortIndex is null && Query.After is { } after ? Query.Keys.Skip(after.Key, Query.IsDescending) : Query.Keys;
+        var source = plan.Source is { } range
+            ? IndexRows(range, keys)
+            : $"mesh_state d where d.service = {Add(Query.Service)} and d.state is not null and {Between("d.key", keys)}";
+        var filters = Query.Conditions
+            .Where(condition => condition != plan.Source)
+            .Select(condition => Lookup($"e.value >= {Add(condition.From)} and e.value < {Add(condition.To)}", condition.Index));
+        return string.Join(" and ", filters.Prepend(source));
+    }
+
+    private string IndexRows(IndexRange range, TextRange keys)
+    {
+        var from = new QueryPosition(range.From, range.IsSingleValue ? keys.From : "");
+        var to = range.IsSingleValue && keys.To is not null ? new QueryPosition(range.From, keys.To) : new(range.To, "");
+        if (Query.SortIndex == range.Index && Query.After is { } after)
+        {
+            if (Query.IsDescending)
+            {
+                to = QueryPosition.Order.Compare(after, to) < 0 ? after : to;
+            }
+            else if (QueryPosition.Order.Compare(after, from) >= 0)
+            {
+                from = after with { Key = TextRange.GetSuccessor(after.Key) };
+            }
+        }
+
+        // The concatenation keeps the planner from using the primary key for the prefix.
+        var prefix = range.IsSingleValue || keys == TextRange.All ? "" : $" and {Between("d.key || ''", keys)}";
+        return $"mesh_index_entry d where d.index_id = {Add(range.Index)} and d.value is not null "
+            + $"and (d.value, d.key) >= ({Add(from.Value)}, {Add(from.Key)}) and (d.value, d.key) < ({Add(to.Value)}, {Add(to.Key)}){prefix}";
+    }
+
+    private string Between(string column, TextRange range) =>
+        $"{column} >= {Add(range.From)}{(range.To is null ? "" : $" and {column} < {Add(range.To)}")}";
+
+    private string Lookup(string expression, long index) =>
+        $"(select {expression} from mesh_index_entry e where e.key = d.key and e.index_id = {Add(index)})";
+}

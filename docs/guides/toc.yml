@@ -2,6 +2,10 @@
   href: services.md
 - name: State
   href: state.md
+- name: Collections
+  href: collections.md
+- name: Query keys
+  href: queries.md
 - name: Messages
   href: messages.md
 - name: Reminders and scheduling

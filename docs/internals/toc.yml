@@ -15,6 +15,8 @@
     href: benchmarks/soak.md
   - name: Replica mode
     href: benchmarks/replicas.md
+  - name: Collections and queries
+    href: benchmarks/collections.md
   - name: Timers
     href: benchmarks/timers.md
   - name: Events
@@ -126,3 +128,5 @@
     href: decisions/0035-request-context.md
   - name: 36. Live objects follow the working copy, and kept keys are always due
     href: decisions/0036-live-keys.md
+  - name: 37. Entries and index values are rows in the key's commit
+    href: decisions/0037-collections-and-indexes.md

@@ -19,7 +19,7 @@ internal static partial class TypedServiceLog
         2362,
         LogLevel.Warning,
         "State is approaching its size limit: key '{Key}' of '{Service}' has {Bytes} bytes of state and reminders, and changes beyond "
-        + "{MaxBytes} bytes are refused. Remove old data, or split the data over several keys")]
+        + "{MaxBytes} bytes are refused. Remove old data, or move lists that keep growing to an IStateMap")]
     public static partial void StateLarge(this ILogger log, string key, string service, int bytes, int maxBytes);
 
     [LoggerMessage(2363, LogLevel.Error, "The store refused a change to key '{Key}' of '{Service}': {Why}")]

@@ -65,7 +65,7 @@ internal sealed record KeyCommit
     public string? Fault(int maxStateBytes) =>
         CountedBytes > maxStateBytes
             ? $"State and reminders of {Before.Key} have {CountedBytes} bytes; the maximum is {maxStateBytes}, which is not configurable. "
-                + "Remove old data, or split the data over several keys."
+                + "Remove old data, or move data that grows into an IStateMap."
             : Sent.Select(message => message.To.Fault()).FirstOrDefault(fault => fault is not null);
 }
 

@@ -15,6 +15,7 @@ internal static class BenchmarksCommandLine
         ClusterVerb.Command,
         DurableVerb.Command,
         SoakVerb.Command,
+        CollectionsVerb.Command,
         PairVerb.Tls.Command,
         PairVerb.Telemetry.Command,
         PairVerb.GatewayTelemetry.Command,

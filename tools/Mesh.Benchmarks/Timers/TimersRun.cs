@@ -1,9 +1,7 @@
 using System.Diagnostics;
-using Akka.Configuration;
 using Mesh.Benchmarks.Processes;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace Mesh.Benchmarks.Timers;
 
@@ -64,19 +62,6 @@ internal static class TimersRun
         return Array.FindIndex(delays, count => (remaining -= count) <= 0) / 10.0;
     }
 
-    private static IHost CreateHost(string store, string directory)
-    {
-        var port = FreePorts.Next(2);
-        var config = ConfigurationFactory.ParseString($$"""
-            mesh.node { name = timers, hostname = "127.0.0.1", port = {{port}}, data-port = {{port + 1}}, seeds = ["127.0.0.1:{{port}}"] }
-            mesh.formation.alone = on
-            mesh.drain.announce = 0ms
-            mesh.state { store = {{store}}, directory = "{{directory.Replace('\\', '/')}}" }
-            petabridge.cmd.port = 0
-            """);
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Logging.SetMinimumLevel(LogLevel.None);
-        builder.Services.AddMesh(config, mesh => mesh.AddService<ITicker, TickService>());
-        return builder.Build();
-    }
+    private static IHost CreateHost(string store, string directory) =>
+        LocalNode.Create($"store = {store}, directory = \"{directory.Replace('\\', '/')}\"", mesh => mesh.AddService<ITicker, TickService>());
 }

@@ -34,6 +34,8 @@ internal sealed class BankBook(RepeatingCaller caller)
     /// <summary>Accounts that neither callers nor reminders use, so that nothing loads them unasked.</summary>
     internal static ImmutableArray<string> QuietKeys { get; } = [.. Enumerable.Range(0, QuietAccounts).Select(number => $"quiet-{number}")];
 
+    internal static ImmutableArray<string> AllKeys => [.. Keys, .. QuietKeys];
+
     /// <summary>How much money there is.</summary>
     internal static long Total => (Accounts + QuietAccounts) * Opening;
 
@@ -178,7 +180,7 @@ internal sealed class BankBook(RepeatingCaller caller)
     private static string SourceOf(CallResult answer) =>
         string.Create(CultureInfo.InvariantCulture, $"{answer.Node} at {TimeProvider.System.GetUtcNow():HH:mm:ss.fff}");
 
-    private static Task ForEachAsync(ImmutableArray<string> keys, Func<string, Task> act) => Parallel.ForEachAsync(
+    internal static Task ForEachAsync(ImmutableArray<string> keys, Func<string, Task> act) => Parallel.ForEachAsync(
         keys, new ParallelOptions { MaxDegreeOfParallelism = AtATime }, async (key, _) => await act(key).ConfigureAwait(false));
 
     private AccountReport CheckFreshness(ToldNumbers.Snapshot before, CallResult answer)

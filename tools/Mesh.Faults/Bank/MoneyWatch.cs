@@ -7,7 +7,7 @@ namespace Mesh.Faults.Bank;
 internal sealed class MoneyWatch : IAsyncDisposable
 {
     private const string Money = """
-        select (select coalesce(sum((state ->> 'cents')::bigint), 0) from mesh_state where service = 'account')
+        select (select coalesce(sum((state ->> 'cents')::bigint), 0) from mesh_state where service = 'account' and key between 'a' and 'r')
              + (select coalesce(sum((body ->> 'cents')::bigint), 0) from mesh_message where service = 'account' and method like 'deposit%')
         """;
 

@@ -23,6 +23,7 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
 
     private const int Payers = 40;
     private const int Readers = 10;
+    private const int Auditors = 4;
     private const int SettlesWithin = 60;
     private const string Waiting = "select count(*) from mesh_message where service = 'account'";
 
@@ -45,12 +46,18 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
     /// <summary>Whether a gateway that is ready always has a result, or a refusal of the service.</summary>
     internal bool IsAlwaysAnswered { get; init; } = true;
 
+    /// <summary>Whether accounts keep a ledger in a collection, and are queried at the end. No node may run release 1.2.2 or earlier.</summary>
+    internal bool KeepsLedgers { get; init; } = true;
+
     /// <summary>Runs the load until something has happened, and checks the bank.</summary>
     internal async Task RunAsync(Func<BankBook, Task> disturb)
     {
         using var caller = new RepeatingCaller(gateways) { IsBehindLoadBalancer = IsBehindLoadBalancer };
         var book = new BankBook(caller);
         await book.OpenAsync(RemindEvery, RemindingAccounts);
+        var ledgers = new LedgerAuditor(caller);
+        await (KeepsLedgers ? ledgers.StartAsync() : Task.CompletedTask);
+        var auditors = context.DisposeAtEnd(new ClosedLoop(KeepsLedgers ? Auditors : 0, Pause, ledgers.AuditAnyAsync));
 
         var watch = context.DisposeAtEnd(new MoneyWatch(ask));
         var payers = context.DisposeAtEnd(new ClosedLoop(Payers, Pause, book.PayAsync));
@@ -58,8 +65,9 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
         var (began, before) = (Monotonic.Now, book.Requests);
         payers.Start(context.Seed);
         readers.Start(context.Seed);
+        auditors.Start(context.Seed);
         await disturb(book);
-        await Task.WhenAll(payers.EndAsync(), readers.EndAsync());
+        await Task.WhenAll(payers.EndAsync(), readers.EndAsync(), auditors.EndAsync());
         var perSecond = (book.Requests - before) / Monotonic.Duration(Monotonic.Now - began).TotalSeconds;
 
         var settled = await Mailboxes.SettleAsync(context, ask, Waiting, SettlesWithin);
@@ -71,6 +79,7 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
         context.PromiseUnbroken(InOrder, violations, BankAudit.Messages);
         context.PromiseUnbroken("each reminder once", violations, BankAudit.Reminders);
         context.Promise(Shown, book.Old.Count == 0, book.Old.Count == 0 ? "yes" : Some(book.Old));
+        await (KeepsLedgers ? PromiseLedgersAsync(ledgers, accounts) : Task.CompletedTask);
         PromiseAnswers(caller, book);
         context.Promise("no message waits at the end", SettlesWithin, settled);
         await Mailboxes.PromiseNoneParkedAsync(context, ask);
@@ -80,6 +89,17 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
         context.ReportFigure("longest wait of a caller", book.LongestWait);
         context.ReportFigure("reminders", string.Create(CultureInfo.InvariantCulture,
             $"{accounts.Values.Sum(one => one.Account.Reminders)}, the latest {accounts.Values.Max(one => one.Account.LatestReminder).TotalSeconds:0.0} s late"));
+    }
+
+    private async Task PromiseLedgersAsync(LedgerAuditor ledgers, IReadOnlyDictionary<string, AccountReport> accounts)
+    {
+        var (differences, compared) = await ledgers.CompareAllAsync(accounts);
+        context.Promise(
+            "each balance equals the sum of its ledger, for every reader",
+            ledgers.Differences.Count == 0,
+            ledgers.Differences.Count == 0 ? $"{ledgers.Audits} reads" : Some(ledgers.Differences));
+        context.Promise(
+            "a query agrees with the accounts", differences.Count == 0 && compared > 0, differences.Count == 0 ? $"{compared} compared" : Some(differences));
     }
 
     private void PromiseMoney(MoneyWatch watch, long atTheEnd)

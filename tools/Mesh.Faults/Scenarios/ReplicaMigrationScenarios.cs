@@ -27,7 +27,13 @@ internal static class ReplicaMigrationScenarios
         context.Promise("release 1.2.2 forms its cluster", JoinsWithin, await cluster.AgreeWithinAsync(JoinsWithin, withSeeds));
 
         // Five nodes run at once. With a reminder in every account, two processors are saturated, and a node takes a minute to start.
-        var load = new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, RemindingAccounts = 200, IsAlwaysAnswered = false };
+        var load = new BankLoad(context, cluster, database.AskAsync)
+        {
+            RemindEvery = 10,
+            RemindingAccounts = 200,
+            IsAlwaysAnswered = false,
+            KeepsLedgers = false,
+        };
         await load.RunAsync(async _ =>
         {
             await replicas[0].StartAsync();

@@ -131,7 +131,7 @@ internal static class UpgradeScenarios
         var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
-        await new BankLoad(context, cluster, database.AskAsync).RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
+        await new BankLoad(context, cluster, database.AskAsync) { KeepsLedgers = false }.RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
     }
 
     /// <summary>The first node with new tables changes them, while the others and their callers go on.</summary>
@@ -152,7 +152,7 @@ internal static class UpgradeScenarios
         }
 
         await database.FillAsync(lacksIndex ? Version1 : "select 1");
-        await new BankLoad(context, cluster, database.AskAsync).RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
+        await new BankLoad(context, cluster, database.AskAsync) { KeepsLedgers = false }.RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
     }
 
     private static LoadProcess StartLoad(ScenarioContext context, Cluster cluster) =>
@@ -189,7 +189,7 @@ internal static class UpgradeScenarios
 
     /// <summary>Replaces the nodes one after the other, each when all are one cluster again.</summary>
     /// <returns>How long each took; null if one did not end or join.</returns>
-    private static async Task<IReadOnlyList<TimeSpan>?> ReplaceAsync(Cluster cluster, string assembly)
+    internal static async Task<IReadOnlyList<TimeSpan>?> ReplaceAsync(Cluster cluster, string assembly)
     {
         var took = new List<TimeSpan>();
         foreach (var node in cluster.Nodes)

@@ -4,12 +4,21 @@ namespace Mesh.Faults.Services;
 
 /// <summary>The contract of an account of a bank. Amounts are in cents.</summary>
 [MeshService("account")]
+[AllowHttpQueries]
 internal interface IAccount
 {
     /// <summary>Puts money into an account that nobody has used.</summary>
     /// <param name="cents">How much.</param>
     /// <param name="remindEvery">The seconds between reminders, which count themselves; 0 for none.</param>
     ValueTask Open(long cents, double remindEvery);
+
+    /// <summary>Makes the account record each further change of its balance in a collection. Releases up to 1.2.2 lack this method.</summary>
+    [MeshMethod("start-ledger")]
+    ValueTask StartLedger();
+
+    /// <summary>Returns the balance together with the sum of the ledger.</summary>
+    [ReadOnly]
+    ValueTask<LedgerReport> Audit();
 
     /// <summary>Sends money to another account, and returns the number of this transfer among those to that account.</summary>
     ValueTask<long> Transfer(string to, long cents);
@@ -42,7 +51,11 @@ internal sealed record Account
     /// <summary>What an account sends to itself with each reminder. No caller pays so little.</summary>
     internal const long ReminderCents = 1;
 
+    [Indexed]
     public long Cents { get; init; }
+
+    /// <summary>The number of the last entry of the ledger; 0 if the account keeps no ledger.</summary>
+    public long LedgerEntries { get; init; }
 
     /// <summary>How many transfers it has sent, by receiver.</summary>
     public ImmutableDictionary<string, long> Sent { get; init; } = ImmutableDictionary<string, long>.Empty;
@@ -72,8 +85,12 @@ internal sealed record Account
 /// <summary>An account, and when its next reminder is due; null if there is none.</summary>
 internal sealed record AccountReport(Account Account, DateTimeOffset? Reminder);
 
+/// <summary>A balance, and what the entries of its ledger add up to.</summary>
+internal sealed record LedgerReport(long Cents, long LedgerCents);
+
 internal sealed class AccountService(
-    MeshKey key, IState<Account> state, IMessages messages, IReminders<IAccount> reminders, TimeProvider clock) : IAccount
+    MeshKey key, IState<Account> state, IMessages messages, IReminders<IAccount> reminders, IStateMap<long, long> ledger, TimeProvider clock)
+    : IAccount
 {
     public ValueTask Open(long cents, double remindEvery)
     {
@@ -81,6 +98,15 @@ internal sealed class AccountService(
         SetReminder(1);
         return default;
     }
+
+    public ValueTask StartLedger()
+    {
+        state.Value = state.Value with { LedgerEntries = 1 };
+        ledger.Set(1, state.Value.Cents);
+        return default;
+    }
+
+    public async ValueTask<LedgerReport> Audit() => new(state.Value.Cents, await ledger.Values().SumAsync());
 
     public ValueTask<long> Transfer(string to, long cents)
     {
@@ -105,6 +131,7 @@ internal sealed class AccountService(
             Received = account.Received.SetItem(from, number),
             ReceivedOutOfTurn = account.ReceivedOutOfTurn + (number == account.Received.GetValueOrDefault(from) + 1 ? 0 : 1),
         };
+        Record(cents);
         return default;
     }
 
@@ -127,6 +154,7 @@ internal sealed class AccountService(
             RemindersOutOfTurn = account.RemindersOutOfTurn + (number == account.Reminders + 1 ? 0 : 1),
             LatestReminder = late > account.LatestReminder ? late : account.LatestReminder,
         };
+        Record(-Account.ReminderCents);
         SetReminder(number + 1);
         return default;
     }
@@ -145,7 +173,17 @@ internal sealed class AccountService(
 
         var (from, number) = (key.Value, account.Sent.GetValueOrDefault(to) + 1);
         state.Value = account with { Cents = account.Cents - cents, Sent = account.Sent.SetItem(to, number) };
+        Record(-cents);
         return (from, number);
+    }
+
+    private void Record(long cents)
+    {
+        if (state.Value.LedgerEntries > 0)
+        {
+            state.Value = state.Value with { LedgerEntries = state.Value.LedgerEntries + 1 };
+            ledger.Set(state.Value.LedgerEntries, cents);
+        }
     }
 
     private void SetReminder(long number)

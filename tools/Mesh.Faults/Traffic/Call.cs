@@ -19,5 +19,8 @@ internal sealed record Call(string Service, string Key, string Method, object Ar
     /// <summary>When its caller gives up, who then does not make the call again; null for one who waits, and does.</summary>
     internal TimeSpan? GiveUpAfter { get; init; }
 
-    internal string Path => $"/v1/services/{Service}/{Key}/{Method}";
+    /// <summary>Returns the query of a service. A query has no key and no method.</summary>
+    internal static Call Query(string service, object query) => new(service, Key: "", Method: "", query);
+
+    internal string Path => Method.Length == 0 ? $"/v1/queries/{Service}" : $"/v1/services/{Service}/{Key}/{Method}";
 }

@@ -10,8 +10,15 @@ internal sealed class ClusterDatabase : IDisposable
     /// <param name="place">The cluster.</param>
     /// <param name="tables">Creates what the contender does not create itself.</param>
     internal ClusterDatabase(ContenderPlace place, string? tables = null)
+        : this(NameOf(place), tables)
     {
-        _name = NameOf(place);
+    }
+
+    /// <param name="name">The database's name.</param>
+    /// <param name="tables">Creates what the contender does not create itself.</param>
+    internal ClusterDatabase(string name, string? tables = null)
+    {
+        _name = name;
         Execute("postgres", $"create database {_name}");
         if (tables is not null)
         {
@@ -21,8 +28,12 @@ internal sealed class ClusterDatabase : IDisposable
         Execute(_name, "checkpoint"); // so that none has to write what the one before it has left
     }
 
+    internal string ConnectionString => ConnectionTo(_name);
+
     /// <summary>The connection string for the processes of a cluster.</summary>
     internal static string ConnectionTo(ContenderPlace place) => ConnectionTo(NameOf(place));
+
+    internal void Execute(string sql) => Execute(_name, sql);
 
     public void Dispose() => Execute("postgres", $"drop database {_name} with (force)");
 

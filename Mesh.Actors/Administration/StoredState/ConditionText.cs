@@ -37,7 +37,13 @@ internal static partial class ConditionText
             _ => QueryOperators.Equal,
         };
         var isText = indexes.Find(member)?.Encoding.OperandType == typeof(string) && value != "null" && !value.StartsWith('"');
-        return new(member, name, (isText ? null : TryParseJson(value)) ?? JsonSerializer.SerializeToElement(value));
+        var json = isText ? null : TryParseJson(value);
+        if (json is null && value.StartsWith('"'))
+        {
+            throw BoundQuery.Invalid($"The quoted value for '{member}' is not a valid JSON string. Write a backslash as two backslashes.");
+        }
+
+        return new(member, name, json ?? JsonSerializer.SerializeToElement(value));
     }
 
     private static JsonElement? TryParseJson(string value)
@@ -52,6 +58,6 @@ internal static partial class ConditionText
         }
     }
 
-    [GeneratedRegex("""\G\s*(?<member>[^\s<>=!^]+)\s*(?<op><=|>=|\^=|!=|==?|<|>)\s*(?<value>"(?:[^"\\]|\\.)*"|[^\s"]+)(?:\s+and\s+(?=\S)|\s*$)""", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("""\G\s*(?<member>[^\s<>=!^]+)\s*(?<op><=|>=|\^=|!=|==?|<|>)\s*(?<value>"(?:[^"\\]|\\.)*"|[^\s"<>=][^\s"]*)(?:\s+and\s+(?=\S)|\s*$)""", RegexOptions.IgnoreCase)]
     private static partial Regex Condition();
 }

@@ -6,6 +6,7 @@ builder.Services.AddAuthentication().AddJwtBearer();
 builder.Services.AddAuthorization();
 builder.AddMesh(mesh => mesh
     .AddService<IOrders, OrdersService>()
+    .AddService<IOrder, OrderService>()
     .AddService<IStock, StockService>()
     .AddContext<Caller>()
     .AddFilter<TenantFilter>()
@@ -13,6 +14,7 @@ builder.AddMesh(mesh => mesh
 
 var app = builder.Build();
 app.UseMeshProblemDetails();
+app.UseFileServer(); // the admin page
 
 // Every Mesh call of these endpoints carries the caller and the user from the validated token.
 var api = app.MapGroup("").RequireAuthorization().WithContext(http => Caller.From(http.User)).WithUser();

@@ -40,6 +40,26 @@ public sealed class Api : WebApplicationFactory<Program>
         return client;
     }
 
+    /// <summary>Places orders for the customer <c>ben</c>, waits until queries find them, and returns the client that placed them.</summary>
+    public async Task<IMesh> PlaceOrdersAsync(string tenant, int count, string role = "admin")
+    {
+        var (admin, user) = (CreateMesh(CreateToken(tenant)), CreateMesh(CreateToken(tenant, role: role)));
+        await admin.Get<IStock>($"{tenant}/tea").Add(count);
+        for (var i = 0; i < count; i++)
+        {
+            await user.Get<IOrders>($"{tenant}/ben").Place("tea", 1);
+        }
+
+        // A message opens each order shortly after Place has returned.
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(1));
+        while (await admin.Query<IOrder, OrderState>().WithKeyPrefix($"{tenant}/").CountAsync(timeout.Token) < count)
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(10), TimeProvider.System, timeout.Token);
+        }
+
+        return user;
+    }
+
     protected override void ConfigureWebHost(IWebHostBuilder builder) => builder.ConfigureServices(services => services.PostConfigure<JwtBearerOptions>(
         JwtBearerDefaults.AuthenticationScheme,
         options => options.TokenValidationParameters = new() { ValidIssuer = "tests", ValidAudience = "tests", IssuerSigningKey = _key }));

@@ -11,7 +11,7 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
     private static readonly string[] Held =
     [
         "mesh.invoke:echo", "mesh.invoke:*", "mesh.forward:orders", "mesh.forward:*", "mesh.listen:orders", "mesh.listen:*",
-        "mesh.admin", "mesh.read", "mesh.operator",
+        "mesh.query:echo", "mesh.query:*", "mesh.admin", "mesh.read", "mesh.operator",
     ];
 
     private static readonly (string Scope, string Request)[] Routes =
@@ -19,6 +19,8 @@ public sealed class AccessMatrixTests(AccessMatrixTests.ClosedGateway gateway) :
         ("mesh.invoke:echo", "POST /v1/services/echo/k"),
         ("mesh.invoke:echo", "POST /v1/services/echo"),
         ("mesh.invoke:other", "POST /v1/services/other/k"),
+        ("mesh.query:echo", "POST /v1/queries/echo"),
+        ("mesh.query:other", "POST /v1/queries/other"),
         ("mesh.forward:orders", "GET /http/orders"),
         ("mesh.forward:orders", "DELETE /http/orders/a/b"),
         ("mesh.forward:orders", "GET http://orders.mesh/v1/members"),

@@ -72,6 +72,58 @@ public sealed class StateLineTests
         Mentions.All(exception.Message, "Line 2 ", member);
     }
 
+    [Theory]
+    [InlineData("0000000000000000001")]
+    [InlineData("")]
+    [InlineData("a \"\u0001\n🍵")]
+    public void Read_Entry_ReturnsWhatWasWritten(string entryKey)
+    {
+        var line = StateLine.Of(new EntryItem(new("account", "anna"), "ledger", new(entryKey, "{ \"cents\":\n1.10 }"u8.ToArray())));
+
+        var read = Assert.IsType<EntryItem>(StateLine.Read(line).Item);
+
+        Assert.DoesNotContain('\n', line);
+        Assert.Equal((new DurableKey("account", "anna"), "ledger", entryKey), (read.Key, read.Collection, read.Entry.Key));
+        Assert.Equal("""{"cents":1.10}""", Encoding.UTF8.GetString(read.Entry.Value));
+    }
+
+    [Theory]
+    [InlineData("""{"collection":"Ledger","entry":"a","value":1}""", "\"collection\"")]
+    [InlineData("""{"collection":"ledger","value":1}""", "\"entry\"")]
+    [InlineData("""{"collection":"ledger","entry":1,"value":1}""", "\"entry\"")]
+    [InlineData("""{"collection":"ledger","entry":"\u0000","value":1}""", "\"entry\"", "U+0000")]
+    [InlineData("""{"collection":"ledger","entry":"LONG","value":1}""", "\"entry\"", "512")]
+    [InlineData("""{"collection":"ledger","entry":"a"}""", "\"value\"")]
+    [InlineData("""{"collection":"ledger","entry":"a","value":null}""", "\"value\"")]
+    [InlineData("""{"collection":"ledger","entry":"a","value":"LONG"}""", "\"value\"", "262144")]
+    [InlineData("""{"collection":"ledger","entry":"a","value":1,"state":{}}""", "\"state\"")]
+    public void Read_InvalidEntry_NamesTheMember(string members, params string[] parts)
+    {
+        var line = """{"service":"account","key":"a",""" + members[1..].Replace("LONG", new string('x', 256 * 1024), StringComparison.Ordinal);
+
+        Mentions.All(Assert.Throws<FormatException>(() => StateLine.Read(line)).Message, parts);
+    }
+
+    [Fact]
+    public void End_WithoutEntries_StaysReadableForEarlierReleases()
+    {
+        Assert.Equal("""{"keys":1,"messages":2}""", StateLine.End(new(1, 2)));
+        Assert.Equal("""{"keys":1,"messages":2,"entries":3}""", StateLine.End(new(1, 2, 3)));
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    public void Read_FileWithOneEntry_IsCompleteOnlyIfOneWasExported(int exported, bool isComplete)
+    {
+        var entry = """{"service":"account","key":"a","collection":"ledger","entry":"1","value":1}""";
+        var reader = new StateReader(new StringReader($"{entry}\n{StateLine.End(new(0, 0, exported))}"));
+
+        Assert.Single(reader.Read());
+        Assert.Equal(isComplete, reader.Incomplete is null);
+    }
+
     [Fact]
     public void AFileWithoutItsEndIsNoticed()
     {

@@ -51,7 +51,7 @@ public sealed class TokenCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\"", "not a valid scope", "mesh.invoke:SERVICE, mesh.forward:UPSTREAM")]
+    [InlineData("token anna --scope mesh.king", 2, "\"mesh.king\"", "not a valid scope", "mesh.invoke:SERVICE, mesh.query:SERVICE, mesh.forward:UPSTREAM")]
     [InlineData("token ../anna --scope mesh.viewer", 2, "\"../anna\"", "not a valid name", "1 to 63")]
     [InlineData("token anna", 1, "anna has no scopes", "--scope")]
     [InlineData("token anna --finish", 1, "anna.conf does not exist", "pbm token anna --scope SCOPE")]

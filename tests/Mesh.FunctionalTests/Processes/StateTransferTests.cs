@@ -1,6 +1,7 @@
 using Mesh.FunctionalTests.Inspection;
 using Mesh.Node.Cli;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Processes;
 
@@ -25,6 +26,38 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
 
         Assert.Equal((1, ""), await RunAsync(last, "--state-import", PathOf("to-sqlite"), error => error.Contains("The store already contains keys, such as ledger/key-0.", StringComparison.Ordinal)));
         Assert.Equal((1, ""), await RunAsync(last, "--state-export", PathOf("to-sqlite"), error => error.Contains("already exists", StringComparison.Ordinal)));
+    }
+
+    [PostgresFact]
+    public async Task CollectionsMoveWithTheirKeysAndIndexesAreRebuilt()
+    {
+        const string Copied = "Copied 5 keys, 0 messages and 1503 entries of collections";
+        await using var source = Npgsql.NpgsqlDataSource.Create(postgres.ConnectionTo("tickets"));
+        await using var create = source.CreateCommand("create schema tickets");
+        await create.ExecuteNonQueryAsync();
+        string[] stores = [InSqlite("first"), $"mesh.state.postgres = \"{postgres.ConnectionTo("tickets")}\"", InSqlite("last")];
+        await UseTicketsAsync(stores[0], async mesh =>
+        {
+            await TicketService.SeedAsync(mesh);
+            await mesh.Get<ITicket>("acme/1").AddNotes(1_500, "n");
+            await mesh.Get<ITicket>("acme/1").Tag("🍵 \"hot\"");
+            await mesh.Get<ITicket>("only-notes").AddNotes(2, "n");
+        });
+
+        for (var step = 1; step < stores.Length; step++)
+        {
+            Assert.Equal((0, Copied), await RunAsync(stores[step - 1], "--state-export", PathOf($"step-{step}")));
+            Assert.Equal((0, Copied), await RunAsync(stores[step], "--state-import", PathOf($"step-{step}")));
+            await UseTicketsAsync(stores[step], async mesh =>
+            {
+                var open = mesh.Query<ITicket, Ticket>().Where(ticket => ticket.Status == TicketStatus.Open && ticket.Cents > 0);
+                Assert.Equal(["globex/1", "acme/3", "acme/1"], await open.Select(ticket => ticket.Key).ToListAsync());
+                Assert.Equal(1_500, (await mesh.Get<ITicket>("acme/1").Notes()).Count);
+                Assert.Equal(["n2", "n1"], (await mesh.Get<ITicket>("only-notes").Notes()).Latest);
+            });
+        }
+
+        Assert.Equal(File.ReadLines(PathOf("step-1")).Skip(5), File.ReadLines(PathOf("step-2")).Skip(5)); // the entries, which follow the keys
     }
 
     [PostgresFact]
@@ -87,6 +120,12 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
         {
             Assert.Equal(expected, await nodes.Of($"key-{key}").Add(1));
         }
+    }
+
+    private static async Task UseTicketsAsync(string hocon, Func<IMesh, Task> use)
+    {
+        await using var nodes = await LedgerNodes.StartAsync(1, hocon, mesh => mesh.AddService<ITicket, TicketService>());
+        await use(nodes.Services.GetRequiredService<IMesh>());
     }
 
     private async Task MoveAsync(string from, string file, string to)

@@ -113,6 +113,19 @@ public sealed class MetricsTableTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task AnsweredAndRefusedQueriesAreCounted()
+    {
+        using var page = await PostAsync("v1/queries/ticket", "{}");
+        using var count = await PostAsync("v1/queries/ticket", """{"count":true}""");
+        using var refused = await PostAsync("v1/queries/ticket", """{"orderBy":"title"}""");
+
+        var text = await ScrapeAsync(0);
+
+        Assert.Equal(2, MetricsText.Value(text, "mesh_state_queries_total", Label("service", "ticket")));
+        Assert.Equal(1, MetricsText.Value(text, "mesh_state_queries_failed_total", Label("service", "ticket")));
+    }
+
+    [Fact]
     public async Task APeerThatHasLeftIsGoneFromTheOutput()
     {
         Assert.Equal(1, MetricsText.Value(await ScrapeAsync(0), "mesh_link_up", Label("peer", "node2")));
@@ -153,6 +166,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
     {
         using var failed = await PostAsync("v1/services/moody/k", "throw", idempotent: true);
         using var forwarded = await _nodes.Gateways[0].GetAsync("http/shop/");
+        using var queried = await PostAsync("v1/queries/ticket", "{}");
         for (var key = 0; key < 20; key++) // some are node1's
         {
             using var stored = await PostAsync($"v1/services/vault/{key}/add", """{"number":1}""");

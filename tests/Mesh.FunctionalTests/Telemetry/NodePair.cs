@@ -89,7 +89,7 @@ internal sealed class NodePair : IAsyncDisposable
         var host = new NodeHost(plan, NodeCustomization.None with
         {
             AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>()
-                .AddService<IMetronome, MetronomeService>(),
+                .AddService<IMetronome, MetronomeService>().AddService<Inspection.ITicket, Inspection.TicketService>(),
         });
         _hosts.Add(host);
         await host.StartAsync();

@@ -14,6 +14,14 @@ internal static class StateIndexesCommand
         [StoreAccess.Service("show only the indexes of this service") with { Mandatory = false }],
         Run);
 
+    public static string DescribeStatus(IndexStatus index) => index switch
+    {
+        { ScanPosition: "" } => "building",
+        { ScanPosition: not null } => $"building, scanned through the key {GetLastScannedKey(index)}",
+        { FirstBacklogKey: { } key } => $"catching up, next key {key}",
+        _ => "complete",
+    };
+
     private static async IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var indexes = await context.UseStoreAsync(async store =>
@@ -42,13 +50,7 @@ internal static class StateIndexesCommand
         index.Definition.Member,
         index.Definition.Encoding,
         StoredKeyOutput.TimeOf(index.UsedAt),
-        index switch
-        {
-            { ScanPosition: "" } => "building",
-            { ScanPosition: not null } => $"building, scanned through the key {GetLastScannedKey(index)}",
-            { FirstBacklogKey: { } key } => $"catching up, next key {key}",
-            _ => "complete",
-        },
+        DescribeStatus(index),
     ];
 
     /// <summary>The scan position is the successor of that key.</summary>

@@ -19,7 +19,7 @@ internal static class StoreAccess
     public static StateStore StoreOf(CommandContext context) =>
         context.Services.GetService<NodeStore>() is { Connection.IsOpen: true } node
             ? node.Store
-            : throw new CommandFailedException(Without(context));
+            : throw new CommandFailedException(DescribeMissingStore(context.Services, "run the command on"));
 
     /// <summary>Asks the store once, and waits for its answer whatever the client does: it may have changed something.</summary>
     public static Task<T> AskStoreAsync<T>(this CommandContext context, Func<IStateArchive, Task<T>> ask) =>
@@ -57,6 +57,23 @@ internal static class StoreAccess
             ? count
             : throw new CommandFailedException($"-n is \"{arguments.Required("count")}\"; it must be a whole number from 1 to {most}.");
 
+    /// <summary>Explains why a node has no open store.</summary>
+    /// <param name="services">The node's services.</param>
+    /// <param name="remedy">The words that precede the names of the nodes that have a store.</param>
+    public static string DescribeMissingStore(IServiceProvider services, string remedy)
+    {
+        var state = services.GetRequiredService<IMeshState>();
+        if (services.GetService<NodeStore>()?.Connection.WaitReason is { } why)
+        {
+            return $"{state.NodeName} is waiting for its store: {why}.";
+        }
+
+        string[] others = [.. state.View.Members.Where(member => member.Services.Any(member.StoresStateOf)).Select(member => member.Name).Distinct()];
+        return $"{state.NodeName} has no store: "
+            + (others.Length == 0 ? "no node is configured to store the state of typed services (mesh.state)." : $"{remedy} "
+                + $"{string.Join(" or ", others.Take(5))}.");
+    }
+
     private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<StoredItem> items)
     {
         try
@@ -77,18 +94,4 @@ internal static class StoreAccess
         StoreRefusedException or StoreUnavailableException or MeshException => new(fault.Message),
         _ => null,
     };
-
-    private static string Without(CommandContext context)
-    {
-        var state = context.Services.GetRequiredService<IMeshState>();
-        if (context.Services.GetService<NodeStore>()?.Connection.WaitReason is { } why)
-        {
-            return $"{state.NodeName} is waiting for its store: {why}.";
-        }
-
-        string[] others = [.. state.View.Members.Where(member => member.Services.Any(member.StoresStateOf)).Select(member => member.Name).Distinct()];
-        return $"{state.NodeName} has no store: "
-            + (others.Length == 0 ? "no node is configured to store the state of typed services (mesh.state)." : "run the command on "
-                + $"{string.Join(" or ", others.Take(5))}.");
-    }
 }

@@ -15,7 +15,7 @@ internal static class StoredJson
         Indented = true,
         NewLine = "\n",
         MaxDepth = Deep.MaxDepth,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // people read it, and no web page embeds it
+        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping, // people read it; the dashboard encodes it as HTML text
     };
 
     /// <summary>Returns indented lines.</summary>

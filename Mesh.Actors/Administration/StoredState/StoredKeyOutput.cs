@@ -70,7 +70,7 @@ internal static class StoredKeyOutput
     }
 
     /// <summary>Returns null if they are of a later version.</summary>
-    private static ReminderSet? TryParseReminders(StoredState stored)
+    public static ReminderSet? TryParseReminders(StoredState stored)
     {
         try
         {
@@ -109,7 +109,7 @@ internal static class StoredKeyOutput
         ["tries"] = reminder.Tries,
     });
 
-    private static byte[] GetArguments(StoredReminder reminder) => JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray();
+    public static byte[] GetArguments(StoredReminder reminder) => JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray();
 
     private static IEnumerable<OutputPart> DescribeSchedules(IReadOnlyDictionary<string, StoredReminder> reminders) =>
         from reminder in reminders

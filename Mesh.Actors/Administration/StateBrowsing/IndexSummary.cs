@@ -1,0 +1,24 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Administration;
+
+/// <summary>An indexed member of a service's state.</summary>
+/// <param name="Member">The member's name in JSON.</param>
+/// <param name="Type">The type of its values.</param>
+/// <param name="IsOrdered">Whether it supports ranges and ordering.</param>
+/// <param name="IsComplete">Whether queries can use the index.</param>
+/// <param name="Status">The progress of the index, as <c>pbm state indexes</c> shows it.</param>
+internal sealed record IndexSummary(string Member, string Type, bool IsOrdered, bool IsComplete, string Status)
+{
+    public static IndexSummary Create(IndexedMember member, IReadOnlyList<IndexStatus> statuses)
+    {
+        var index = statuses.FirstOrDefault(status => status.Definition == member.Definition);
+        return new(
+            member.Name,
+            member.Definition.Encoding,
+            member.Encoding.IsOrdered,
+            index is { IsComplete: true },
+            index is null ? "building" : StateIndexesCommand.DescribeStatus(index));
+    }
+}

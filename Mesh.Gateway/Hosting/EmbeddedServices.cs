@@ -43,6 +43,7 @@ internal static class EmbeddedServices
         services.AddSingleton(host.GetRequiredService<TimeProvider>());
         services.AddSingleton(host.GetRequiredService<IMeterFactory>());
         services.AddSingleton(host.GetRequiredService<TokenStore>());
+        services.AddSingleton(new StateBrowser(host));
 
         // Headers keep their bytes only if they are written as the application's server has read them.
         services.AddSingleton(provider =>

@@ -21,8 +21,15 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
     internal bool IsOpen => gateway.IsOpen;
 
     /// <summary>Returns what a user may do.</summary>
-    internal Viewer Of(ClaimsPrincipal user) =>
-        gateway.IsOpen ? Viewer.Anybody : CallerOf(user) is { } caller ? ViewerOf(caller) : Viewer.Unauthenticated;
+    internal Viewer Of(ClaimsPrincipal user)
+    {
+        if (gateway.IsOpen)
+        {
+            return gateway.GuardsHosts ? Viewer.Local : Viewer.Anybody;
+        }
+
+        return CallerOf(user) is { } caller ? ViewerOf(caller) : Viewer.Unauthenticated;
+    }
 
     /// <summary>
     /// The caller whom a user's token currently identifies; null when the token is not valid any more, or the user signed in too long ago.
@@ -56,7 +63,7 @@ internal sealed class DashboardAccess(GatewayAccess gateway, TokenStore tokens, 
 
     private static Viewer ViewerOf(Caller caller)
     {
-        var drains = caller.Scopes.Allows(new(AccessScope.Operator));
-        return new(caller.Name, drains || caller.Scopes.Allows(new(AccessScope.Read)), drains);
+        var isOperator = caller.Scopes.Allows(new(AccessScope.Operator));
+        return new(caller.Name, isOperator || caller.Scopes.Allows(new(AccessScope.Read)), isOperator) { MayReadStoredData = isOperator };
     }
 }

@@ -86,7 +86,9 @@ internal static class SignInPages
     private static string WayBack(HttpContext context, string? to)
     {
         var root = RootPath.Of(context);
-        return to?.StartsWith($"{root}?", StringComparison.Ordinal) == true ? string.Concat(to.EnumerateRunes().Select(Escape)) : root;
+        var path = to?.Split('?')[0];
+        var isPage = path == root || OperatorPaths.All.Any(page => path == root + page[1..]);
+        return isPage ? string.Concat(to!.EnumerateRunes().Select(Escape)) : root;
     }
 
     /// <summary>Leaves what a URL may have as it is. Kestrel throws on a header with anything else.</summary>

@@ -6,9 +6,18 @@ namespace Mesh.Gateway.Dashboard.Access;
 /// <param name="MayDrain">Whether the user may drain nodes.</param>
 public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
 {
+    /// <summary>Whether the user may read the stored data of services, as an operator may with <c>pbm state show</c>.</summary>
+    public bool MayReadStoredData { get; init; }
+
     /// <summary>A user without a valid token, on a gateway that authenticates.</summary>
     internal static Viewer Unauthenticated { get; } = new(null, false, false);
 
     /// <summary>Any user of a gateway without authentication. Changes are not allowed, because nothing identifies who makes them.</summary>
     internal static Viewer Anybody { get; } = new(null, true, false);
+
+    /// <summary>
+    /// Any user of a gateway that has no tokens and that only this machine can reach. Under the same conditions, <c>pbm</c> lets everybody
+    /// read stored data.
+    /// </summary>
+    internal static Viewer Local { get; } = Anybody with { MayReadStoredData = true };
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Mesh.Administration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Hosting;
@@ -55,6 +56,8 @@ public sealed partial class Home : ComponentBase, IDisposable
     private PageModel? Model { get; set; }
 
     private Viewer Who { get; set; } = Viewer.Unauthenticated;
+
+    private ImmutableArray<string> BrowsableServices => Who.MayReadStoredData ? StateBrowser.GetStoredServices(State.View) : [];
 
     [Inject]
     private IClusterSnapshotSource Snapshots { get; set; } = null!;

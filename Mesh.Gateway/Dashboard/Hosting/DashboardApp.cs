@@ -4,6 +4,7 @@ using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Components;
+using Mesh.Gateway.Dashboard.StoredState;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Components.Server;
@@ -54,6 +55,7 @@ internal static class DashboardApp
         services.AddSingleton(node.GetRequiredService<GatewayAccess>());
         services.AddSingleton(node.GetRequiredService<TokenStore>());
         services.AddSingleton(node.GetRequiredService<Audit>());
+        services.AddSingleton(node.GetRequiredService<StateBrowser>());
         if (node.GetService<INodeQueryClient>() is { } queryClient)
         {
             services.AddSingleton(queryClient);
@@ -116,6 +118,7 @@ internal static class DashboardApp
         app.MapGet($"{Asset.Folder}{{name}}", Asset.AnswerAsync).AllowAnonymous();
         SignInPages.Map(app);
         DrainPages.Map(app);
+        StatePages.Map(app);
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(pages =>
         {
             pages.ContentSecurityFrameAncestorsPolicy = null; // PageHeaders sets it

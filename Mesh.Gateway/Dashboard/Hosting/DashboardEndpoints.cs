@@ -1,6 +1,8 @@
+using Mesh.Administration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Http;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Mesh.Gateway.Dashboard.Hosting;
 
@@ -13,7 +15,11 @@ internal static class DashboardEndpoints
     private static readonly string[] Reading = [HttpMethods.Get, HttpMethods.Head];
     private static readonly string[] Sending = [HttpMethods.Post];
 
-    internal static void AddMeshDashboard(this IServiceCollection services) => services.AddSingleton<DashboardHost>();
+    internal static void AddMeshDashboard(this IServiceCollection services)
+    {
+        services.AddSingleton<DashboardHost>();
+        services.TryAddSingleton<StateBrowser>(); // an embedded gateway already has that of its application
+    }
 
     internal static void MapMeshDashboard(this WebApplication app)
     {
@@ -28,6 +34,7 @@ internal static class DashboardEndpoints
             app.MapMethods(SignInPages.Path, [.. Reading, .. Sending], PassAsync),
             app.MapMethods(SignInPages.OutPath, Sending, PassAsync),
             app.MapMethods(DrainPages.Path, Sending, PassAsync),
+            .. OperatorPaths.All.Select(path => app.MapGet(path, PassAsync)),
             app.MapMethods($"{Asset.Folder}{{name}}", Reading, PassAsync),
             app.Map("/_blazor/{**rest}", (RequestDelegate)PassAsync), // any method, because WebSockets over HTTP/2 do not begin with GET
         ];

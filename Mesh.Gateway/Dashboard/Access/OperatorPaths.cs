@@ -1,0 +1,20 @@
+using System.Collections.Immutable;
+
+namespace Mesh.Gateway.Dashboard.Access;
+
+/// <summary>The paths of the pages that only operators can open.</summary>
+internal static class OperatorPaths
+{
+    internal const string KeyList = "/state";
+    internal const string Key = "/state/key";
+
+    /// <summary>The gateway passes GET requests for these paths to the dashboard, and a sign-in can return to them.</summary>
+    internal static ImmutableArray<string> All { get; } = [KeyList, Key];
+
+    /// <summary>Returns an address relative to the dashboard's root. Parameters whose value is null are left out.</summary>
+    /// <remarks>Keys belong in the query, because servers and proxies normalize slashes and dots in a path.</remarks>
+    internal static string CreateUrl(string path, params (string Name, string? Value)[] parameters) =>
+        path[1..] + string.Concat(parameters
+            .Where(parameter => parameter.Value is not null)
+            .Select((parameter, index) => $"{(index == 0 ? '?' : '&')}{parameter.Name}={Uri.EscapeDataString(parameter.Value!)}"));
+}

@@ -13,15 +13,21 @@ switch (args)
         var report = new Report();
         await AccessibilityScenario.RunAsync(browser, report);
         await SignInScenario.RunAsync(browser, report);
+        await StoredStateScenario.RunAsync(browser, report);
         await LiveNodesScenario.RunAsync(browser, report);
         report.Tell();
         return report.ExitCode;
+    case ["state", var folder]:
+        var ofState = new Report();
+        await StoredStateScenario.RunAsync(browser, ofState, folder);
+        ofState.Tell();
+        return ofState.ExitCode;
     case ["shop", var project]:
         var ofShop = new Report();
         await LiveOrdersScenario.RunAsync(browser, ofShop, Path.GetFullPath(project));
         ofShop.Tell();
         return ofShop.ExitCode;
     default:
-        Console.Error.WriteLine("usage: run | screenshots FOLDER | shop PROJECT-FOLDER");
+        Console.Error.WriteLine("usage: run | screenshots FOLDER | state FOLDER | shop PROJECT-FOLDER");
         return 64;
 }

@@ -9,6 +9,7 @@ using Mesh.TestKit.Network;
 using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
 using Mesh.TypedServices;
+using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
@@ -58,6 +59,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
     private readonly ClusterTime _clusterTime;
     private readonly ClusterRun _run;
     private readonly NodeFactory _factory;
+    private readonly WorkflowDriver _workflows;
     private ImmutableArray<MeshTestNode> _nodes = [];
     private MeshTestNode? _client;
 
@@ -70,8 +72,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
         _clusterTime = new ClusterTime(clock.GetUtcNow());
         _run = new ClusterRun(_clusterTime, _work);
         var services = clock == TimeProvider.System ? clock : new NodeTime(clock, _life, WaitForServices);
-        _factory = new NodeFactory(
-            configure, options, _log, Database, _work, _network, new ClusterClocks(services, _clusterTime));
+        var clocks = new ClusterClocks(services, _clusterTime);
+        _factory = new NodeFactory(configure, options, _log, Database, _work, _network, clocks);
+        _workflows = new WorkflowDriver(this, clock, clocks.StepTimers, options.Timeout, CreateTimeout);
     }
 
     /// <summary>The running nodes, in the order of their names.</summary>
@@ -315,6 +318,38 @@ public sealed class MeshTestCluster : IAsyncDisposable
         string? DescribeRemainingTime() => _clusterTime.Elapsed >= end
             ? null
             : $"The cluster's clock still has to advance by {end - _clusterTime.Elapsed}. A service that blocks its thread slows the clock down.";
+    }
+
+    /// <summary>
+    /// Runs a workflow instance until it has ended, and returns its status. Whenever the instance and its children are idle, the test's
+    /// clock moves to their next due time.
+    /// </summary>
+    /// <typeparam name="TInput">The input of the workflow.</typeparam>
+    /// <typeparam name="TResult">The result of the workflow.</typeparam>
+    /// <param name="instance">A started instance, from <see cref="Get{T}(string)"/>.</param>
+    /// <exception cref="InvalidOperationException">The instance is blocked, or waits for a signal without a timeout.</exception>
+    /// <exception cref="TimeoutException">A step or a call has not ended within <see cref="MeshTestOptions.Timeout"/>.</exception>
+    public async Task<WorkflowStatus<TResult>> RunToEnd<TInput, TResult>(IWorkflow<TInput, TResult> instance)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        await _workflows.RunAsync(instance, duration: null).ConfigureAwait(false);
+        return await instance.GetStatusAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Runs a workflow instance for a time on the test's clock, or until it has ended, and returns its status. With a time of zero, the
+    /// instance runs until it waits for a signal or for a time.
+    /// </summary>
+    /// <inheritdoc cref="RunToEnd" path="/typeparam"/>
+    /// <param name="instance">An instance, from <see cref="Get{T}(string)"/>.</param>
+    /// <param name="time">How far the test's clock moves.</param>
+    /// <exception cref="TimeoutException">A step or a call has not ended within <see cref="MeshTestOptions.Timeout"/>.</exception>
+    public async Task<WorkflowStatus<TResult>> RunFor<TInput, TResult>(IWorkflow<TInput, TResult> instance, TimeSpan time)
+    {
+        ArgumentNullException.ThrowIfNull(instance);
+        ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
+        await _workflows.RunAsync(instance, time).ConfigureAwait(false);
+        return await instance.GetStatusAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>

@@ -64,7 +64,7 @@ internal sealed class NodeFactory(
             ClusterTime = new NodeTime(clocks.Cluster, life),
             RequestTime = new NodeTime(clocks.Requests, life),
             KeyTime = new NodeTime(clocks.Keys, life),
-            ServiceTime = new NodeTime(clocks.Services, life),
+            ServiceTime = new NodeTime(clocks.Services, life) { StepTimers = clocks.StepTimers },
         };
         try
         {

@@ -49,6 +49,9 @@ internal sealed record ContractMethod(
     /// <summary>Whether HTTP callers must not call it. See <see cref="MeshInternalAttribute"/>.</summary>
     public bool IsInternal { get; init; }
 
+    /// <summary>Whether Mesh has added the method for its own use. Its calls bypass the application's filters.</summary>
+    public bool IsSystem => Name[0] == '$';
+
     /// <summary>Whether it returns a stream, which callers read part by part.</summary>
     public bool IsStream { get; } = IsStreamType(Info.ReturnType);
 

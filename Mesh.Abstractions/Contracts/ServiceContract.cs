@@ -51,6 +51,19 @@ internal sealed class ServiceContract
     /// <summary>Returns the same contract for a service with another name.</summary>
     public ServiceContract WithName(string name) => new(name, Type, Methods, Json);
 
+    /// <summary>Adds the methods of another contract, with a dollar sign before their names. HTTP callers cannot use them.</summary>
+    public ServiceContract WithSystemMethods(ServiceContract other)
+    {
+        var added = other.Methods.Select(method =>
+            new ContractMethod($"${method.Name}", [$"${method.Name}"], method.Info, method.IsReadOnly, method.Parameters, method.Cancellation, method.ResultType)
+            {
+                Json = Json,
+                IsInternal = true,
+                Attributes = method.Attributes,
+            });
+        return new(Name, Type, [.. Methods, .. added], Json);
+    }
+
     /// <summary>Finds a method by one of its names; null for none.</summary>
     public ContractMethod? Find(ReadOnlySpan<char> name) => _byName.TryGetValue(name, out var method) ? method : null;
 

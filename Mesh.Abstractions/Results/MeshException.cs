@@ -160,4 +160,8 @@ public class MeshException : Exception
     /// <summary>Returns the details as JSON; empty if there are none.</summary>
     internal ReadOnlyMemory<byte> SerializeDetails(JsonSerializerOptions json) =>
         _details is null ? _detailsJson : JsonSerializer.SerializeToUtf8Bytes(_details, _details.GetType(), json);
+
+    /// <summary>Creates a refusal from its stored parts.</summary>
+    internal static MeshException FromRecord(string code, string text, ReadOnlyMemory<byte> details, JsonSerializerOptions json) =>
+        new(code, text, Outcome.Refused, Reason.Unprocessable) { _detailsJson = details, _json = json };
 }

@@ -29,6 +29,9 @@ public sealed partial class MeshBuilder
     /// <summary>Where a test keeps the state of typed services; null for what is configured.</summary>
     internal StateOptions? State { get; set; }
 
+    /// <summary>The features that other packages have added.</summary>
+    internal List<IMeshExtension> Extensions { get; } = [];
+
     private TypedServicesRead Read => _read ??= ReadTyped();
 
     /// <summary>
@@ -102,7 +105,8 @@ public sealed partial class MeshBuilder
     /// <summary>Adds a service that an object of a test implements.</summary>
     internal MeshBuilder AddFake(Type contract, object fake) => Add(contract, fake.GetType(), json => ServiceClass.OfFake(contract, fake, json));
 
-    private MeshBuilder Add(
+    /// <summary>Adds a typed service whose class is read when the JSON options are complete.</summary>
+    internal MeshBuilder Add(
         Type contract, Type service, Func<JsonSerializerOptions, (ServiceClass? Class, ImmutableArray<string> Faults)> read, string? ownName = null)
     {
         if ((ownName ?? contract.GetCustomAttribute<MeshServiceAttribute>(inherit: false)?.Name) is { } name)

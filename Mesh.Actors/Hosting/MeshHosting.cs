@@ -214,6 +214,7 @@ public static class MeshHosting
                 return StartAsync(system, registry, provider);
             }));
         services.ConfigureActorSystem();
+        builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
         builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options);

@@ -16,4 +16,7 @@ internal sealed class ClusterClocks(TimeProvider services, TimeProvider cluster)
 
     /// <summary>The clock of the actors of keys: they wait for the cluster, too.</summary>
     public TimeProvider Keys { get; } = new SummedTime(services, cluster);
+
+    /// <inheritdoc cref="Time.StepTimers"/>
+    public StepTimers StepTimers { get; } = new();
 }

@@ -1,3 +1,5 @@
+using Mesh.Workflows;
+
 namespace Mesh.TestKit.Time;
 
 /// <summary>
@@ -14,6 +16,9 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, Action? settle
     private readonly TimeProvider _clock = clock;
     private readonly NodeLife _node = node;
     private readonly Action? _settle = settle;
+
+    /// <summary>Learns of the timers that steps create; null for the clocks that only Mesh uses.</summary>
+    public StepTimers? StepTimers { get; init; }
 
     public override long TimestampFrequency => _clock.TimestampFrequency;
 
@@ -35,6 +40,7 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, Action? settle
         private readonly NodeTime _time;
         private readonly Action _callback;
         private readonly ITimer _timer;
+        private readonly object? _step = StepFlow.Current;
         private long _setAt;
 
         public Timer(NodeTime time, Action callback)
@@ -46,12 +52,37 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, Action? settle
         public bool Change(TimeSpan dueTime, TimeSpan period)
         {
             Volatile.Write(ref _setAt, _time.GetTimestamp());
+            if (_step is not null && dueTime > TimeSpan.Zero)
+            {
+                _time.StepTimers?.Set(this, _step, _time._node, _time.GetUtcNow() + dueTime);
+            }
+            else
+            {
+                Untrack();
+            }
+
             return _timer.Change(dueTime, period);
         }
 
-        public void Dispose() => _timer.Dispose();
+        public void Dispose()
+        {
+            Untrack();
+            _timer.Dispose();
+        }
 
-        public ValueTask DisposeAsync() => _timer.DisposeAsync();
+        public ValueTask DisposeAsync()
+        {
+            Untrack();
+            return _timer.DisposeAsync();
+        }
+
+        private void Untrack()
+        {
+            if (_step is not null)
+            {
+                _time.StepTimers?.Remove(this);
+            }
+        }
 
         private void Elapse()
         {
@@ -61,6 +92,7 @@ internal sealed class NodeTime(TimeProvider clock, NodeLife node, Action? settle
                 return;
             }
 
+            Untrack();
             var setAt = Volatile.Read(ref _setAt); // the callback may set it again
             _callback();
             if (_time.GetTimestamp() != setAt) // otherwise it was due at once, and this is the thread that has set it

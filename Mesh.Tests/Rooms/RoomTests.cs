@@ -39,6 +39,7 @@ public sealed class RoomTests
         "Mesh.Pbm",
         "Mesh.Actors",
         "Mesh.MessagePack",
+        "Mesh.Workflows",
         "Mesh.TestKit",
         "Mesh.Gateway",
         "Mesh.Node",

@@ -16,6 +16,7 @@ internal sealed class Drain(
 
     private readonly Lock _gate = new();
     private Task? _run;
+    private IDrainParticipant[] _participants = [];
 
     /// <summary>Describes what waits or runs on this node.</summary>
     public string RemainingWork => DrainPlan.InWords(
@@ -34,6 +35,15 @@ internal sealed class Drain(
         lock (_gate)
         {
             return _run ??= RunOnceAsync(why);
+        }
+    }
+
+    /// <summary>Lets a participant finish its work before the keys of this node stop.</summary>
+    public void Add(IDrainParticipant participant)
+    {
+        lock (_gate)
+        {
+            _participants = [.. _participants, participant];
         }
     }
 
@@ -56,8 +66,9 @@ internal sealed class Drain(
         using var timeout = new CancellationTokenSource(options.Timeout, node.Clock);
         try
         {
+            var participants = Task.WhenAll(_participants.Select(participant => participant.DrainAsync(DrainPlan.WaitForOthers(options), timeout.Token)));
             await Task.Delay(DrainPlan.Announce(options, isMember()), node.Clock, timeout.Token).ConfigureAwait(false);
-            await FinishAsync(timeout.Token).ConfigureAwait(false);
+            await FinishAsync(participants, timeout.Token).ConfigureAwait(false);
             node.Log.DrainEnded((node.Clock.Monotonic() - began).TotalSeconds);
         }
         catch (OperationCanceledException)
@@ -71,10 +82,10 @@ internal sealed class Drain(
         }
     }
 
-    private async Task FinishAsync(CancellationToken cancellation)
+    private async Task FinishAsync(Task participants, CancellationToken cancellation)
     {
         var othersTimeout = Task.Delay(DrainPlan.WaitForOthers(options), node.Clock, cancellation);
-        var others = DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation);
+        var others = Task.WhenAll(participants, DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation));
         await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
         await Task.WhenAll(others, DrainAllAsync(DrainPlan.IsLast, cancellation)).ConfigureAwait(false);
     }

@@ -19,8 +19,12 @@ internal static class MessageTrace
     /// <summary>Adds the current span to messages; returns them as they are if it is not recorded.</summary>
     public static IEnumerable<OutgoingMessage> AddCurrent(OutgoingMessage[] messages) =>
         Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C, Id: { Length: ParentLength } parent }
-            ? messages.Select(message => message with { Body = Add(parent, message.Body) })
+            ? messages.Select(message => Add(message, parent))
             : messages;
+
+    /// <summary>Adds a span to a message, unless the message already has one.</summary>
+    public static OutgoingMessage Add(OutgoingMessage message, string? parent) =>
+        parent is { Length: ParentLength } && SenderOf(message.Body) is null ? message with { Body = Add(parent, message.Body) } : message;
 
     /// <summary>Returns the span that has sent a message; null if it was not recorded.</summary>
     /// <param name="arguments">The message's arguments.</param>

@@ -18,6 +18,12 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
     private readonly List<OutgoingMessage> _sent = []; // also the lock
     private long _bytes;
 
+    /// <summary>Runs when the request's changes are known to be stored, and never otherwise. It must be brief.</summary>
+    public Action? AfterCommit { get; set; }
+
+    /// <summary>Returns why a service cannot receive messages; null if it can.</summary>
+    public string? ValidateReceiver(string service) => mailboxFault(service);
+
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
         where T : class => GetMailbox<T>(service: null, key);

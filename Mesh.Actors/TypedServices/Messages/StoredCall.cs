@@ -11,13 +11,15 @@ namespace Mesh.TypedServices;
 /// A stored format. A call with a context or a schedule has the prefix <c>v2:</c> before its method name, and an extra argument:
 /// <c>"$mesh":{"context":{…},"schedule":{…}}</c>. Release 1.2 keeps both unchanged, and finds no such method. It therefore never runs the
 /// call without its context, and never ends a schedule. Only the code that delivers stored calls reads this format, so a caller cannot
-/// forge a context with it.
+/// forge a context with it. A message that asks for an answer also has the prefix <c>ask:</c> and the member <c>replyTo</c>, so it
+/// waits on any node that would not answer.
 /// </remarks>
 /// <param name="Method">The method's name.</param>
 /// <param name="Arguments">The arguments as a JSON object.</param>
 internal readonly record struct StoredCall(string Method, byte[] Arguments)
 {
     private const string Prefix = "v2:";
+    private const string AskPrefix = "ask:";
 
     /// <summary>The application's options have limited the depth of the arguments when they were written.</summary>
     private static readonly JsonReaderOptions Reading = new() { MaxDepth = int.MaxValue };
@@ -27,6 +29,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
 
     /// <summary>The schedule of a recurring reminder, as JSON; null for none.</summary>
     public byte[]? Schedule { get; init; }
+
+    /// <summary>Where the answer to a message goes; null if the sender expects none.</summary>
+    public ReplyAddress? ReplyTo { get; init; }
 
     /// <summary>Returns the method's name without the prefix.</summary>
     public static string GetMethod(string storedMethod) =>
@@ -48,13 +53,15 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
                 return null;
             }
 
-            var context = FindMember(members, "context");
-            var call = new StoredCall(GetMethod(storedMethod), arguments)
+            var (method, context) = (GetMethod(storedMethod), FindMember(members, "context"));
+            var asks = method.StartsWith(AskPrefix, StringComparison.Ordinal);
+            var call = new StoredCall(asks ? method[AskPrefix.Length..] : method, arguments)
             {
                 Context = context is null ? null : RequestContext.Parse(context),
                 Schedule = FindMember(members, "schedule"),
+                ReplyTo = asks && FindMember(members, "replyTo") is { } address ? ReplyAddress.Parse(address) : null,
             };
-            return context is not null && call.Context is null ? null : call;
+            return (context is not null && call.Context is null) || (asks && call.ReplyTo is null) ? null : call;
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException)
         {
@@ -65,23 +72,30 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Returns the method name and the arguments as they are stored.</summary>
     public (string Method, byte[] Arguments) ToStored()
     {
-        if (Context is null && Schedule is null)
+        if (Context is null && Schedule is null && ReplyTo is null)
         {
             return (Method, Arguments);
         }
 
-        byte[] arguments =
-        [
-            .. "{\"$mesh\":{"u8,
-            .. Context is null ? default : "\"context\":"u8,
-            .. Context is null ? default : Context.Json,
-            .. Context is not null && Schedule is not null ? ","u8 : default,
-            .. Schedule is null ? default : "\"schedule\":"u8,
-            .. Schedule ?? [],
-            .. Arguments.Length > "{}".Length ? "},"u8 : "}"u8,
-            .. Arguments.AsSpan(1),
-        ];
-        return (Prefix + Method, arguments);
+        var stored = new ArrayBufferWriter<byte>(Arguments.Length + 256);
+        stored.Write("{\"$mesh\":{"u8);
+        var start = stored.WrittenCount;
+        WriteMember("\"context\":"u8, Context is null ? default : Context.Json);
+        WriteMember("\"schedule\":"u8, Schedule);
+        WriteMember("\"replyTo\":"u8, ReplyTo?.ToJson());
+        stored.Write(Arguments.Length > "{}".Length ? "},"u8 : "}"u8);
+        stored.Write(Arguments.AsSpan(1));
+        return (Prefix + (ReplyTo is null ? "" : AskPrefix) + Method, stored.WrittenSpan.ToArray());
+
+        void WriteMember(ReadOnlySpan<byte> name, ReadOnlySpan<byte> value)
+        {
+            if (!value.IsEmpty)
+            {
+                stored.Write(stored.WrittenCount > start ? ","u8 : default);
+                stored.Write(name);
+                stored.Write(value);
+            }
+        }
     }
 
     public OutgoingMessage ToMessage(DurableKey to)

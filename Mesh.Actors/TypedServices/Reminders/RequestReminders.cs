@@ -15,6 +15,9 @@ internal abstract class RequestReminders
     /// <summary>Cancels all reminders.</summary>
     public abstract void CancelAll();
 
+    /// <summary>Sets a reminder for a call that is already recorded.</summary>
+    public abstract void Set(string name, DateTimeOffset due, StoredCall call);
+
     /// <summary>Returns an object that <see cref="Begin"/> can be called on, for the reminders of a service.</summary>
     /// <param name="contract">The contract of the service.</param>
     public static RequestReminders Of(ServiceContract contract) =>
@@ -116,19 +119,23 @@ internal abstract class RequestReminders
 
         public override void CancelAll() => Change(all => all.RemoveAll());
 
-        private void Set(string name, DateTimeOffset due, Func<T, ValueTask> call, byte[]? schedule)
+        public override void Set(string name, DateTimeOffset due, StoredCall call)
         {
-            Check(name);
-            var recorded = RecordedCall.Of(call, _maxBytes, json);
-            var stored = new StoredCall(recorded.Method, recorded.Arguments) { Context = AmbientContext.Current, Schedule = schedule };
-            var (method, arguments) = stored.ToStored();
+            var (method, arguments) = call.ToStored();
             var time = DateTimeOffset.FromUnixTimeMilliseconds(due.ToUnixTimeMilliseconds()); // the precision of the databases
             var reminder = new StoredReminder(time, method, JsonSerializer.Deserialize<JsonElement>(arguments))
             {
                 Id = _newId?.Invoke(),
                 SetIn = _version,
             };
-            Change(all => schedule is not null && IsSameRecurrence(all.All.GetValueOrDefault(name), stored) ? all : all.Set(name, reminder));
+            Change(all => call.Schedule is not null && IsSameRecurrence(all.All.GetValueOrDefault(name), call) ? all : all.Set(name, reminder));
+        }
+
+        private void Set(string name, DateTimeOffset due, Func<T, ValueTask> call, byte[]? schedule)
+        {
+            Check(name);
+            var recorded = RecordedCall.Of(call, _maxBytes, json);
+            Set(name, due, new StoredCall(recorded.Method, recorded.Arguments) { Context = AmbientContext.Current, Schedule = schedule });
         }
 
         /// <summary>Code that sets a schedule on each request or activation must not postpone its next occurrence.</summary>

@@ -19,7 +19,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     /// <param name="cancellationToken">The method's token.</param>
     public ValueTask<Reply> RunAsync(in Request request, PreparedMethod method, MethodCall call, KeyState? state, CancellationToken cancellationToken)
     {
-        if (instances.Pipeline.Incoming is { } filters)
+        if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
         {
             var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { KeyState = state };
             return RunFilteredAsync(incoming, request.Context, method, call);

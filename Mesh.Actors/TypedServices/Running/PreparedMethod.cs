@@ -29,7 +29,8 @@ internal sealed class PreparedMethod
     public ImmutableArray<object> Attributes { get; }
 
     /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
-    public bool IsAnswer(Exception exception) => exception is IncompatibleStateException or EntryReadException or MeshException { IsRefusal: true }
+    public bool IsAnswer(Exception exception) =>
+        exception is IncompatibleStateException or EntryReadException or PostponedException or MeshException { IsRefusal: true }
         || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true });
 
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
@@ -37,6 +38,7 @@ internal sealed class PreparedMethod
     {
         IncompatibleStateException incompatible => incompatible.Answer,
         EntryReadException failure => failure.Answer,
+        PostponedException postponed => postponed.Answer,
         _ => Reply.Refusal((MeshException)exception, _method.Json),
     };
 }

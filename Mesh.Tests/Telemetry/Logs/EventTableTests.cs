@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using Mesh.Gateway.Http;
 using Mesh.Node.Startup;
+using Mesh.Workflows;
 using Microsoft.Extensions.Logging;
 
 namespace Mesh.Tests.Telemetry;
@@ -13,8 +14,8 @@ public sealed partial class EventTableTests
 {
     private static readonly (string Area, LoggerMessageAttribute Message, MethodInfo Method)[] Logged =
     [
-        .. new[] { typeof(IMeshState).Assembly, typeof(GatewayLog).Assembly, typeof(NodeHost).Assembly, typeof(MeshClientBuilder).Assembly }
-            .SelectMany(assembly => assembly.GetTypes())
+        .. new[] { typeof(IMeshState), typeof(GatewayLog), typeof(NodeHost), typeof(MeshClientBuilder), typeof(WorkflowLog) }
+            .SelectMany(type => type.Assembly.GetTypes())
             .SelectMany(type => type.GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
             .Select(method => (method.DeclaringType!.Name, method.GetCustomAttribute<LoggerMessageAttribute>()!, method))
             .Where(found => found.Item2 is not null),

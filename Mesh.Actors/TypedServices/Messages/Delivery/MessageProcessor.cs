@@ -226,6 +226,11 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store, message), stored);
         var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
         context.IsRunningMethod = false;
+        if (failure is null && stored.ReplyTo is { } replyTo)
+        {
+            changes.Send(MessageTrace.AddCurrent([replyTo.CreateAnswer(turn.LastReply)]));
+        }
+
         if (span is not null)
         {
             RequestTrace.Finish(span, failure is null ? Outcome.Replied : Outcome.HandlerFailed, Reason.None);

@@ -23,6 +23,9 @@ internal sealed class RunningTurn(
     /// </summary>
     public bool HasEmptiedMailbox { get; set; }
 
+    /// <summary>The reply of the last call. Valid only if <see cref="CallAsync"/> has returned null.</summary>
+    public Reply LastReply { get; private set; }
+
     /// <summary>Whether the node interrupted the last call, so that its failure does not count. A timeout always counts.</summary>
     public bool WasInterrupted => (cancellationToken.IsCancellationRequested || _lastCallWasHandedOver) && !_lastCallTimedOut;
 
@@ -35,7 +38,7 @@ internal sealed class RunningTurn(
     /// <summary>Whether the calls that have run must be committed before another call starts.</summary>
     public bool MustCommit => IsTimeUp || IsStopping;
 
-    /// <summary>Calls the method of a message or a reminder. Returns null if it succeeded.</summary>
+    /// <summary>Calls the method of a message or a reminder. Returns null if it succeeded, or if it refused a sender that awaits the answer.</summary>
     /// <param name="service">Runs the method.</param>
     /// <param name="changes">Receives the method's changes.</param>
     /// <param name="call">The call.</param>
@@ -62,7 +65,8 @@ internal sealed class RunningTurn(
                 IsStored = true,
             };
             var reply = await service.HandleAsync(request, changes, linked.Token).ConfigureAwait(false);
-            return FindFailure(reply, maxReplyBytes);
+            LastReply = reply;
+            return call.Stored.ReplyTo is not null && ReplyAddress.IsRefusal(reply) ? null : FindFailure(reply, maxReplyBytes);
         }
         catch (Exception exception) when (timeLimit.IsCancellationRequested)
         {

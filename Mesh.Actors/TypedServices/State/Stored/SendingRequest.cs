@@ -45,6 +45,11 @@ internal class SendingRequest(RequestState state, bool isReadOnly, IKeyOutbox ou
             outbox.Send(MessageTrace.AddCurrent(sent));
         }
 
+        if (_messages?.AfterCommit is { } afterCommit)
+        {
+            outbox.AfterCommit(afterCommit);
+        }
+
         if (_subscriptions?.Result is var (recorded, exceedsLimit))
         {
             outbox.Subscriptions = recorded;

@@ -1,0 +1,46 @@
+namespace Mesh.Workflows;
+
+/// <summary>The base of a workflow's contract. Each key of the service is one instance of the workflow.</summary>
+/// <remarks>
+/// Every other method of the contract is a signal. A signal takes one value, whose type no other signal of the contract has.
+/// </remarks>
+/// <typeparam name="TInput">The input of an instance, of at most 128 KiB as JSON.</typeparam>
+/// <typeparam name="TResult">The result of an instance, of at most 128 KiB as JSON.</typeparam>
+public interface IWorkflow<TInput, TResult>
+{
+    /// <summary>Starts the instance, and returns when the start is stored. Starting it again with the same input has no effect.</summary>
+    /// <param name="input">The input.</param>
+    /// <exception cref="MeshException">The instance exists with another input (<c>already-started</c>).</exception>
+    ValueTask StartAsync(TInput input);
+
+    /// <summary>Cancels the token of the workflow's method, which can then compensate. Has no effect on an instance that has ended.</summary>
+    /// <exception cref="MeshException">The instance does not exist (<c>not-started</c>).</exception>
+    ValueTask CancelAsync();
+
+    /// <summary>Returns the phase of the instance, and what it is waiting for.</summary>
+    [ReadOnly]
+    [MeshMethod("status")]
+    ValueTask<WorkflowStatus<TResult>> GetStatusAsync();
+
+    /// <summary>
+    /// Returns the status when the instance has ended, or after at most two seconds. To wait longer, use
+    /// <see cref="WorkflowExtensions.GetResultAsync"/>.
+    /// </summary>
+    /// <param name="cancellationToken">Cancels the wait, but not the instance.</param>
+    [ReadOnly]
+    ValueTask<WorkflowStatus<TResult>> WaitAsync(CancellationToken cancellationToken = default);
+
+    /// <summary>Returns a page of the instance's history, oldest first. The page after the last one is empty.</summary>
+    /// <param name="after">The <see cref="WorkflowEvent.Number"/> of the last event of the previous page.</param>
+    /// <param name="limit">The maximum number of events, from 1 to 1,000. A page of large values has fewer.</param>
+    [ReadOnly]
+    [MeshMethod("history")]
+    ValueTask<IReadOnlyList<WorkflowEvent>> GetHistoryAsync(long after = 0, int limit = 100);
+}
+
+/// <summary>The base of the contract of a workflow that has no result.</summary>
+/// <typeparam name="TInput">The input of an instance, of at most 128 KiB as JSON.</typeparam>
+public interface IWorkflow<TInput> : IWorkflow<TInput, NoResult>;
+
+/// <summary>The result of a workflow that returns nothing.</summary>
+public sealed record NoResult;

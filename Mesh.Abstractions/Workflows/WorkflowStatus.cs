@@ -1,0 +1,89 @@
+using System.Text.Json;
+
+namespace Mesh.Workflows;
+
+/// <summary>The status of a workflow instance.</summary>
+/// <typeparam name="TResult">The result of the workflow.</typeparam>
+public sealed record WorkflowStatus<TResult>
+{
+    /// <summary>The phase.</summary>
+    public WorkflowPhase Phase { get; init; }
+
+    /// <summary>When the instance was started; null if it does not exist.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
+
+    /// <summary>When the instance ended; null if it has not ended.</summary>
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>The result of a completed instance; otherwise the default value.</summary>
+    public TResult? Result { get; init; }
+
+    /// <summary>Why the instance is blocked, or why it has ended without a result; otherwise null.</summary>
+    public WorkflowError? Error { get; init; }
+
+    /// <summary>Whether a caller has cancelled the instance. It may still be compensating.</summary>
+    public bool IsCancellationRequested { get; init; }
+
+    /// <summary>The operations that the instance is waiting for.</summary>
+    public IReadOnlyList<WorkflowOperation> Open { get; init; } = [];
+
+    /// <summary>The method names of the signals that have arrived, and that the workflow has not received.</summary>
+    public IReadOnlyList<string> UnreceivedSignals { get; init; } = [];
+}
+
+/// <summary>An operation that a workflow instance is waiting for.</summary>
+/// <param name="Name">The name that the workflow gave it.</param>
+/// <param name="Kind">Its kind.</param>
+/// <param name="StartedAt">When the workflow asked for it.</param>
+public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, DateTimeOffset StartedAt)
+{
+    /// <summary>The signal's method name, or the <c>service/key</c> of a call or a child; otherwise null.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>Whether a step is running, or a call or a child is in progress.</summary>
+    public bool IsRunning { get; init; }
+
+    /// <summary>When a wait ends, when a step is tried again, or when the lease of a running step expires; otherwise null.</summary>
+    public DateTimeOffset? DueAt { get; init; }
+
+    /// <summary>The number of attempts of a step that have failed.</summary>
+    public int FailedAttempts { get; init; }
+
+    /// <summary>The error of the latest failed attempt; null if there is none.</summary>
+    public WorkflowError? LastError { get; init; }
+}
+
+/// <summary>An entry in the history of a workflow instance.</summary>
+/// <param name="Number">A number that increases with each event of the instance.</param>
+/// <param name="Name">The name of the operation.</param>
+/// <param name="Kind">The kind of the operation.</param>
+/// <param name="At">When the operation ended.</param>
+public sealed record WorkflowEvent(long Number, string Name, WorkflowOperationKind Kind, DateTimeOffset At)
+{
+    /// <summary>When the workflow asked for the operation; null if the operation took no time.</summary>
+    public DateTimeOffset? StartedAt { get; init; }
+
+    /// <summary>The signal's method name, or the <c>service/key</c> of a call, a message or a child; otherwise null.</summary>
+    public string? Target { get; init; }
+
+    /// <summary>The input, result or signal; null if there is none, for example after a timeout.</summary>
+    public JsonElement? Value { get; init; }
+
+    /// <summary>Why the operation failed; null if it succeeded.</summary>
+    public WorkflowError? Error { get; init; }
+
+    /// <summary>The number of attempts of a step that have failed.</summary>
+    public int FailedAttempts { get; init; }
+
+    /// <summary>Whether the operation was added to the code after the instance had passed its place, and ran later.</summary>
+    public bool IsLate { get; init; }
+}
+
+/// <summary>An error of a workflow instance or of one of its operations.</summary>
+/// <param name="Code">The code, as in <see cref="MeshException.Code"/>.</param>
+/// <param name="Message">A description for people.</param>
+public sealed record WorkflowError(string Code, string Message)
+{
+    /// <summary>The details of a refusal, as in <see cref="MeshException.Details"/>; null if it has none.</summary>
+    public JsonElement? Details { get; init; }
+}

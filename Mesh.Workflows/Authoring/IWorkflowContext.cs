@@ -1,0 +1,130 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>The operations of a workflow instance. Mesh records the outcome of each, so that the instance can continue on any node.</summary>
+/// <remarks>
+/// Each operation has a name of 1 to 100 characters, which must be unique within the instance, or within one round of a loop. Build the
+/// name from an ID if the code repeats, as in <c>$"ship {line.Id}"</c>. To combine operations, use <see cref="Task.WhenAll(Task[])"/> and
+/// <see cref="Task.WhenAny(Task[])"/>.
+/// </remarks>
+[SuppressMessage("Naming", "CA1716", Justification = "To is a keyword of Visual Basic only inside of statements.")]
+[SuppressMessage("ApiDesign", "RS0026", Justification = "The overloads differ in a required parameter, and are released together.")]
+public interface IWorkflowContext
+{
+    /// <summary>The key of the instance.</summary>
+    string Key { get; }
+
+    /// <summary>The time of the latest event that the method has seen. It is the same in each replay, and never decreases.</summary>
+    DateTimeOffset Now { get; }
+
+    /// <summary>Runs code with side effects, retries it if it throws, and records its result.</summary>
+    /// <remarks>
+    /// A step runs at least once: a node can fail after the step's effect and before its result is recorded. Pass
+    /// <see cref="StepContext.Id"/> to other systems as an idempotency key. The step sees copies of the variables that it captures.
+    /// </remarks>
+    /// <typeparam name="T">The result, of at most 128 KiB as JSON.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="body">The code. To fail without a retry, throw <see cref="MeshException.Refused(string, string)"/>.</param>
+    /// <param name="options">The retries and the timeout; null for the defaults.</param>
+    /// <param name="cancellationToken">
+    /// Cancels <see cref="StepContext.CancellationToken"/>. The task still waits for a running attempt, and succeeds if that attempt does.
+    /// </param>
+    /// <exception cref="MeshException">The step's refusal, or <c>step-failed</c> after its last attempt.</exception>
+    [OverloadResolutionPriority(1)] // an async lambda also fits the overloads with ValueTask
+    Task<T> StepAsync<T>(string name, Func<StepContext, Task<T>> body, StepOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(self::typeparam)]"/>
+    [OverloadResolutionPriority(1)]
+    Task StepAsync(string name, Func<StepContext, Task> body, StepOptions? options = null, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)"/>
+    Task<T> StepAsync<T>(string name, Func<StepContext, ValueTask<T>> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
+        StepAsync(name, step => body(step).AsTask(), options, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync(string, Func{StepContext, Task}, StepOptions, CancellationToken)"/>
+    Task StepAsync(string name, Func<StepContext, ValueTask> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
+        StepAsync(name, step => body(step).AsTask(), options, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)"/>
+    Task<T> StepAsync<T>(string name, Func<StepContext, T> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
+        StepAsync(name, step => Task.FromResult(body(step)), options, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync(string, Func{StepContext, Task}, StepOptions, CancellationToken)"/>
+    Task StepAsync(string name, Action<StepContext> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
+        StepAsync(
+            name,
+            step =>
+            {
+                body(step);
+                return Task.CompletedTask;
+            },
+            options,
+            cancellationToken);
+
+    /// <summary>Waits for a time. A sleeping instance needs no memory on any node.</summary>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="duration">The time from <see cref="Now"/>. A negative value counts as zero.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task SleepAsync(string name, TimeSpan duration, CancellationToken cancellationToken = default);
+
+    /// <summary>Waits until a point in time.</summary>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="time">The end of the wait, which may be in the past.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task SleepUntilAsync(string name, DateTimeOffset time, CancellationToken cancellationToken = default);
+
+    /// <summary>Returns the oldest signal of a type that has not been received, and waits for one if there is none.</summary>
+    /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task<T> ReceiveAsync<T>(string name, CancellationToken cancellationToken = default)
+        where T : class;
+
+    /// <summary>Returns the oldest signal of a type that has not been received, or null if none arrives in time.</summary>
+    /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="timeout">The time from <see cref="Now"/>. With zero or less, only a signal that has already arrived is returned.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
+        where T : class;
+
+    /// <summary>Returns a key of a service or of another workflow, to call it or to send it a message.</summary>
+    /// <typeparam name="T">The contract of the service, which must use a store.</typeparam>
+    /// <param name="key">The key.</param>
+    IWorkflowTarget<T> To<T>(string key)
+        where T : class;
+
+    /// <inheritdoc cref="To{T}(string)" path="/*[not(self::param)]"/>
+    /// <param name="reference">The service and the key.</param>
+    [OverloadResolutionPriority(-1)]
+    IWorkflowTarget<T> To<T>(MeshRef<T> reference)
+        where T : class;
+
+    /// <summary>Publishes an event once.</summary>
+    /// <typeparam name="T">The event type.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="value">The event.</param>
+    /// <param name="topicKey">The topic key; null for the key of the instance.</param>
+    void Publish<T>(string name, T value, string? topicKey = null)
+        where T : notnull;
+
+    /// <summary>
+    /// Guards a change of the code. Returns false for an instance that passed this place before the change was deployed, and otherwise true.
+    /// </summary>
+    /// <param name="name">The name of the change. Further calls with the same name return the same value.</param>
+    bool IsChanged(string name);
+
+    /// <summary>
+    /// Repeats a body while a condition holds. After each round, Mesh replaces the round's history with the state that the round has
+    /// returned, so the loop can run without end.
+    /// </summary>
+    /// <typeparam name="TState">All that a round passes on, of at most 128 KiB as JSON.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="state">The state of the first round.</param>
+    /// <param name="condition">Decides whether another round runs.</param>
+    /// <param name="body">One round. It must use the context that it is given, and change nothing outside itself.</param>
+    /// <returns>The state for which the condition was false.</returns>
+    Task<TState> LoopAsync<TState>(string name, TState state, Func<TState, bool> condition, Func<IWorkflowContext, TState, Task<TState>> body);
+}

@@ -1,0 +1,11 @@
+namespace Mesh.Workflows;
+
+/// <summary>The settings of one workflow. A null value leaves the setting in <c>mesh.workflows</c> in effect.</summary>
+public sealed class WorkflowOptions
+{
+    /// <summary>How long an instance is kept after it has ended, from one minute to 3,650 days (<c>keep-for</c>).</summary>
+    public TimeSpan? KeepFor { get; set; }
+
+    /// <summary>The maximum number of steps that run on one node at the same time, from 1 to 100,000 (<c>steps</c>).</summary>
+    public int? MaxConcurrentSteps { get; set; }
+}

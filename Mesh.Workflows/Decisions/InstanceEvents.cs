@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+using System.IO.Hashing;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Adds what has happened to an instance, without running its method. A blocked instance keeps these changes. Pure.</summary>
+/// <param name="definition">The workflow.</param>
+/// <param name="key">The key, for messages.</param>
+/// <param name="now">The node's time.</param>
+internal readonly struct InstanceEvents(WorkflowDefinition definition, string key, DateTimeOffset now)
+{
+    private string Name => $"{definition.Service}/{key}";
+
+    public static string HashInput(RawJson? input) => Convert.ToHexStringLower(XxHash128.Hash(input?.ToUtf8() ?? []));
+
+    /// <summary>Lets suspended operations try again.</summary>
+    public static Instance Resume(Instance instance) =>
+        instance with { Open = instance.Open.ConvertAll(open => open with { SuspendedIn = null }) };
+
+    /// <summary>Throws if the outcomes that wait have grown too large. Their senders then try again later.</summary>
+    /// <exception cref="PostponedException">They have.</exception>
+    public void CheckWaitingOutcomes(Instance instance)
+    {
+        if (instance.Open.Sum(open => open.Outcome?.Bytes ?? 0) > WorkflowLimits.MaxWaitingBytes)
+        {
+            throw new PostponedException($"{Name} is blocked, and already holds {WorkflowLimits.MaxWaitingBytes} bytes of results.");
+        }
+    }
+
+    /// <exception cref="MeshException">The signals that wait have grown too large.</exception>
+    public void CheckWaitingSignals(Instance instance)
+    {
+        if (instance.Signals.Count > WorkflowLimits.MaxWaitingSignals
+            || instance.Signals.Sum(signal => signal.Value?.Bytes ?? 0) > WorkflowLimits.MaxWaitingBytes)
+        {
+            throw MeshException.Refused(
+                "too-many-signals",
+                $"{Name} has too many signals that it has not received; the maximum is {WorkflowLimits.MaxWaitingSignals} signals and "
+                + $"{WorkflowLimits.MaxWaitingBytes} bytes. Send the signal again later.");
+        }
+    }
+
+    /// <exception cref="MeshException">The instance does not exist.</exception>
+    public void ThrowIfNotStarted(Instance instance)
+    {
+        if (instance.Phase == WorkflowPhase.NotStarted)
+        {
+            throw MeshException.Refused("not-started", $"The workflow instance {Name} does not exist. It was never started, or was deleted after it had ended.");
+        }
+    }
+
+    /// <exception cref="MeshException">The instance does not exist, or has ended.</exception>
+    public void ThrowIfNotActive(Instance instance)
+    {
+        ThrowIfNotStarted(instance);
+        if (!instance.IsActive)
+        {
+            throw MeshException.Refused("already-ended", $"The workflow instance {Name} has ended: it is {instance.Phase}.");
+        }
+    }
+
+    public Instance Start(string id, RawJson? input) =>
+        new() { Id = id, Phase = WorkflowPhase.Running, StartedAt = now, LastEventAt = now, InputHash = HashInput(input), LastNumber = 1 };
+
+    public Instance Signal(Instance instance, string method, RawJson? value)
+    {
+        var isAwaited = instance.Open.Any(open => open.Target == method);
+        instance = Stamp(instance);
+        return isAwaited || definition.Applies(WorkflowRule.SignalsAreStored)
+            ? instance with { Signals = instance.Signals.Add(new(method, value, instance.LastEventAt)) }
+            : instance;
+    }
+
+    public Instance Cancel(Instance instance)
+    {
+        instance = Stamp(instance);
+        return instance with { CancelledAt = instance.LastEventAt };
+    }
+
+    /// <summary>Renews the leases of the attempts that are still running, and takes the ends of the others.</summary>
+    /// <returns>The instance, and whether one of its operations has ended.</returns>
+    public (Instance Instance, bool HasNews) Report(Instance instance, StepReports reports)
+    {
+        var ended = reports.Ended.ToDictionary(report => report.Attempt);
+        var running = reports.Running.ToHashSet();
+        var stamped = Stamp(instance);
+        var (open, hasNews, isChanged) = (instance.Open.ToArray(), false, false);
+        foreach (ref var operation in open.AsSpan())
+        {
+            if (operation is not { Kind: WorkflowOperationKind.Step, Attempt: { } attempt })
+            {
+                continue;
+            }
+
+            var report = definition.Applies(WorkflowRule.OnlyCurrentAttemptCounts) ? ended.GetValueOrDefault(attempt) : ended.Values.FirstOrDefault();
+            if (report is not null)
+            {
+                (operation, hasNews) = (EndAttempt(operation, report, stamped), true);
+            }
+            else if (running.Contains(attempt))
+            {
+                (operation, isChanged) = (Leases.Renew(operation, now), true);
+            }
+        }
+
+        return (hasNews || isChanged ? stamped with { Open = ImmutableList.Create(open) } : instance, hasNews);
+    }
+
+    /// <summary>Takes the answer of a service or of a child.</summary>
+    public Instance Answer(Instance instance, OpenOperation operation, RawJson? value, StoredError? error)
+    {
+        instance = Stamp(instance);
+        if (definition.Values.Validate(value) is { } invalid)
+        {
+            (value, error) = (null, new("result-too-large", $"The call has taken effect, but its result {invalid}"));
+        }
+
+        var answered = operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null
+            ? operation with { IsChildStarted = true }
+            : End(operation.WithoutAttempt(), new(instance.LastEventAt, value, error));
+        return instance with { Open = instance.Open.Replace(operation, answered) };
+    }
+
+    private Instance Stamp(Instance instance) => instance.LastEventAt < now ? instance with { LastEventAt = now } : instance;
+
+    private OpenOperation EndAttempt(OpenOperation step, StepReport report, Instance instance)
+    {
+        step = step.WithoutAttempt() with { Lapses = 0 };
+        var error = instance.Open.Count > WorkflowLimits.MaxOpenWithWholeErrors ? report.Error?.ToBrief() : report.Error;
+        return report.Ending switch
+        {
+            StepEnding.Succeeded => End(step, new(instance.LastEventAt, report.Value)),
+            StepEnding.Failed => End(step with { Failures = step.Failures + 1 }, new(instance.LastEventAt, Error: report.Error)),
+            StepEnding.Retrying => step with { Failures = step.Failures + 1, LastError = error, Due = WorkflowLimits.Add(now, report.RetryAfter) },
+            StepEnding.Blocked => step.Suspend(definition.Build, error!),
+            _ => step,
+        };
+    }
+
+    /// <summary>The failure of a late operation is not recorded, because a catch block would compensate without knowing what came later.</summary>
+    private OpenOperation End(OpenOperation operation, OperationOutcome outcome)
+    {
+        if (operation.LateAfter is null || outcome.Error is not { } error)
+        {
+            return operation with { Outcome = outcome, LastError = null };
+        }
+
+        var message = $"'{operation.Name}' was added to the code, and failed when the instance caught up with it: {error.Message} Correct the "
+            + "cause and resume the instance, or guard the operation with IsChanged.";
+        return operation.Suspend(definition.Build, StoredError.Create("catch-up-failed", message) with { Cause = error.Cause }) with { Failures = 0 };
+    }
+}

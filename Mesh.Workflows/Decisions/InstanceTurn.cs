@@ -1,0 +1,302 @@
+using System.Text;
+
+namespace Mesh.Workflows;
+
+/// <summary>Gives a workflow's method all events that wait for it, and decides which work begins. It does no I/O. Use it once.</summary>
+/// <param name="definition">The workflow.</param>
+/// <param name="key">The key of the instance.</param>
+/// <param name="before">The instance, including the event that has caused the turn.</param>
+/// <param name="facts">The facts about the node.</param>
+internal sealed class InstanceTurn(WorkflowDefinition definition, string key, Instance before, TurnFacts facts)
+{
+    private readonly OrderedDictionary<string, OpenOperation> _open = [];
+    private readonly List<StepAttempt> _attempts = [];
+    private readonly List<string> _lost = [];
+    private readonly List<string> _late = [];
+    private Instance _instance = Instance.None; // receives the changes of the turn
+    private bool _hasMore;
+
+    /// <summary>The time of the instance, which stays ahead of a node whose clock is behind.</summary>
+    private DateTimeOffset Now => before.LastEventAt > facts.Now ? before.LastEventAt : facts.Now;
+
+    /// <summary>Runs the turn. If the code has a fault, the result keeps the event and none of its consequences.</summary>
+    /// <param name="getExecution">Returns the cached execution, or replays the instance. The turn owns the execution.</param>
+    public TurnResult Run(Func<ReplayResult> getExecution)
+    {
+        Execution? execution = null;
+        _instance = before;
+        try
+        {
+            (execution, var late) = getExecution();
+            _late.AddRange(execution.LateMessages);
+            execution.LateMessages.Clear();
+            ExpireLeases();
+            return late.Count > 0 ? CatchUp(execution, execution.Open[late[0]]) : Advance(execution);
+        }
+        catch (WorkflowFaultException fault)
+        {
+            execution?.Dispose();
+            return new(before.Block(fault.ToError(), Now)) { Fault = fault };
+        }
+    }
+
+    private void ExpireLeases()
+    {
+        foreach (var operation in before.Open.Where(open => open.LateAfter is null || open.Outcome is null)) // the replay has recorded the others
+        {
+            var isExpired = Leases.HasExpired(operation, facts.Now);
+            if (isExpired && !facts.HasAttempt(key, operation.Attempt!))
+            {
+                _lost.Add(operation.Name);
+                _open[operation.Name] = Leases.Lapse(operation, definition);
+            }
+            else
+            {
+                _open[operation.Name] = isExpired ? Leases.Renew(operation, facts.Now) : operation;
+            }
+        }
+    }
+
+    /// <summary>Runs an operation that was added to the past of the instance. All other events wait until it has ended.</summary>
+    private TurnResult CatchUp(Execution execution, Operation late)
+    {
+        var open = _open.GetValueOrDefault(late.Name) ?? CreateOpen(late);
+        if (open.LateAfter is null)
+        {
+            _late.Add(late.Name);
+        }
+
+        // An operation that was moved to an earlier place may already have ended. If it has failed, it runs again.
+        open = open with { LateAfter = execution.Recorded.Position, Outcome = open.Outcome?.Error is null ? open.Outcome : null };
+        _hasMore = open.Outcome is not null;
+        _open[late.Name] = Begin(execution, open, late);
+        foreach (var other in _open.Values.Where(other => other is { LateAfter: not null, IsIdle: true } && other.Name != late.Name).ToArray())
+        {
+            _open.Remove(other.Name); // an earlier build has added it, and it will be added again if this build has it
+        }
+
+        _instance = _instance with { Build = "" }; // no build replays exactly until all is caught up
+        return CreateResult(execution);
+    }
+
+    private TurnResult Advance(Execution execution)
+    {
+        _instance = _instance with { Build = definition.Build };
+        for (var events = 0; ; events++)
+        {
+            while (execution.TryDeliverRecorded())
+            {
+                // A retired operation that was moved to a later place gets its recorded outcome.
+            }
+
+            Synchronize(execution);
+            if (HasEnded(execution))
+            {
+                _open.Clear();
+                return CreateResult(execution, hasEnded: true);
+            }
+
+            if (NextEvent.Find(_instance, _open.Values, execution, Now) is not var (entry, signal))
+            {
+                break;
+            }
+
+            if (events > 0 && IsCommitDue(execution, events))
+            {
+                _hasMore = true;
+                break;
+            }
+
+            if (entry.Kind == WorkflowOperationKind.Cancel)
+            {
+                _instance = _instance with { IsCancelRecorded = true };
+            }
+            else
+            {
+                _open.Remove(entry.Name);
+                _instance = signal is null ? _instance : _instance with { Signals = _instance.Signals.Remove(signal, ReferenceEqualityComparer.Instance) };
+            }
+
+            execution.Record(entry with { LateAfter = null });
+        }
+
+        foreach (var operation in execution.Open.Values.Where(operation => operation.IsWork))
+        {
+            _open[operation.Name] = Begin(execution, _open[operation.Name] with { LateAfter = null }, operation);
+        }
+
+        return CreateResult(execution);
+    }
+
+    private static bool IsCommitDue(Execution execution, int events) =>
+        Math.Max(events, Math.Max(execution.History.AddedCount, execution.MessageCount)) >= WorkflowLimits.EventsPerTurn
+        || Math.Max(execution.History.AddedBytes, execution.MessageBytes) >= WorkflowLimits.MaxBytesPerTurn / 4;
+
+    /// <summary>Makes the stored operations match those that the method waits for.</summary>
+    private void Synchronize(Execution execution)
+    {
+        for (var index = _open.Count - 1; index >= 0; index--)
+        {
+            // Retired work that is in progress stays until it has ended, because the method may ask for it later.
+            if (_open.GetAt(index).Value is { IsIdle: true } open && !execution.Open.ContainsKey(open.Name))
+            {
+                _open.RemoveAt(index);
+            }
+        }
+
+        foreach (var operation in execution.Open.Values)
+        {
+            if (!_open.ContainsKey(operation.Name))
+            {
+                _open[operation.Name] = CreateOpen(operation);
+            }
+        }
+    }
+
+    /// <summary>A wait that was added to the code begins now, and not at the place in the past where the replay has asked for it.</summary>
+    private OpenOperation CreateOpen(Operation operation)
+    {
+        var startedAt = operation.IsWork ? Now : operation.AskedAt ?? Now;
+        var duration = operation.Until is { } until ? until - startedAt : operation.Duration;
+        return new(operation.Name, operation.Kind, startedAt)
+        {
+            Target = operation.Target,
+            Due = duration is { } length ? WorkflowLimits.Add(startedAt, length) : null,
+        };
+    }
+
+    private bool HasEnded(Execution execution)
+    {
+        if (!execution.Result.IsCompleted)
+        {
+            return execution.Open.Count == 0 && definition.Applies(WorkflowRule.OneThread) ? throw WorkflowScheduler.CreateForeignAwaitFault() : false;
+        }
+
+        if (definition.Applies(WorkflowRule.BugsBlock) && MethodEnd.FindFault(execution) is { } fault)
+        {
+            throw fault;
+        }
+
+        return execution.Open.Count == 0 || !definition.Applies(WorkflowRule.EndAwaitsWork);
+    }
+
+    /// <summary>Begins or cancels a step, a call or a child, if it is time for that.</summary>
+    private OpenOperation Begin(Execution execution, OpenOperation open, Operation operation)
+    {
+        if (!open.IsIdle)
+        {
+            return operation.Token.IsCancellationRequested && open is { Attempt: not null, IsCancelling: false } ? Cancel(execution, open, operation) : open;
+        }
+
+        if (open.SuspendedIn == definition.Build || open.Due > facts.Now)
+        {
+            return open;
+        }
+
+        if (operation.Message is var (to, call))
+        {
+            var maxBytes = operation.CanCatchUp || operation.Kind == WorkflowOperationKind.Child ? 0 : WorkflowValues.MaxBytes;
+            var replyTo = SystemCalls.CreateReplyAddress(definition.Service, key, facts.CreateId(), maxBytes);
+            execution.Send(to, new(call.Method, call.Arguments) { ReplyTo = replyTo });
+            return open with { Attempt = replyTo.Id, SuspendedIn = null };
+        }
+
+        if (_attempts.Count >= facts.StepCapacity)
+        {
+            return open with { Due = facts.Now + WorkflowLimits.BusyRetry };
+        }
+
+        var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
+        _attempts.Add(new(facts.CreateId(), open.Name, open.Failures + 1, operation.Step!, origin));
+        return Leases.Begin(open, _attempts[^1].Id, facts.Now);
+    }
+
+    private static OpenOperation Cancel(Execution execution, OpenOperation open, Operation operation)
+    {
+        if (operation.Message is var (child, _))
+        {
+            if (!open.IsChildStarted)
+            {
+                return open;
+            }
+
+            execution.Send(child, SystemCalls.Cancel);
+        }
+
+        return open with { IsCancelling = true };
+    }
+
+    private TurnResult CreateResult(Execution execution, bool hasEnded = false)
+    {
+        var (history, settings) = (execution.History, definition.Settings);
+        CheckLimits(history, execution.MessageBytes, execution.MessageCount);
+        var messages = execution.TakeMessages();
+        foreach (var service in messages.Select(message => message.To.Service).Distinct())
+        {
+            if (facts.ValidateReceiver(service) is { } error)
+            {
+                throw new WorkflowFaultException("invalid-operation", $"{error} Otherwise, call it through IMesh in a step.");
+            }
+        }
+
+        var instance = _instance with
+        {
+            Open = [.. _open.Values],
+            LastNumber = history.LastNumber,
+            IsLarge = before.IsLarge || history.Count > settings.MaxEntries / 2 || history.Bytes > settings.MaxHistoryBytes / 2,
+        };
+        if (hasEnded)
+        {
+            instance = MethodEnd.Apply(instance, execution, Now);
+            execution.Dispose();
+        }
+        else
+        {
+            instance = instance.Open.Find(open => open.SuspendedIn == definition.Build) is { LastError: { } reason }
+                ? instance.Block(reason, Now)
+                : instance with { Phase = WorkflowPhase.Running, Error = null, BlockedAt = null };
+        }
+
+        return new(instance)
+        {
+            Execution = hasEnded ? null : execution,
+            History = history.TakeChanges(),
+            Messages = messages,
+            Attempts = _attempts,
+            HasMore = _hasMore,
+            Lost = _lost,
+            Late = _late,
+        };
+    }
+
+    private void CheckLimits(History history, long messageBytes, int messageCount)
+    {
+        var settings = definition.Settings;
+        if (history.Count > settings.MaxEntries || history.Bytes > settings.MaxHistoryBytes)
+        {
+            throw new WorkflowFaultException(
+                "limit-exceeded",
+                $"The history has {history.Count} entries with {history.Bytes} bytes; the maximum is {settings.MaxEntries} entries "
+                + $"(mesh.workflows.max-entries) and {settings.MaxHistoryBytes} bytes (max-history). Raise the limit for this instance to continue, "
+                + "and put repeated work into LoopAsync.");
+        }
+
+        var openBytes = _open.Values.Sum(open => Encoding.UTF8.GetByteCount(open.Name) + Encoding.UTF8.GetByteCount(open.Target ?? ""));
+        if (_open.Count > WorkflowLimits.MaxOpenOperations || openBytes > WorkflowLimits.MaxOpenBytes)
+        {
+            throw new WorkflowFaultException(
+                "limit-exceeded",
+                $"The workflow has {_open.Count} open operations, whose names and keys have {openBytes} bytes; the maximum is "
+                + $"{WorkflowLimits.MaxOpenOperations} operations and {WorkflowLimits.MaxOpenBytes} bytes. Work in batches, for example with LoopAsync.");
+        }
+
+        if (Math.Max(history.AddedCount, messageCount) > WorkflowLimits.MaxEntriesPerTurn
+            || Math.Max(history.AddedBytes, messageBytes) > WorkflowLimits.MaxBytesPerTurn)
+        {
+            throw new WorkflowFaultException(
+                "limit-exceeded",
+                $"The workflow sends or records more than {WorkflowLimits.MaxEntriesPerTurn} operations or {WorkflowLimits.MaxBytesPerTurn} bytes without "
+                + "waiting. Work in batches, and await SleepAsync with a duration of zero between them.");
+        }
+    }
+}

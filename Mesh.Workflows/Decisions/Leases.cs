@@ -1,0 +1,30 @@
+namespace Mesh.Workflows;
+
+/// <summary>Decides about the leases of attempts. A lease tells the owner of an instance that the node of a step is still alive. Pure.</summary>
+internal static class Leases
+{
+    public static OpenOperation Begin(OpenOperation step, string attempt, DateTimeOffset now) =>
+        Renew(step with { Attempt = attempt, AttemptAt = now, SuspendedIn = null }, now);
+
+    public static OpenOperation Renew(OpenOperation step, DateTimeOffset now) =>
+        step with { Due = WorkflowLimits.Add(now, WorkflowLimits.GetLease(now - (step.AttemptAt ?? now))) };
+
+    public static bool HasExpired(OpenOperation operation, DateTimeOffset now) =>
+        operation is { Kind: WorkflowOperationKind.Step, Attempt: not null } && operation.Due <= now;
+
+    /// <summary>Gives up an attempt whose node has stopped reporting.</summary>
+    public static OpenOperation Lapse(OpenOperation step, WorkflowDefinition definition)
+    {
+        if (step.Lapses + 1 < WorkflowLimits.MaxLapses || !definition.Applies(WorkflowRule.LapsesBlock))
+        {
+            return step.WithoutAttempt() with { Lapses = step.Lapses + 1 };
+        }
+
+        return step.Suspend(
+            definition.Build,
+            new(
+                "step-lost",
+                $"{WorkflowLimits.MaxLapses} nodes in a row were lost while they ran '{step.Name}', so the step may be what crashes them. If it is not, "
+                + "resume the instance."));
+    }
+}

@@ -1,0 +1,31 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>The stored calls that instances make to Mesh's own methods of a workflow. A stored format.</summary>
+internal static class SystemCalls
+{
+    public static StoredCall Wake { get; } = new("$wake", "{}"u8.ToArray());
+
+    public static StoredCall Cancel { get; } = new("$cancel", "{}"u8.ToArray());
+
+    public static ReplyAddress CreateReplyAddress(string service, string key, string id, int maxBytes) => new(service, key, "$answer", id, maxBytes);
+
+    /// <summary>Asks a child that has started to send its result.</summary>
+    /// <param name="child">The child's <c>service/key</c>.</param>
+    /// <param name="parent">Where the result goes.</param>
+    public static OutgoingMessage CreateWatch(string child, ReplyAddress parent)
+    {
+        var parts = child.Split('/', 2);
+        return new StoredCall("$watch", [.. "{\"parent\":"u8, .. parent.ToJson(), .. "}"u8]).ToMessage(new(parts[0], parts[1]));
+    }
+
+    /// <summary>Tells a parent how its child has ended.</summary>
+    public static OutgoingMessage CreateAnswer(ReplyAddress parent, Instance child) => child switch
+    {
+        { Phase: WorkflowPhase.NotStarted } => parent.CreateFailure("not-started", "The child workflow has been deleted.", default),
+        { Error: { } error } => parent.CreateFailure(error.Code, error.Message, error.Details?.ToUtf8()),
+        _ => parent.CreateResult(child.Result?.ToUtf8()),
+    };
+}

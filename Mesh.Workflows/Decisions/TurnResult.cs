@@ -1,0 +1,38 @@
+using Mesh.Storage;
+
+namespace Mesh.Workflows;
+
+/// <summary>What one event of an instance leads to. All of it shares one commit.</summary>
+internal sealed record TurnResult(Instance Instance)
+{
+    /// <summary>The execution that matches the instance; null if there is none.</summary>
+    public Execution? Execution { get; init; }
+
+    public HistoryChanges History { get; init; } = HistoryChanges.None;
+
+    public IReadOnlyList<OutgoingMessage> Messages { get; init; } = [];
+
+    /// <summary>The attempts to begin after the commit.</summary>
+    public IReadOnlyList<StepAttempt> Attempts { get; init; } = [];
+
+    /// <summary>Whether events are left for another turn.</summary>
+    public bool HasMore { get; init; }
+
+    /// <summary>Why the method cannot run at present; null if it can.</summary>
+    public WorkflowFaultException? Fault { get; init; }
+
+    /// <summary>The steps whose leases have expired.</summary>
+    public IReadOnlyList<string> Lost { get; init; } = [];
+
+    /// <summary>The operations that have begun to catch up.</summary>
+    public IReadOnlyList<string> Late { get; init; } = [];
+}
+
+/// <summary>What a turn needs to know of its node.</summary>
+/// <param name="Now">The node's time, in whole milliseconds.</param>
+/// <param name="StepCapacity">See <see cref="StepRunner.Capacity"/>.</param>
+/// <param name="HasAttempt">See <see cref="StepRunner.Has"/>.</param>
+/// <param name="CreateId">Returns a random ID.</param>
+/// <param name="ValidateReceiver">Returns why a service cannot receive messages, or null.</param>
+internal readonly record struct TurnFacts(
+    DateTimeOffset Now, int StepCapacity, Func<string, string, bool> HasAttempt, Func<string> CreateId, Func<string, string?> ValidateReceiver);

@@ -1,0 +1,42 @@
+namespace Mesh.Workflows;
+
+/// <summary>Decides when an instance needs a turn without an event. One reminder stands for all its times. Pure.</summary>
+internal static class WakeTime
+{
+    /// <summary>Returns the time for the reminder.</summary>
+    /// <param name="result">The result of a turn.</param>
+    /// <param name="current">The time that the reminder has; null if there is none.</param>
+    /// <param name="settings">The settings of the workflow.</param>
+    /// <param name="now">The node's time.</param>
+    public static DateTimeOffset Choose(TurnResult result, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now)
+    {
+        var instance = result.Instance;
+        if (instance.EndedAt is { } endedAt)
+        {
+            return endedAt + settings.KeepFor;
+        }
+
+        if (result.HasMore)
+        {
+            return now;
+        }
+
+        var due = now + (instance.Phase == WorkflowPhase.Blocked ? WorkflowLimits.BlockedRetry : WorkflowLimits.IdleWake);
+        var mayBeEarly = instance.Phase == WorkflowPhase.Blocked;
+        var isCatchingUp = instance.Open.Any(open => open.LateAfter is not null);
+        foreach (var open in result.Fault is null ? instance.Open : [])
+        {
+            if (open.Due < due && (open.LateAfter is not null || !isCatchingUp))
+            {
+                (due, mayBeEarly) = (open.Due.Value, open.Attempt is not null);
+            }
+        }
+
+        // Each step would otherwise move the reminder by a few milliseconds, which costs the store an index update.
+        return mayBeEarly && current < due && current > now + (WorkflowLimits.MinLease / 2) ? current.Value : due;
+    }
+
+    /// <summary>Returns the time for the reminder after leases were renewed, without a turn.</summary>
+    public static DateTimeOffset ChooseAfterRenewal(Instance instance, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now) =>
+        current is { } time && (instance.Phase == WorkflowPhase.Blocked || time <= now) ? time : Choose(new(instance), current, settings, now);
+}

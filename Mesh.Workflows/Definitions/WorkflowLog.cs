@@ -1,0 +1,46 @@
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.Workflows;
+
+/// <summary>Log events about workflows: 2540 to 2569 of <c>docs/reference/log-events.md</c>.</summary>
+internal static partial class WorkflowLog
+{
+    [LoggerMessage(2540, LogLevel.Error, "Workflow blocked: key '{Key}' of '{Service}' cannot continue. {Why}")]
+    public static partial void WorkflowBlocked(this ILogger log, Exception? exception, string key, string service, string why);
+
+    [LoggerMessage(2541, LogLevel.Information, "Workflow no longer blocked: key '{Key}' of '{Service}'")]
+    public static partial void WorkflowUnblocked(this ILogger log, string key, string service);
+
+    [LoggerMessage(2542, LogLevel.Warning, "Step failed: attempt {Attempt} of {MaxAttempts} of '{Step}' in key '{Key}' of '{Service}'")]
+    public static partial void StepFailed(this ILogger log, Exception? exception, int attempt, int maxAttempts, string step, string key, string service);
+
+    [LoggerMessage(
+        2543, LogLevel.Warning, "Step lost: the node that ran '{Step}' in key '{Key}' of '{Service}' stopped reporting, so the step may run twice")]
+    public static partial void StepLost(this ILogger log, string step, string key, string service);
+
+    [LoggerMessage(2544, LogLevel.Warning, "Key '{Key}' of '{Service}' has ended without receiving {Count} signals, the first of which is '{Signal}'")]
+    public static partial void SignalsNotReceived(this ILogger log, string key, string service, int count, string signal);
+
+    [LoggerMessage(
+        2545,
+        LogLevel.Warning,
+        "History is approaching its limit: key '{Key}' of '{Service}' has reached half of mesh.workflows.max-entries or max-history. Put "
+        + "repeated work into LoopAsync")]
+    public static partial void HistoryLarge(this ILogger log, string key, string service);
+
+    [LoggerMessage(2546, LogLevel.Information, "Catching up: '{Operation}' was added to '{Service}' after key '{Key}' had passed it, and runs now")]
+    public static partial void CatchingUp(this ILogger log, string operation, string service, string key);
+
+    [LoggerMessage(2547, LogLevel.Warning, "Failed to report the steps of key '{Key}' of '{Service}'. The report is retried. Cause: {Why}")]
+    public static partial void StepsNotReported(this ILogger log, string key, string service, string why);
+
+    [LoggerMessage(2548, LogLevel.Information, "Workflow failed: key '{Key}' of '{Service}' has ended with {Code}: {Why}")]
+    public static partial void WorkflowFailed(this ILogger log, string key, string service, string code, string why);
+
+    [LoggerMessage(
+        2549, LogLevel.Warning, "Step abandoned: '{Step}' in key '{Key}' of '{Service}' ignores its cancellation token, and may still be running")]
+    public static partial void StepAbandoned(this ILogger log, string step, string key, string service);
+
+    [LoggerMessage(2550, LogLevel.Warning, "Failed to dispose of an object of the workflow '{Service}', or of one of its dependencies")]
+    public static partial void WorkflowDisposalFailed(this ILogger log, Exception exception, string service);
+}

@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Mesh.Configuration;
+using Mesh.Contracts;
+using Mesh.Primitives;
+
+namespace Mesh.Workflows;
+
+/// <summary>The settings in <c>mesh.workflows</c>, which <c>reference.conf</c> describes.</summary>
+internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan StopGrace, int MaxEntries, int MaxHistoryBytes)
+{
+    public const string RetiredPath = "mesh.workflows.retired";
+    public const int MaxSteps = 100_000;
+
+    public static readonly TimeSpan MinKeepFor = TimeSpan.FromMinutes(1);
+    public static readonly TimeSpan MaxKeepFor = TimeSpan.FromDays(3_650);
+
+    public ImmutableArray<(string Service, string Name)> Retired { get; init; } = [];
+
+    /// <summary>Null for <c>auto</c>.</summary>
+    public bool? AlwaysReplay { get; init; }
+
+    /// <summary>The rules that a test has switched off.</summary>
+    public WorkflowRule DisabledRules { get; init; }
+
+    /// <exception cref="MeshConfigurationException">A setting is invalid.</exception>
+    public static WorkflowSettings Read(Config config)
+    {
+        var reader = new SettingsReader(config, MeshConfig.Reference(static _ => null));
+        var settings = new WorkflowSettings(
+            reader.Duration("mesh.workflows.keep-for", MinKeepFor, MaxKeepFor),
+            reader.Number("mesh.workflows.steps", 1, MaxSteps),
+            reader.Duration("mesh.workflows.stop-grace", TimeSpan.Zero, TimeSpan.FromMinutes(1)),
+            reader.Number("mesh.workflows.max-entries", 10, 1_000_000),
+            reader.Bytes("mesh.workflows.max-history", 1 << 20, 1 << 30))
+        {
+            Retired = [.. ReadRetired(reader)],
+            AlwaysReplay = reader.FlagOr("auto", "mesh.workflows.always-replay"),
+        };
+        return reader.Faults.IsEmpty ? settings : throw new MeshConfigurationException(reader.Faults);
+    }
+
+    public WorkflowSettings With(WorkflowOptions options) =>
+        this with { KeepFor = options.KeepFor ?? KeepFor, Steps = options.MaxConcurrentSteps ?? Steps };
+
+    public bool Applies(WorkflowRule rule) => (DisabledRules & rule) == 0;
+
+    private static IEnumerable<(string, string)> ReadRetired(SettingsReader reader)
+    {
+        foreach (var entry in reader.List(RetiredPath))
+        {
+            if (entry.Split(':', 2, StringSplitOptions.TrimEntries) is [var service, { Length: > 0 } name] && NameSyntax.IsValid(service))
+            {
+                yield return (service, name);
+            }
+            else
+            {
+                reader.Fault(RetiredPath, Setting.Show(entry), "a list of entries of the form \"workflow:name\", such as \"order:notify\"");
+            }
+        }
+    }
+}

@@ -1,0 +1,103 @@
+using System.Diagnostics.Metrics;
+using System.Text.Json;
+using Mesh.Configuration;
+using Mesh.Hosting;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Mesh.Workflows;
+
+/// <summary>The workflows of one node, and their registrations in the container.</summary>
+internal sealed class WorkflowHosting : IMeshExtension
+{
+    /// <summary>A report is repeated by its sender, so it needs no request ID and no stored reply.</summary>
+    private static readonly RequestOptions ReportOptions = new() { Idempotent = false };
+
+    private readonly List<(WorkflowShape Shape, WorkflowOptions Options, Action<IServiceCollection> AddAlias)> _workflows = [];
+
+    public static WorkflowHosting For(MeshBuilder mesh)
+    {
+        if (mesh.Extensions.OfType<WorkflowHosting>().FirstOrDefault() is not { } hosting)
+        {
+            mesh.Extensions.Add(hosting = new());
+        }
+
+        return hosting;
+    }
+
+    public void Add<TContract>(WorkflowShape shape, WorkflowOptions options) => _workflows.Add((
+        shape,
+        options,
+        services => services.AddSingleton(provider => new WorkflowEngine<TContract>(
+            provider.GetServices<WorkflowEngine>().Single(engine => engine.Definition.Shape == shape)))));
+
+    /// <summary>Returns the definitions. The contracts must have been validated.</summary>
+    public IEnumerable<WorkflowDefinition> CreateDefinitions(WorkflowSettings settings, JsonSerializerOptions json, int maxPayloadBytes) =>
+        _workflows.Select(workflow => new WorkflowDefinition(
+            workflow.Shape, ServiceContract.Of(workflow.Shape.Contract, json).Contract!, settings.With(workflow.Options), maxPayloadBytes));
+
+    public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)
+    {
+        var settings = WorkflowSettings.Read(deployment.Hocon);
+        settings = settings with
+        {
+            AlwaysReplay = settings.AlwaysReplay ?? services.Any(service => service.ServiceType == typeof(NodeSubstitutes)),
+            DisabledRules = services.LastOrDefault(service => service.ServiceType == typeof(WorkflowRule))?.ImplementationInstance as WorkflowRule? ?? default,
+        };
+        foreach (var definition in CreateDefinitions(settings, options.Json, options.Requests.MaxPayloadBytes))
+        {
+            services.AddSingleton(provider => CreateEngine(definition, provider));
+        }
+
+        _workflows.ForEach(workflow => workflow.AddAlias(services));
+        services.AddSingleton<WorkflowOperations>();
+        services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
+        services.AddSingleton(WorkflowPalette.Create());
+        services.AddHostedService(provider => new Startup(settings, provider));
+    }
+
+    private static WorkflowEngine CreateEngine(WorkflowDefinition definition, IServiceProvider provider)
+    {
+        var (runtime, client) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<MeshClient>());
+        var engine = new WorkflowEngine(
+            definition,
+            runtime.Node,
+            provider,
+            (key, payload) => client.SendAsync(definition.Service, key, payload, ReportOptions, CancellationToken.None),
+            provider.GetService<NodeSubstitutes>()?.Pool);
+        runtime.ManagedNode.Drain.Add(engine.Steps);
+        return engine;
+    }
+
+    /// <summary>Checks the workflows and creates their metrics, before the node takes requests.</summary>
+    private sealed class Startup(WorkflowSettings settings, IServiceProvider provider) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            var (engines, log) = (provider.GetServices<WorkflowEngine>().ToArray(), provider.GetRequiredService<MeshRuntime>().Node.Log);
+            if (engines.SelectMany(engine => engine.Activator.Validate()).ToArray() is { Length: > 0 } errors)
+            {
+                throw new MeshConfigurationException([.. errors]);
+            }
+
+            foreach (var (service, name) in settings.Retired.Where(entry => !engines.Any(engine => engine.Definition.Service == entry.Service)))
+            {
+                log.SettingHasNoEffect($"\"{service}:{name}\" in {WorkflowSettings.RetiredPath}", $"this node has no workflow '{service}'.");
+            }
+
+            var registrations = provider.GetRequiredService<ServiceRegistrations>();
+            foreach (var type in engines.Select(engine => engine.Definition.Shape.Class).Where(type => registrations.Find(type) is not null))
+            {
+                log.SettingHasNoEffect(
+                    $"the registration of {TypeNames.Of(type)} in the container",
+                    "Mesh calls the constructor of a workflow itself. Register its dependencies instead, such as a typed HttpClient.");
+            }
+
+            WorkflowMeter.Create(provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services), engines);
+            return Task.CompletedTask;
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}

@@ -1,0 +1,40 @@
+using System.Diagnostics.Metrics;
+using Mesh.Telemetry;
+
+namespace Mesh.Workflows;
+
+/// <summary>The metrics of the workflows of a node.</summary>
+internal static class WorkflowMeter
+{
+    private static readonly WorkflowPhase[] FinalPhases = [WorkflowPhase.Completed, WorkflowPhase.Failed, WorkflowPhase.Cancelled, WorkflowPhase.Terminated];
+
+    public static void Create(Meter meter, IReadOnlyList<WorkflowEngine> engines)
+    {
+        meter.CreateObservableCounter(
+            "mesh.workflows.started", () => Measure(engine => engine.Monitor.Started), "{instance}", "Workflow instances that this node has started.");
+        meter.CreateObservableCounter(
+            "mesh.workflows.ended",
+            () => MeasureBy(engine => FinalPhases.Select(phase => ($"{phase}", engine.Monitor.CountEnded(phase)))),
+            "{instance}",
+            "Workflow instances that have ended on this node.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.workflows.blocked", () => Measure(engine => engine.Monitor.Blocked.Count), "{instance}", "Blocked workflow instances on this node.");
+        meter.CreateObservableCounter(
+            "mesh.workflows.replays", () => Measure(engine => engine.Monitor.Replays), "{replay}", "Times that this node has read an instance's history.");
+        meter.CreateObservableCounter(
+            "mesh.workflows.step.attempts",
+            () => MeasureBy(engine => Enum.GetValues<StepEnding>()
+                .Select(ending => ($"{ending}", engine.Monitor.CountAttempts(ending)))
+                .Append(("Lost", engine.Monitor.LostAttempts))),
+            "{attempt}",
+            "Attempts of steps that have ended.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.workflows.step.active", () => Measure(engine => engine.Steps.Active), "{attempt}", "Attempts of steps that wait or run on this node.");
+
+        IEnumerable<Measurement<long>> Measure(Func<WorkflowEngine, long> read) =>
+            engines.Select(engine => Labels.Of(read(engine), Labels.Service, engine.Definition.Service));
+
+        IEnumerable<Measurement<long>> MeasureBy(Func<WorkflowEngine, IEnumerable<(string Outcome, long Count)>> read) => engines.SelectMany(
+            read, (engine, value) => Labels.Of(value.Count, Labels.Service, engine.Definition.Service, Labels.Outcome, value.Outcome));
+    }
+}

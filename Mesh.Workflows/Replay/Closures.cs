@@ -1,0 +1,54 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Copies the variables that a lambda has captured. A step runs later, when a <c>for</c> loop has already changed its counter.</summary>
+/// <remarks>The copy is shallow: objects that the variables refer to stay shared.</remarks>
+internal static class Closures
+{
+    private static readonly ConcurrentDictionary<Type, FieldInfo[]?> NestedFields = new();
+
+    public static T Copy<T>(T lambda)
+        where T : Delegate => (T)Copy(lambda, copies: null)!;
+
+    private static object? Copy(object? value, Dictionary<object, object>? copies)
+    {
+        if (value is Delegate lambda)
+        {
+            return lambda is { HasSingleTarget: true, Target: { } target and not Delegate } && Copy(target, copies) is var copy && copy != target
+                ? lambda.Method.CreateDelegate(lambda.GetType(), copy)
+                : lambda;
+        }
+
+        if (value is null || NestedFields.GetOrAdd(value.GetType(), FindNestedFields) is not { } fields)
+        {
+            return value;
+        }
+
+        if (copies?.GetValueOrDefault(value) is { } known) // a closure can hold a lambda that refers to it
+        {
+            return known;
+        }
+
+        var closure = MemberwiseClone(value);
+        foreach (var field in fields)
+        {
+            (copies ??= new(ReferenceEqualityComparer.Instance))[value] = closure;
+            field.SetValue(closure, Copy(field.GetValue(value), copies));
+        }
+
+        return closure;
+    }
+
+    /// <summary>Returns the fields that lead to the variables of outer scopes and of wrapped lambdas; null if the type is not a closure.</summary>
+    private static FieldInfo[]? FindNestedFields(Type type) => IsClosure(type)
+        ? [.. type.GetFields().Where(field => IsClosure(field.FieldType) || field.FieldType.IsAssignableTo(typeof(Delegate)))]
+        : null;
+
+    private static bool IsClosure(Type type) => type.Name.StartsWith("<>c__DisplayClass", StringComparison.Ordinal);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    private static extern object MemberwiseClone(object value);
+}

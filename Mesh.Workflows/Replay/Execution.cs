@@ -1,0 +1,282 @@
+using System.Diagnostics.CodeAnalysis;
+using Mesh.Contracts;
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>One run of a workflow's method in memory. It knows no store and no clock. Only the key's turn may use it.</summary>
+/// <remarks>An execution is a cache: a replay of the history can always create it again.</remarks>
+internal sealed class Execution : IDisposable
+{
+    [SuppressMessage("Usage", "CA2213", Justification = "It has no timer, and steps may still hold its token.")]
+    private readonly CancellationTokenSource _cancellation = new();
+    private readonly HistoryEntry _start;
+    private readonly List<OutgoingMessage> _messages = [];
+    private WorkflowObject? _workflow;
+    private HashSet<string>? _skipped;
+
+    /// <param name="definition">The workflow.</param>
+    /// <param name="key">The key of the instance.</param>
+    /// <param name="instance">The instance. The outcomes of its late operations join the history.</param>
+    /// <param name="rows">The stored history.</param>
+    public Execution(WorkflowDefinition definition, string key, Instance instance, IReadOnlyList<HistoryRow> rows)
+    {
+        (Definition, Key, Now, IsReplaying) = (definition, key, instance.StartedAt, instance.Build is not null);
+        _start = rows is [{ Entry: { Kind: WorkflowOperationKind.Start } start }, ..]
+            ? start
+            : throw new WorkflowFaultException("history-damaged", "The history has no start. Restore it from an export, or terminate the instance.");
+        Context = _start.Context is { } context ? RequestContext.Parse(context.ToUtf8()) : null;
+        Scheduler = new(definition.Applies(WorkflowRule.OneThread));
+
+        var current = new List<HistoryRow>(rows.Count);
+        History = new(rows, instance.LastNumber, current);
+        foreach (var late in instance.Open.Where(operation => operation is { LateAfter: not null, Outcome: not null }))
+        {
+            current.Add(History.Append(late.ToEntry(late.Outcome!)));
+        }
+
+        Recorded = new(current, definition);
+    }
+
+    public WorkflowDefinition Definition { get; }
+
+    public string Key { get; }
+
+    /// <summary>The request context of the caller that has started the instance.</summary>
+    public RequestContext? Context { get; }
+
+    /// <inheritdoc cref="HistoryEntry.Trace"/>
+    public string? Trace => _start.Trace;
+
+    public WorkflowScheduler Scheduler { get; }
+
+    public History History { get; }
+
+    public RecordedOutcomes Recorded { get; }
+
+    /// <summary>What the method is waiting for, in the order in which it asked.</summary>
+    public OrderedDictionary<string, Operation> Open { get; } = [];
+
+    /// <summary>The names of the messages and events that a replay has sent, because they were added to the code.</summary>
+    public List<string> LateMessages { get; } = [];
+
+    /// <inheritdoc cref="IWorkflowContext.Now"/>
+    public DateTimeOffset Now { get; private set; }
+
+    /// <summary>Whether the method is at a place that the instance has already passed.</summary>
+    public bool IsReplaying { get; set; }
+
+    /// <summary>The number of messages for the next commit.</summary>
+    public int MessageCount => _messages.Count;
+
+    /// <summary>The size of the messages for the next commit.</summary>
+    public long MessageBytes { get; private set; }
+
+    /// <summary>Counts the rounds of loops since the method last waited.</summary>
+    public int RoundsWithoutWait { get; set; }
+
+    /// <summary>The task of the method.</summary>
+    public Task<RawJson?> Result { get; private set; } = Task.FromResult<RawJson?>(null);
+
+    public WorkflowObject Workflow => _workflow!;
+
+    public bool IsCancellationRequested => _cancellation.IsCancellationRequested;
+
+    /// <summary>Runs the method until it first waits.</summary>
+    /// <exception cref="WorkflowFaultException">The method has broken a rule.</exception>
+    public void Begin(WorkflowActivator activator) => WorkPool.Run(
+        _ =>
+        {
+            // The method's continuations keep this execution context, so it must hold nothing of the current request.
+            AmbientContext.Begin(Context);
+            _workflow = activator.Create(Key, () => IsReplaying && Scheduler.IsOnTurnThread);
+            Run(() => Result = Definition.Run(_workflow.Value, new WorkflowContext(this), _start.Value, _cancellation.Token));
+        },
+        this);
+
+    /// <summary>Adds a new outcome to the history, and runs the method until it waits again.</summary>
+    /// <inheritdoc cref="Begin" path="/exception"/>
+    public void Record(HistoryEntry entry)
+    {
+        var row = History.Append(entry);
+        if (entry.Kind == WorkflowOperationKind.Cancel || Open.ContainsKey(entry.Name))
+        {
+            Deliver(entry);
+        }
+        else
+        {
+            Recorded.Add(row);
+        }
+    }
+
+    /// <summary>Gives the method the earliest recorded outcome that it waits for. Returns false if there is none.</summary>
+    /// <inheritdoc cref="Begin" path="/exception"/>
+    public bool TryDeliverRecorded()
+    {
+        if (Recorded.TakeNext(Open.ContainsKey) is not { } entry)
+        {
+            return false;
+        }
+
+        Deliver(entry);
+        return true;
+    }
+
+    /// <summary>Completes an operation without recording it, to find out what the method asks for afterward.</summary>
+    /// <inheritdoc cref="Begin" path="/exception"/>
+    public void Skip(Operation operation)
+    {
+        (_skipped ??= []).Add(operation.Name);
+        Deliver(new(operation.Name, operation.Kind, Now));
+    }
+
+    public bool WasSkipped(string name) => _skipped?.Contains(name) == true;
+
+    /// <summary>Opens an operation. The task never completes if the operation breaks a rule.</summary>
+    public Task<T> Ask<T>(Operation operation, Func<RawJson?, T> read)
+    {
+        if (operation.Token.IsCancellationRequested)
+        {
+            return Task.FromCanceled<T>(operation.Token);
+        }
+
+        var completion = new TaskCompletionSource<T>();
+        if (Recorded.Find(operation.Name) is { } recorded)
+        {
+            if (!TryMatch(operation, recorded.Kind, recorded.Target))
+            {
+                return completion.Task;
+            }
+
+            Recorded.MarkAskedFor(operation.Name);
+        }
+
+        var withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
+        operation.AskedAt = IsReplaying ? null : Now;
+        operation.Task = completion.Task;
+        operation.Complete = entry =>
+        {
+            withdrawal.Dispose();
+            if (entry.IsCancelled)
+            {
+                completion.SetCanceled(operation.Token);
+            }
+            else if (entry.Error is { } error)
+            {
+                completion.SetException(error.ToException(Definition.Values.Json));
+            }
+            else
+            {
+                completion.SetResult(read(entry.Value));
+            }
+        };
+        Open[operation.Name] = operation;
+        return completion.Task;
+    }
+
+    /// <summary>Records a message or an event and sends it with the next commit, unless the history already has it.</summary>
+    public void Send(Operation operation, DurableKey to, StoredCall call)
+    {
+        if (Recorded.Find(operation.Name) is { } recorded)
+        {
+            _ = TryMatch(operation, recorded.Kind, recorded.Target) && Recorded.TryUse(operation.Name);
+            return;
+        }
+
+        if (IsReplaying)
+        {
+            LateMessages.Add(operation.Name);
+        }
+
+        History.Append(new(operation.Name, operation.Kind, Now) { Target = operation.Target, LateAfter = IsReplaying ? Recorded.Position : null });
+        Send(to, call);
+    }
+
+    /// <summary>Sends a message with the next commit, in the context and the trace of the instance.</summary>
+    public void Send(DurableKey to, StoredCall call)
+    {
+        _messages.Add(MessageTrace.Add((call with { Context = Context }).ToMessage(to), Trace));
+        MessageBytes += _messages[^1].Body.Length;
+    }
+
+    public OutgoingMessage[] TakeMessages()
+    {
+        OutgoingMessage[] messages = [.. _messages];
+        _messages.Clear();
+        MessageBytes = 0;
+        return messages;
+    }
+
+    /// <summary>Checks that an operation has the kind that was stored under its name, and fails the turn otherwise.</summary>
+    public bool TryMatch(Operation operation, WorkflowOperationKind kind, string? target)
+    {
+        if (operation.Kind == kind && (kind != WorkflowOperationKind.Receive || Definition.IsSignal(target, operation.Target)))
+        {
+            return true;
+        }
+
+        Scheduler.Fail(new(
+            "code-mismatch",
+            $"The code asks for '{operation.Name}' as {Describe(operation.Kind, operation.Target)}, but the instance has it as "
+            + $"{Describe(kind, target)}. Give the new operation another name, and guard it with IsChanged."));
+        return false;
+
+        static string Describe(WorkflowOperationKind kind, string? target) => kind == WorkflowOperationKind.Receive ? $"{kind} of '{target}'" : $"{kind}";
+    }
+
+    /// <summary>Drops the open sleeps and receives whose names start with a prefix. Their tasks never complete.</summary>
+    public void DropWaits(string prefix)
+    {
+        for (var index = Open.Count - 1; index >= 0; index--)
+        {
+            if (Open.GetAt(index).Value is { IsWork: false } wait && wait.Name.StartsWith(prefix, StringComparison.Ordinal))
+            {
+                Open.RemoveAt(index);
+            }
+        }
+    }
+
+    public void Dispose() => Interlocked.Exchange(ref _workflow, null)?.Release();
+
+    private void Deliver(HistoryEntry entry) => Run(() =>
+    {
+        if (entry.At > Now && entry.LateAfter is null)
+        {
+            Now = entry.At;
+        }
+
+        if (entry.Kind == WorkflowOperationKind.Cancel)
+        {
+            _cancellation.Cancel();
+        }
+        else if (Open.Remove(entry.Name, out var operation))
+        {
+            operation.Complete(entry);
+        }
+    });
+
+    private void Run(Action action)
+    {
+        RoundsWithoutWait = 0;
+        Scheduler.Run(action);
+        if (Result.IsCompleted)
+        {
+            DropWaits(prefix: "");
+        }
+    }
+
+    private void Withdraw<T>(Operation operation, TaskCompletionSource<T> completion)
+    {
+        if (!Scheduler.IsOnTurnThread)
+        {
+            Scheduler.Fail(new(
+                "not-deterministic", $"The token of '{operation.Name}' was cancelled by a timer or by another thread. Use SleepAsync and Cancel."));
+        }
+        else if (Open.Remove(operation.Name))
+        {
+            completion.SetCanceled(operation.Token);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>An operation that the method has asked for in this execution, and is waiting for.</summary>
+internal sealed class Operation(string name, WorkflowOperationKind kind, CancellationToken token)
+{
+    public string Name => name;
+
+    public WorkflowOperationKind Kind => kind;
+
+    public CancellationToken Token => token;
+
+    /// <inheritdoc cref="WorkflowOperation.Target"/>
+    public string? Target { get; init; }
+
+    /// <summary>Whether a step or a call can be caught up, because the method does not need its result.</summary>
+    public bool CanCatchUp { get; init; }
+
+    /// <summary>The length of a wait.</summary>
+    public TimeSpan? Duration { get; init; }
+
+    /// <summary>The end of a wait.</summary>
+    public DateTimeOffset? Until { get; init; }
+
+    public StepBody? Step { get; init; }
+
+    /// <summary>The receiver and the call, of a call or of the start of a child.</summary>
+    public (DurableKey To, RecordedCall Call)? Message { get; init; }
+
+    /// <summary>The method's time when it asked; null if it asked during a replay.</summary>
+    public DateTimeOffset? AskedAt { get; set; }
+
+    /// <summary>The task that the method holds.</summary>
+    public Task Task { get; set; } = Task.CompletedTask;
+
+    /// <summary>Completes <see cref="Task"/>.</summary>
+    public Action<HistoryEntry> Complete { get; set; } = static _ => { };
+
+    /// <summary>Whether the operation has effects, so that it cannot simply be dropped.</summary>
+    public bool IsWork => kind is WorkflowOperationKind.Step or WorkflowOperationKind.Call or WorkflowOperationKind.Child;
+}
+
+/// <summary>The code of a step, which returns the result as JSON.</summary>
+internal sealed record StepBody(Func<StepContext, Task<RawJson?>> RunAsync, StepOptions Options);

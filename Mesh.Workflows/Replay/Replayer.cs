@@ -1,0 +1,134 @@
+namespace Mesh.Workflows;
+
+/// <summary>Creates the execution of an instance from its history, and decides whether this build's code fits that history.</summary>
+/// <param name="definition">The workflow.</param>
+/// <param name="activator">Creates the workflow's objects.</param>
+internal sealed class Replayer(WorkflowDefinition definition, WorkflowActivator activator)
+{
+    private const int MaxNamesInMessage = 3;
+
+    /// <summary>Describes both sides of a difference between the code and an instance.</summary>
+    public static WorkflowFaultException CreateMismatch(IReadOnlyList<string> added, IReadOnlyList<string> missing, bool isSameBuild)
+    {
+        var difference = (added.Count, missing.Count) switch
+        {
+            (_, 0) => $"asks for {List(added)}, which the instance has not recorded",
+            (0, _) => $"no longer asks for {List(missing)}",
+            _ => $"asks for {List(added)}, and no longer for {List(missing)}",
+        };
+        if (isSameBuild)
+        {
+            return new(
+                "not-deterministic",
+                $"The same build took another path in a replay: it {difference}. Move whatever can change between runs into a step, and let "
+                + "steps only return values, without changing the workflow's objects.");
+        }
+
+        var remedy = added.Count == 0
+            ? $"If the operation was removed or moved to a later place, add [Retired(\"{OperationNames.GetOwnName(missing[0])}\")] to the class."
+            : "Restore a renamed operation's name, or guard new operations and conditions with IsChanged. Use [Retired] only for an operation that was removed.";
+        return new("code-mismatch", $"The code {difference}. {remedy}");
+
+        static string List(IReadOnlyList<string> names) => string.Join(", ", names.Take(MaxNamesInMessage).Select(name => $"'{name}'"))
+            + (names.Count > MaxNamesInMessage ? $" and {names.Count - MaxNamesInMessage} more" : "");
+    }
+
+    /// <summary>Replays an instance. The caller owns the execution.</summary>
+    /// <exception cref="WorkflowFaultException">The code has broken a rule, or does not fit the instance.</exception>
+    public ReplayResult Replay(string key, Instance instance, IReadOnlyList<HistoryRow> rows)
+    {
+        var stored = instance.Open.Where(open => open.LateAfter is null || open.Outcome is null).ToDictionary(open => open.Name);
+        var execution = new Execution(definition, key, instance, rows);
+        try
+        {
+            execution.Begin(activator);
+            if (!execution.IsReplaying)
+            {
+                return new(execution, []);
+            }
+
+            // A trial passes over added operations. Only if all that is recorded is then asked for are they new, and not renamed.
+            var skipped = new List<string>();
+            while (FindAdded(execution, stored) is { } added && skipped.Count < WorkflowLimits.MaxOpenOperations)
+            {
+                skipped.Add(added.Name);
+                execution.Skip(added);
+            }
+
+            Check(execution, instance, stored, skipped);
+            if (skipped.Count == 0 || !definition.Applies(WorkflowRule.CatchUp))
+            {
+                execution.IsReplaying = false;
+                return new(execution, []);
+            }
+
+            execution.Dispose();
+            execution = new(definition, key, instance, rows);
+            execution.Begin(activator);
+            return FindAdded(execution, stored)?.Name == skipped[0] ? new(execution, skipped) : throw CreateMismatch([], skipped, isSameBuild: true);
+        }
+        catch
+        {
+            execution.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Delivers recorded outcomes, until only an operation that can be caught up is in the way. Returns null at the end.</summary>
+    private Operation? FindAdded(Execution execution, Dictionary<string, OpenOperation> stored)
+    {
+        while (true)
+        {
+            var isHeldUp = execution.Recorded.FirstRequired is { } next
+                ? next.Kind != WorkflowOperationKind.Cancel && !execution.Open.ContainsKey(next.Name)
+                : FindMissing(execution, stored).Any();
+            var candidates = isHeldUp
+                ? execution.Open.Values.Where(open => open.CanCatchUp && execution.Recorded.Find(open.Name) is null).ToArray()
+                : [];
+            if (candidates.FirstOrDefault(open => stored.GetValueOrDefault(open.Name) is not { LateAfter: null }) is { } added)
+            {
+                return added;
+            }
+
+            if (!execution.TryDeliverRecorded())
+            {
+                return candidates.FirstOrDefault(); // it is already open, and was moved before something that is recorded
+            }
+        }
+    }
+
+    /// <summary>An operation that was being caught up and is not in progress has had no recorded effect, so the code may drop it again.</summary>
+    private IEnumerable<string> FindMissing(Execution execution, Dictionary<string, OpenOperation> stored) => stored.Values
+        .Where(open => !execution.Open.ContainsKey(open.Name) && !execution.WasSkipped(open.Name))
+        .Where(open => !definition.IsRetired(open.Name) && open is not { LateAfter: not null, IsIdle: true })
+        .Select(open => open.Name);
+
+    private void Check(Execution execution, Instance instance, Dictionary<string, OpenOperation> stored, List<string> skipped)
+    {
+        execution.Scheduler.Run(() =>
+        {
+            foreach (var operation in execution.Open.Values)
+            {
+                _ = stored.GetValueOrDefault(operation.Name) is { } open && execution.TryMatch(operation, open.Kind, open.Target);
+            }
+        });
+
+        string[] added = [.. skipped.Concat(execution.LateMessages).Concat(execution.Open.Keys).Where(name => !stored.ContainsKey(name))];
+        string[] missing =
+        [
+            .. definition.Applies(WorkflowRule.RecordedIsAskedFor) ? execution.Recorded.Required : [],
+            .. definition.Applies(WorkflowRule.OpenOperationsMatch) ? FindMissing(execution, stored) : [],
+        ];
+        var isSameBuild = instance.Build == definition.Build && definition.Applies(WorkflowRule.SameBuildReplaysExactly);
+        if (missing.Length > 0 || (isSameBuild && added.Length > 0))
+        {
+            // A bug that ends the method early is the cause of the difference, and says more than the difference does.
+            throw MethodEnd.FindFault(execution) ?? CreateMismatch(added, missing, isSameBuild);
+        }
+    }
+}
+
+/// <summary>An execution after its replay.</summary>
+/// <param name="Execution">The execution. If there is something to catch up, it has stopped at the first such operation.</param>
+/// <param name="Late">The names of the steps and calls that must be caught up, in their order.</param>
+internal readonly record struct ReplayResult(Execution Execution, IReadOnlyList<string> Late);

@@ -1,0 +1,243 @@
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Turns the method's requests into operations of its execution. There is one for the method, and one for each round of a loop.</summary>
+/// <remarks>A request that breaks a rule fails the turn and returns a task that never completes, so that no catch block compensates for it.</remarks>
+internal sealed class WorkflowContext(Execution execution, WorkflowContext? outer = null, string prefix = "") : IWorkflowContext
+{
+    private readonly HashSet<string> _ids = []; // of all entries that this context and those within it may have added
+    private Dictionary<string, bool>? _changes;
+    private bool _hasEnded;
+
+    public string Key => execution.Key;
+
+    public DateTimeOffset Now => execution.Now;
+
+    private WorkflowDefinition Definition => execution.Definition;
+
+    private WorkflowValues Values => execution.Definition.Values;
+
+    private WorkflowContext? Outer => outer;
+
+    public Task<T> StepAsync<T>(string name, Func<StepContext, Task<T>> body, StepOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        if (Claim(name) is not { } fullName || !IsStorable<T>("The result of", fullName))
+        {
+            return Never<T>();
+        }
+
+        return Step(fullName, WithResult(Copy(fullName, body), Values, fullName), options, CreateReader<T>(fullName), cancellationToken);
+
+        static Func<StepContext, Task<RawJson?>> WithResult(Func<StepContext, Task<T>> body, WorkflowValues values, string name) =>
+            async step => values.WriteChecked(await body(step).ConfigureAwait(false), "The result of", name);
+    }
+
+    public Task StepAsync(string name, Func<StepContext, Task> body, StepOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        return Claim(name) is { } fullName ? Step<bool>(fullName, WithoutResult(Copy(fullName, body)), options, null, cancellationToken) : Never<bool>();
+
+        static Func<StepContext, Task<RawJson?>> WithoutResult(Func<StepContext, Task> body) => async step =>
+        {
+            await body(step).ConfigureAwait(false);
+            return null;
+        };
+    }
+
+    public Task SleepAsync(string name, TimeSpan duration, CancellationToken cancellationToken = default) => Claim(name) is { } fullName
+        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Duration = duration }, static _ => true)
+        : Never<bool>();
+
+    public Task SleepUntilAsync(string name, DateTimeOffset time, CancellationToken cancellationToken = default) => Claim(name) is { } fullName
+        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Until = time }, static _ => true)
+        : Never<bool>();
+
+    public Task<T> ReceiveAsync<T>(string name, CancellationToken cancellationToken = default)
+        where T : class => Receive<T>(name, timeout: null, cancellationToken);
+
+    public Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
+        where T : class => Receive<T?>(name, timeout, cancellationToken);
+
+    public IWorkflowTarget<T> To<T>(string key)
+        where T : class => new WorkflowTarget<T>(this, execution, MeshRef<T>.DefaultService, key);
+
+    IWorkflowTarget<T> IWorkflowContext.To<T>(MeshRef<T> reference) => new WorkflowTarget<T>(this, execution, reference.Service, reference.Key);
+
+    public void Publish<T>(string name, T value, string? topicKey = null)
+        where T : notnull
+    {
+        if (Claim(name) is not { } fullName)
+        {
+            return;
+        }
+
+        (TopicKey To, byte[] Json) published;
+        try
+        {
+            published = RequestEvents.Check(topicKey ?? Key, value, Values.Json, Definition.MaxPayloadBytes);
+        }
+        catch (Exception exception) // converters may throw anything
+        {
+            Fail("invalid-operation", $"'{fullName}' cannot be published.", exception);
+            return;
+        }
+
+        var operation = new Operation(fullName, WorkflowOperationKind.Publish, CancellationToken.None) { Target = published.To.ToString() };
+        execution.Send(operation, published.To.ToDurable(), new(TopicMessage.Publish, new TopicMessage { Value = published.Json }.ToJson()));
+    }
+
+    public bool IsChanged(string name)
+    {
+        if (!IsUsable(name))
+        {
+            return false;
+        }
+
+        if (!(_changes ??= []).TryGetValue(name, out var isChanged))
+        {
+            var entry = new HistoryEntry(prefix + name, WorkflowOperationKind.Change, Now);
+            var isRecorded = execution.Recorded.TryUse(entry.Id);
+            _changes[name] = isChanged = isRecorded || !execution.IsReplaying;
+            Remember(entry.Id);
+            if (isChanged && !isRecorded)
+            {
+                execution.History.Append(entry);
+            }
+        }
+
+        return isChanged;
+    }
+
+    public Task<TState> LoopAsync<TState>(string name, TState state, Func<TState, bool> condition, Func<IWorkflowContext, TState, Task<TState>> body) =>
+        Claim(name) is { } fullName && IsStorable<TState>("The state of", fullName)
+            ? new WorkflowLoop<TState>(execution, fullName, round => new(execution, this, round)).RunAsync(state, condition, body)
+            : Never<TState>();
+
+    /// <summary>Returns a task for an operation that has failed the turn.</summary>
+    public static Task<T> Never<T>() => new TaskCompletionSource<T>().Task;
+
+    /// <summary>Reserves a name, and returns it with the prefixes of loops. Returns null if that fails the turn.</summary>
+    public string? Claim(string name)
+    {
+        if (!IsUsable(name))
+        {
+            return null;
+        }
+
+        var fullName = prefix + name;
+        if (_ids.Contains(fullName) && Definition.Applies(WorkflowRule.UniqueNames))
+        {
+            Fail(
+                "duplicate-name",
+                $"The name '{fullName}' is used twice. Give each operation its own name, for example by appending an ID, or repeat it with LoopAsync.");
+            return null;
+        }
+
+        Remember(fullName);
+        return fullName;
+    }
+
+    /// <summary>Ends a round, and returns the IDs of the entries that it may have added.</summary>
+    public IReadOnlyCollection<string> End()
+    {
+        _hasEnded = true;
+        for (var context = outer; context is not null; context = context.Outer)
+        {
+            context._ids.ExceptWith(_ids);
+        }
+
+        return _ids;
+    }
+
+    public Func<RawJson?, T> CreateReader<T>(string name) => value => Values.ReadChecked<T>(value, "The recorded result of", name);
+
+    public void Fail(string code, string message, Exception? cause = null) => execution.Scheduler.Fail(new(code, message, cause));
+
+    private void Remember(string id)
+    {
+        for (var context = this; context is not null; context = context.Outer)
+        {
+            context._ids.Add(id);
+        }
+    }
+
+    /// <exception cref="WorkflowFaultException">The caller is not the workflow's method, and therefore cannot be stopped by a task.</exception>
+    private bool IsUsable(string name)
+    {
+        if (!execution.Scheduler.IsOnTurnThread)
+        {
+            var fault = new WorkflowFaultException(
+                "not-deterministic",
+                $"'{name}' was begun inside a step or on another thread. Use IWorkflowContext only in the workflow's own code, and without "
+                + "ConfigureAwait(false) or Task.Run.");
+            if (StepFlow.Current is null)
+            {
+                execution.Scheduler.Fail(fault);
+            }
+
+            throw fault;
+        }
+
+        var error = _hasEnded
+            ? $"'{name}' uses the context of a round that has ended. Await all work of a round before the round returns."
+            : OperationNames.Validate(prefix, name);
+        if (error is not null)
+        {
+            Fail("invalid-operation", error);
+        }
+
+        return !execution.Scheduler.HasFault;
+    }
+
+    private bool IsStorable<T>(string what, string name)
+    {
+        if (Values.ValidateType(typeof(T)) is { } error)
+        {
+            Fail("unwritable-value", $"{what} '{name}' cannot be stored: {error}");
+        }
+
+        return !execution.Scheduler.HasFault;
+    }
+
+    private T Copy<T>(string name, T body)
+        where T : Delegate => execution.Recorded.Find(name) is null && Definition.Applies(WorkflowRule.StepsGetCopies) ? Closures.Copy(body) : body;
+
+    private Task<T> Step<T>(string name, Func<StepContext, Task<RawJson?>> body, StepOptions? options, Func<RawJson?, T>? read, CancellationToken token)
+    {
+        if (options?.Validate() is { } error)
+        {
+            Fail("invalid-operation", $"The options of '{name}' are invalid: {error}.");
+            return Never<T>();
+        }
+
+        var operation = new Operation(name, WorkflowOperationKind.Step, token) { Step = new(body, options ?? StepOptions.Default), CanCatchUp = read is null };
+        return execution.Ask(operation, read ?? (static _ => default!));
+    }
+
+    private Task<T> Receive<T>(string name, TimeSpan? timeout, CancellationToken token)
+    {
+        if (Claim(name) is not { } fullName)
+        {
+            return Never<T>();
+        }
+
+        if (Definition.FindSignal(typeof(T)) is not { } signal)
+        {
+            var (contract, type) = (TypeNames.Of(Definition.Shape.Contract), TypeNames.Of(typeof(T)));
+            Fail("invalid-operation", $"'{fullName}' waits for {type}, but no method of {contract} takes that type. Add a signal method for it.");
+            return Never<T>();
+        }
+
+        var other = execution.Open.Values.FirstOrDefault(open => open.Kind == WorkflowOperationKind.Receive && open.Target == signal);
+        if (other is not null && !token.IsCancellationRequested && Definition.Applies(WorkflowRule.OneReceiverPerSignal))
+        {
+            Fail(
+                "invalid-operation",
+                $"'{fullName}' waits for the signal '{signal}', but '{other.Name}' still waits for it and would take it. Await that task again, or "
+                + "end it with a cancellation token.");
+            return Never<T>();
+        }
+
+        return execution.Ask(new(fullName, WorkflowOperationKind.Receive, token) { Target = signal, Duration = timeout }, CreateReader<T>(fullName));
+    }
+}

@@ -1,0 +1,67 @@
+namespace Mesh.Workflows;
+
+/// <summary>Runs the continuations of a workflow's method on the thread of the current turn, in a repeatable order.</summary>
+/// <param name="checksThread">See <see cref="WorkflowRule.OneThread"/>.</param>
+internal sealed class WorkflowScheduler(bool checksThread) : SynchronizationContext
+{
+    private readonly Queue<(SendOrPostCallback Callback, object? State)> _work = new();
+    private volatile int _thread;
+    private WorkflowFaultException? _fault;
+
+    public bool IsOnTurnThread => _thread == Environment.CurrentManagedThreadId;
+
+    public bool HasFault => Volatile.Read(ref _fault) is not null;
+
+    public static WorkflowFaultException CreateForeignAwaitFault() => new(
+        "not-deterministic",
+        "The workflow awaits something that is not an operation of its IWorkflowContext, such as Task.Delay or an HTTP request. Move "
+        + "that into a step, or use SleepAsync.");
+
+    /// <summary>Records the first fault. It ends the turn, and no catch block of the method sees it. Thread-safe.</summary>
+    public void Fail(WorkflowFaultException fault) => Interlocked.CompareExchange(ref _fault, fault, null);
+
+    /// <summary>Runs an action, and then the method until it waits again.</summary>
+    /// <exception cref="WorkflowFaultException">The method has broken a rule.</exception>
+    public void Run(Action action)
+    {
+        var outer = Current;
+        SetSynchronizationContext(this);
+        _thread = Environment.CurrentManagedThreadId;
+        try
+        {
+            action();
+            while (!HasFault && _work.TryDequeue(out var item))
+            {
+                item.Callback(item.State);
+            }
+        }
+        catch (Exception exception) // from an async void method, or from a callback of a token
+        {
+            Fail(exception as WorkflowFaultException ?? new("workflow-threw", $"The workflow threw {exception.GetType().Name}.", exception));
+        }
+        finally
+        {
+            _thread = 0;
+            SetSynchronizationContext(outer);
+        }
+
+        if (Volatile.Read(ref _fault) is { } fault)
+        {
+            throw fault;
+        }
+    }
+
+    public override void Post(SendOrPostCallback d, object? state)
+    {
+        if (IsOnTurnThread)
+        {
+            _work.Enqueue((d, state));
+        }
+        else if (checksThread)
+        {
+            Fail(CreateForeignAwaitFault());
+        }
+    }
+
+    public override SynchronizationContext CreateCopy() => this;
+}

@@ -1,0 +1,75 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Turns calls, messages and the start of a child into operations.</summary>
+/// <param name="context">The context that names the operations.</param>
+/// <param name="execution">The execution.</param>
+/// <param name="service">The receiving service; null if <typeparamref name="T"/> is not a contract.</param>
+/// <param name="key">The receiving key.</param>
+internal sealed class WorkflowTarget<T>(WorkflowContext context, Execution execution, string? service, string key) : IWorkflowTarget<T>, IChildStarter
+    where T : class
+{
+    public Task<TResult> CallAsync<TResult>(string name, Func<T, ValueTask<TResult>> method) =>
+        Create(name, WorkflowOperationKind.Call, target => new(method(target).AsTask())) is { } call
+            ? execution.Ask(call, context.CreateReader<TResult>(call.Name))
+            : WorkflowContext.Never<TResult>();
+
+    public Task CallAsync(string name, Func<T, ValueTask> method) => Create(name, WorkflowOperationKind.Call, method, canCatchUp: true) is { } call
+        ? execution.Ask(call, static _ => true)
+        : WorkflowContext.Never<bool>();
+
+    public void Send(string name, Func<T, ValueTask> method)
+    {
+        if (Create(name, WorkflowOperationKind.Send, method) is { Message: var (to, call) } message)
+        {
+            execution.Send(message, to, new(call.Method, call.Arguments));
+        }
+    }
+
+    public Task<TResult> RunAsync<TInput, TResult>(string name, TInput input, CancellationToken cancellationToken) =>
+        Create(name, WorkflowOperationKind.Child, child => ((IWorkflow<TInput, TResult>)child).StartAsync(input), token: cancellationToken) is { } start
+            ? execution.Ask(start, context.CreateReader<TResult>(start.Name))
+            : WorkflowContext.Never<TResult>();
+
+    /// <summary>Returns null if the operation is invalid, which fails the turn.</summary>
+    private Operation? Create(string name, WorkflowOperationKind kind, Func<T, ValueTask> method, bool canCatchUp = false, CancellationToken token = default)
+    {
+        if (context.Claim(name) is not { } fullName)
+        {
+            return null;
+        }
+
+        var definition = execution.Definition;
+        if ((ServiceContract.Of(typeof(T), definition.Values.Json).Faults.FirstOrDefault() ?? ValidateKey(kind)) is { } error)
+        {
+            context.Fail("invalid-operation", $"'{fullName}' has an invalid receiver: {error}");
+            return null;
+        }
+
+        try
+        {
+            var call = RecordedCall.Of(method, definition.MaxPayloadBytes / 2, definition.Values.Json);
+            return new(fullName, kind, token) { Target = $"{service}/{key}", Message = (new(service!, key), call), CanCatchUp = canCatchUp };
+        }
+        catch (Exception exception) // the lambda and converters may throw anything
+        {
+            var message = $"'{fullName}' is not a valid call. Call one method that is not [ReadOnly]; to read from a service, use IMesh in a step.";
+            context.Fail("invalid-operation", message, exception);
+            return null;
+        }
+    }
+
+    private string? ValidateKey(WorkflowOperationKind kind)
+    {
+        if (key is null)
+        {
+            return "the key is null.";
+        }
+
+        return kind == WorkflowOperationKind.Child && service == execution.Definition.Service && key == execution.Key
+            ? "an instance cannot be its own child. Give the child another key."
+            : RequestKey.FaultOf(key) ?? new DurableKey(service!, key).Fault();
+    }
+}

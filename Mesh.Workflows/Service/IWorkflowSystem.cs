@@ -1,0 +1,35 @@
+using System.Text.Json;
+
+namespace Mesh.Workflows;
+
+/// <summary>
+/// The methods that Mesh adds to every workflow, each with a dollar sign before its name. Only nodes can call them. Messages, reminders and
+/// nodes of neighboring versions depend on these names.
+/// </summary>
+[MeshService("mesh-workflow")]
+internal interface IWorkflowSystem
+{
+    /// <summary>Called by the instance's reminder.</summary>
+    ValueTask WakeAsync();
+
+    /// <summary>Takes <see cref="StepReports"/>, and returns the IDs of the running attempts that must stop.</summary>
+    ValueTask<RawJson> ReportAsync(RawJson reports);
+
+    /// <summary>Takes the answer to a call. See <see cref="TypedServices.ReplyAddress"/>.</summary>
+    ValueTask AnswerAsync(string id, string? value, string? code, string? message, string? details);
+
+    /// <summary>Sends the result to a parent, now or when the instance ends.</summary>
+    ValueTask WatchAsync(RawJson parent);
+
+    ValueTask<WorkflowStatus<JsonElement?>> CancelAsync();
+
+    ValueTask<WorkflowStatus<JsonElement?>> ResumeAsync();
+
+    ValueTask<WorkflowStatus<JsonElement?>> TerminateAsync(string? reason);
+
+    [ReadOnly]
+    ValueTask<WorkflowStatus<JsonElement?>> StatusAsync();
+
+    [ReadOnly]
+    ValueTask<IReadOnlyList<WorkflowEvent>> HistoryAsync(long after, int limit);
+}

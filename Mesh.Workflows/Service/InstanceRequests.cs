@@ -1,0 +1,147 @@
+using System.Diagnostics;
+using System.Text;
+using Mesh.Contracts;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Handles one request that may change an instance.</summary>
+internal readonly struct InstanceRequests(WorkflowEngine engine, string key, InstanceStore store)
+{
+    private WorkflowDefinition Definition => engine.Definition;
+
+    private InstanceEvents Events => new(Definition, key, store.Now);
+
+    public void Start<T>(T input)
+    {
+        var json = Write(input, "input");
+        if (store.Instance is { Phase: not WorkflowPhase.NotStarted } existing)
+        {
+            if (existing.InputHash != InstanceEvents.HashInput(json))
+            {
+                throw MeshException.Refused(
+                    "already-started", $"The workflow instance {Definition.Service}/{key} already exists with another input. Use a new key for each instance.");
+            }
+
+            return;
+        }
+
+        var start = new HistoryEntry("start", WorkflowOperationKind.Start, store.Now)
+        {
+            Value = json,
+            Context = AmbientContext.Current is { } context ? new(Encoding.UTF8.GetString(context.Json)) : null,
+            Trace = Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } span ? span.Id : null,
+        };
+        store.Start(Events.Start(engine.CreateId() + engine.CreateId(), json), start);
+    }
+
+    public async ValueTask SignalAsync<T>(T value)
+    {
+        var (instance, method) = (store.Instance, Definition.FindSignal(typeof(T))!);
+        if (instance.EndedAt is not null && Definition.Contract.Find(method)!.On is not null)
+        {
+            return; // a topic keeps delivering events to the key, and a refusal would park each of them
+        }
+
+        Events.ThrowIfNotActive(instance);
+        Events.CheckWaitingSignals(await store.AdvanceAsync(Events.Signal(instance, method, Write(value, "signal"))).ConfigureAwait(false));
+    }
+
+    public async ValueTask<Instance> CancelAsync(bool mustExist)
+    {
+        var instance = store.Instance;
+        if (mustExist)
+        {
+            Events.ThrowIfNotStarted(instance);
+        }
+
+        return instance is { IsActive: true, CancelledAt: null } ? await store.AdvanceAsync(Events.Cancel(instance)).ConfigureAwait(false) : instance;
+    }
+
+    public ValueTask<Instance> ResumeAsync()
+    {
+        Events.ThrowIfNotActive(store.Instance);
+        return store.AdvanceAsync(InstanceEvents.Resume(store.Instance));
+    }
+
+    public Instance Terminate(string? reason)
+    {
+        Events.ThrowIfNotActive(store.Instance);
+        var error = StoredError.Create("workflow-terminated", $"An operator terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}");
+        return store.End(store.Instance.End(WorkflowPhase.Terminated, store.Now, result: null, error));
+    }
+
+    public async ValueTask WakeAsync()
+    {
+        var instance = store.Instance;
+        if (instance.IsActive)
+        {
+            await store.AdvanceAsync(instance).ConfigureAwait(false);
+        }
+        else if (instance.EndedAt + Definition.Settings.KeepFor > store.Now) // keep-for has been raised
+        {
+            store.Update(instance);
+        }
+        else
+        {
+            store.Delete();
+        }
+    }
+
+    /// <summary>Returns the running attempts that must stop.</summary>
+    public async ValueTask<string[]> ReportAsync(StepReports reports)
+    {
+        var (instance, hasNews) = Events.Report(store.Instance, reports);
+        if (hasNews)
+        {
+            instance = await store.AdvanceAsync(instance).ConfigureAwait(false);
+            Events.CheckWaitingOutcomes(instance);
+        }
+        else if (!ReferenceEquals(instance, store.Instance))
+        {
+            store.Update(instance);
+        }
+
+        return reports.Running.Count == 0 ? [] : [.. reports.Running.Except(instance.Open.Where(open => !open.IsCancelling).Select(open => open.Attempt!))];
+    }
+
+    public async ValueTask AnswerAsync(string id, RawJson? value, StoredError? error)
+    {
+        var instance = store.Instance;
+        if (instance.Open.Find(open => open.Attempt == id) is not { } operation)
+        {
+            return; // the instance was terminated
+        }
+
+        if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null)
+        {
+            store.Send(SystemCalls.CreateWatch(operation.Target!, SystemCalls.CreateReplyAddress(Definition.Service, key, id, WorkflowValues.MaxBytes)));
+        }
+
+        Events.CheckWaitingOutcomes(await store.AdvanceAsync(Events.Answer(instance, operation, value, error)).ConfigureAwait(false));
+    }
+
+    public void Watch(ReplyAddress parent)
+    {
+        var instance = store.Instance;
+        if (!instance.IsActive)
+        {
+            store.Send(SystemCalls.CreateAnswer(parent, instance));
+        }
+        else if (instance.Parents.Count >= WorkflowLimits.MaxParents)
+        {
+            var message = $"{WorkflowLimits.MaxParents} workflows already wait for {Definition.Service}/{key}. Give each parent its own child.";
+            store.Send(parent.CreateFailure("too-many-parents", message, default));
+        }
+        else
+        {
+            store.Update(instance with { Parents = instance.Parents.Add(parent) });
+        }
+    }
+
+    private RawJson? Write<T>(T value, string what)
+    {
+        var json = Definition.Values.Write(value);
+        return Definition.Values.Validate(json) is { } error ? throw MeshException.Refused("value-too-large", $"The {what} {error}") : json;
+    }
+}

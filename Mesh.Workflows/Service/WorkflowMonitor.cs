@@ -1,0 +1,94 @@
+using Mesh.Telemetry;
+
+namespace Mesh.Workflows;
+
+/// <summary>Logs and counts what happens to the instances of one workflow on this node. Thread-safe.</summary>
+internal sealed class WorkflowMonitor(string service, NodeContext node) : IDisposable
+{
+    private readonly long[] _ended = new long[Enum.GetValues<WorkflowPhase>().Length];
+    private readonly long[] _attempts = new long[Enum.GetValues<StepEnding>().Length];
+    private long _started;
+    private long _replays;
+    private long _lostAttempts;
+
+    public BlockedInstances Blocked { get; } = new(service, node);
+
+    public long Started => Volatile.Read(ref _started);
+
+    public long Replays => Volatile.Read(ref _replays);
+
+    public long LostAttempts => Volatile.Read(ref _lostAttempts);
+
+    public long CountEnded(WorkflowPhase phase) => Volatile.Read(ref _ended[(int)phase]);
+
+    public long CountAttempts(StepEnding ending) => Volatile.Read(ref _attempts[(int)ending]);
+
+    public void OnReplay() => Interlocked.Increment(ref _replays);
+
+    public void OnAttemptEnded(StepEnding ending) => Interlocked.Increment(ref _attempts[(int)ending]);
+
+    /// <summary>Called after the commit of a turn.</summary>
+    public void OnCommitted(string key, Instance before, TurnResult result)
+    {
+        var after = result.Instance;
+        if (before.Phase == WorkflowPhase.NotStarted)
+        {
+            Interlocked.Increment(ref _started);
+        }
+
+        foreach (var step in result.Lost)
+        {
+            Interlocked.Increment(ref _lostAttempts);
+            node.ThrottledLog.Of(service).StepLost(step, key, service);
+        }
+
+        foreach (var operation in result.Late)
+        {
+            node.ThrottledLog.Of(service).CatchingUp(operation, service, key);
+        }
+
+        if (after.IsLarge && !before.IsLarge)
+        {
+            node.ThrottledLog.Of(service).HistoryLarge(key, service);
+        }
+
+        ObserveBlock(key, before, result);
+        if (!after.IsActive)
+        {
+            ObserveEnd(key, after);
+        }
+    }
+
+    public void Dispose() => Blocked.Dispose();
+
+    private void ObserveBlock(string key, Instance before, TurnResult result)
+    {
+        if (result.Instance is { Phase: WorkflowPhase.Blocked, Error: { } reason, BlockedAt: { } since })
+        {
+            Blocked.Add(key, since);
+            if (before.Phase != WorkflowPhase.Blocked || before.Error?.Message != reason.Message)
+            {
+                node.ThrottledLog.Of($"{service} {reason.Code}").WorkflowBlocked(result.Fault?.InnerException, key, service, reason.ToPublic(showsCause: true).Message);
+            }
+        }
+        else if (before.Phase == WorkflowPhase.Blocked)
+        {
+            Blocked.Remove(key);
+            node.ThrottledLog.Of(service).WorkflowUnblocked(key, service);
+        }
+    }
+
+    private void ObserveEnd(string key, Instance instance)
+    {
+        Interlocked.Increment(ref _ended[(int)instance.Phase]);
+        if (instance is { Phase: WorkflowPhase.Failed, Error: { } error })
+        {
+            node.ThrottledLog.Of($"{service} {error.Code}").WorkflowFailed(key, service, error.Code, error.Message);
+        }
+
+        if (instance.Signals is [var first, ..])
+        {
+            node.ThrottledLog.Of(service).SignalsNotReceived(key, service, instance.Signals.Count, first.Method);
+        }
+    }
+}

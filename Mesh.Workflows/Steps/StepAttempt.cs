@@ -1,0 +1,95 @@
+using System.Diagnostics;
+using System.IO.Hashing;
+using System.Text;
+using Mesh.Contracts;
+using Mesh.Telemetry;
+
+namespace Mesh.Workflows;
+
+/// <summary>One attempt of a step. It runs outside the key's turn, and continues if the key moves.</summary>
+/// <param name="Id">See <see cref="OpenOperation.Attempt"/>.</param>
+/// <param name="Name">The name of the step.</param>
+/// <param name="Number">See <see cref="StepContext.Attempt"/>.</param>
+/// <param name="Body">The step's code and options.</param>
+/// <param name="Origin">The instance.</param>
+internal sealed record StepAttempt(string Id, string Name, int Number, StepBody Body, StepOrigin Origin)
+{
+    private static readonly ActivitySource Source = new(MeshTraces.SourceName);
+
+    /// <summary>Runs the step's code. Never throws.</summary>
+    /// <param name="definition">The workflow.</param>
+    /// <param name="node">This node.</param>
+    /// <param name="hasTimedOut">Whether the timeout has cancelled the token.</param>
+    /// <param name="cancellationToken">The step's token.</param>
+    public async Task<StepReport> RunAsync(WorkflowDefinition definition, NodeContext node, Func<bool> hasTimedOut, CancellationToken cancellationToken)
+    {
+        StepFlow.Current = this;
+        var context = AmbientContext.Begin(Origin.Context);
+        using var logScope = node.Log.BeginScope(new RequestLogScope(definition.Service, Origin.Key, Name));
+        using var span = StartSpan(definition.Service, node.Name);
+        StepReport report;
+        try
+        {
+            report = new(Id, StepEnding.Succeeded) { Value = await Body.RunAsync(new(CreateStepId(), Number, cancellationToken)).ConfigureAwait(false) };
+        }
+        catch (WorkflowFaultException fault)
+        {
+            report = new(Id, StepEnding.Blocked) { Error = fault.ToError() };
+        }
+        catch (MeshException refusal) when (refusal.Outcome == Outcome.Refused && definition.Applies(WorkflowRule.RefusalsAreFinal))
+        {
+            report = new(Id, StepEnding.Failed) { Error = StoredError.FromRefusal(refusal, definition.Values.Json) };
+        }
+        catch (Exception exception) when (cancellationToken.IsCancellationRequested)
+        {
+            report = hasTimedOut() ? CreateTimeout(definition, node.ThrottledLog, exception) : new(Id, StepEnding.Interrupted);
+        }
+        catch (Exception exception)
+        {
+            report = CreateFailure(definition, node.ThrottledLog, $"threw {exception.GetType().Name}", exception);
+        }
+
+        context?.End();
+        span?.SetTag(Labels.Outcome, $"{report.Ending}").SetTag("error.type", report.Error?.Code)
+            .SetStatus(report.Error is null ? ActivityStatusCode.Unset : ActivityStatusCode.Error);
+        return report;
+    }
+
+    public StepReport CreateTimeout(WorkflowDefinition definition, ThrottledLog log, Exception? exception = null)
+    {
+        var cause = new TimeoutException($"The step did not end within {Body.Options.Timeout}. If it needs more time, raise StepOptions.Timeout.", exception);
+        return CreateFailure(definition, log, "timed out", cause);
+    }
+
+    private StepReport CreateFailure(WorkflowDefinition definition, ThrottledLog log, string what, Exception exception)
+    {
+        var options = Body.Options;
+        log.Of($"{definition.Service} {GetLabel()}").StepFailed(exception, Number, options.MaxAttempts, Name, Origin.Key, definition.Service);
+        var error = StoredError.Create("step-failed", $"Attempt {Number} of {options.MaxAttempts} of the step '{Name}' {what}.", exception);
+        return Number < options.MaxAttempts
+            ? new(Id, StepEnding.Retrying) { Error = error, RetryAfter = options.GetRetryDelay(Number) }
+            : new(Id, StepEnding.Failed) { Error = error };
+    }
+
+    /// <summary>Other systems store this ID, so its derivation must never change.</summary>
+    private string CreateStepId() => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
+
+    /// <summary>Returns the first word of the name. The rest is often an ID, which must not become the name of a span.</summary>
+    private string GetLabel()
+    {
+        var name = OperationNames.GetOwnName(Name);
+        return (name.IndexOf(' ') is var end and > 0 ? name[..end] : name).ToString();
+    }
+
+    private Activity? StartSpan(string service, string node) =>
+        Source.HasListeners() && ActivityContext.TryParse(Origin.Trace, traceState: null, isRemote: true, out var parent)
+            ? Source.StartActivity($"step {GetLabel()}", ActivityKind.Internal, parent)?
+                .AddTag(Labels.Service, service)
+                .AddTag(Labels.Node, node)
+                .AddTag("mesh.workflow.step", Name)
+                .AddTag("mesh.workflow.attempt", Number)
+            : null;
+}
+
+/// <summary>What the steps of an instance need of its execution.</summary>
+internal sealed record StepOrigin(string Key, string InstanceId, WorkflowObject Workflow, RequestContext? Context, string? Trace);

@@ -1,0 +1,42 @@
+using System.Text;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>How an attempt of a step has ended.</summary>
+internal enum StepEnding
+{
+    Succeeded,
+
+    /// <summary>The step has refused, or its last attempt has failed.</summary>
+    Failed,
+
+    /// <summary>The attempt has failed, and another one follows.</summary>
+    Retrying,
+
+    /// <summary>The attempt was stopped, or has never run. It does not count.</summary>
+    Interrupted,
+
+    /// <summary>The step's code has broken a rule, which blocks the instance.</summary>
+    Blocked,
+}
+
+/// <summary>What a node tells the owner of an instance about one attempt. Nodes of neighboring versions exchange it.</summary>
+internal sealed record StepReport(string Attempt, StepEnding Ending)
+{
+    public RawJson? Value { get; init; }
+
+    public StoredError? Error { get; init; }
+
+    public TimeSpan RetryAfter { get; init; }
+
+    public int Bytes => 100 + (Value?.Bytes ?? 0) + (Error?.Bytes ?? 0);
+}
+
+/// <summary>One request of a node to the owner of an instance. Repeating it is harmless. The answer lists the attempts that must stop.</summary>
+/// <param name="Ended">The attempts that have ended.</param>
+/// <param name="Running">The attempts whose leases are to be renewed.</param>
+internal sealed record StepReports(IReadOnlyList<StepReport> Ended, IReadOnlyList<string> Running)
+{
+    public byte[] ToPayload() => TypedCall.ToPayload("$report", Encoding.UTF8.GetBytes($"{{\"reports\":{RawJson.FromRecord(this).Text}}}"));
+}

@@ -1,0 +1,49 @@
+namespace Mesh.Workflows;
+
+/// <summary>An entry of an instance's history, which is a collection of its key. A stored format.</summary>
+/// <param name="Name">The name of the operation, after the prefixes of the loops around it.</param>
+/// <param name="Kind">The kind of the operation.</param>
+/// <param name="At">When the operation ended.</param>
+internal sealed record HistoryEntry(string Name, WorkflowOperationKind Kind, DateTimeOffset At)
+{
+    /// <summary>The name of the collection.</summary>
+    public const string Collection = "history";
+
+    public DateTimeOffset? StartedAt { get; init; }
+
+    /// <inheritdoc cref="WorkflowEvent.Target"/>
+    public string? Target { get; init; }
+
+    public RawJson? Value { get; init; }
+
+    public StoredError? Error { get; init; }
+
+    /// <summary>Whether the operation has ended because its token was cancelled.</summary>
+    public bool IsCancelled { get; init; }
+
+    public int Failures { get; init; }
+
+    /// <summary>For an operation that was caught up, the number of the entry after which a replay expects it.</summary>
+    public long? LateAfter { get; init; }
+
+    /// <summary>For a loop, the number of rounds that have ended.</summary>
+    public long Rounds { get; init; }
+
+    /// <summary>For the start, the request context of the caller.</summary>
+    public RawJson? Context { get; init; }
+
+    /// <summary>For the start, the W3C traceparent of the caller's span.</summary>
+    public string? Trace { get; init; }
+
+    /// <summary>Unique within a history. The names of operations never start with a dollar sign.</summary>
+    public string Id => GetId(Kind, Name);
+
+    public static string GetId(WorkflowOperationKind kind, string name) =>
+        kind is WorkflowOperationKind.Start or WorkflowOperationKind.Cancel or WorkflowOperationKind.Change ? $"${kind} {name}" : name;
+}
+
+/// <summary>An entry with its key in the collection, and its stored size.</summary>
+internal readonly record struct HistoryRow(long Number, HistoryEntry Entry, int Bytes)
+{
+    public static HistoryRow Parse(long number, RawJson json) => new(number, json.ToRecord<HistoryEntry>(), json.Bytes);
+}

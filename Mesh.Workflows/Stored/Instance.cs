@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>What is stored of an instance besides its history: the open operations, and the events that the method has not seen.</summary>
+/// <remarks>A stored format. Every commit writes all of it, so nothing in it may grow with the age of the instance.</remarks>
+internal sealed record Instance
+{
+    public const int CurrentFormat = 1;
+
+    public static Instance None { get; } = new();
+
+    public int Format { get; init; } = CurrentFormat;
+
+    /// <summary>Random, so that the steps of a key that is started again have new IDs.</summary>
+    public string Id { get; init; } = "";
+
+    public WorkflowPhase Phase { get; init; }
+
+    public DateTimeOffset StartedAt { get; init; }
+
+    public DateTimeOffset? EndedAt { get; init; }
+
+    /// <summary>Recognizes a repeated start. The input itself is the first entry of the history.</summary>
+    public string? InputHash { get; init; }
+
+    /// <summary>The build that arrives at <see cref="Open"/> when it replays the history. Null if the method has never run.</summary>
+    public string? Build { get; init; }
+
+    /// <summary>The time of the latest event. It never decreases, even if a node's clock does.</summary>
+    public DateTimeOffset LastEventAt { get; init; }
+
+    /// <summary>The highest number that an entry of the history has had.</summary>
+    public long LastNumber { get; init; }
+
+    public RawJson? Result { get; init; }
+
+    /// <summary>Why the instance is blocked, or why it has ended without a result.</summary>
+    public StoredError? Error { get; init; }
+
+    public DateTimeOffset? BlockedAt { get; init; }
+
+    public DateTimeOffset? CancelledAt { get; init; }
+
+    /// <summary>Whether the history has the cancellation.</summary>
+    public bool IsCancelRecorded { get; init; }
+
+    /// <summary>Whether the history has reached half of a limit.</summary>
+    public bool IsLarge { get; init; }
+
+    public ImmutableList<OpenOperation> Open { get; init; } = [];
+
+    /// <summary>The signals that the method has not received, oldest first.</summary>
+    public ImmutableList<WaitingSignal> Signals { get; init; } = [];
+
+    /// <summary>The workflows that await the result.</summary>
+    public ImmutableList<ReplyAddress> Parents { get; init; } = [];
+
+    public bool IsActive => Phase.IsActive();
+
+    /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
+    public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) =>
+        this with { Phase = phase, EndedAt = now, Result = result, Error = error, BlockedAt = null, Open = [] };
+
+    public Instance Block(StoredError reason, DateTimeOffset now) =>
+        this with { Phase = WorkflowPhase.Blocked, Error = reason, BlockedAt = BlockedAt ?? now };
+}
+
+/// <summary>A signal that waits until the method receives it.</summary>
+/// <param name="Method">The name of the contract's method.</param>
+/// <param name="Value">The argument.</param>
+/// <param name="At">When it arrived.</param>
+internal sealed record WaitingSignal(string Method, RawJson? Value, DateTimeOffset At);

@@ -1,0 +1,64 @@
+namespace Mesh.Workflows;
+
+/// <summary>An operation that the method has asked for, and whose outcome is not in the history. A stored format.</summary>
+internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, DateTimeOffset StartedAt)
+{
+    /// <inheritdoc cref="WorkflowOperation.Target"/>
+    public string? Target { get; init; }
+
+    /// <inheritdoc cref="WorkflowOperation.DueAt"/>
+    public DateTimeOffset? Due { get; init; }
+
+    /// <summary>The random ID of the attempt or call in progress. Only an outcome with this ID counts.</summary>
+    public string? Attempt { get; init; }
+
+    /// <summary>When the attempt began. Its lease grows with its age.</summary>
+    public DateTimeOffset? AttemptAt { get; init; }
+
+    public int Failures { get; init; }
+
+    /// <summary>The number of consecutive attempts whose lease has expired.</summary>
+    public int Lapses { get; init; }
+
+    public StoredError? LastError { get; init; }
+
+    /// <summary>The build that must not try the operation again until an operator resumes the instance.</summary>
+    public string? SuspendedIn { get; init; }
+
+    /// <summary>Whether the running step or the child is to be told that its token was cancelled.</summary>
+    public bool IsCancelling { get; init; }
+
+    /// <summary>Whether the child has confirmed its start, so that the next answer is its result.</summary>
+    public bool IsChildStarted { get; init; }
+
+    /// <summary>For an operation that is being caught up, the number of the entry after which it belongs.</summary>
+    public long? LateAfter { get; init; }
+
+    /// <summary>The outcome, from its arrival until the method has seen it.</summary>
+    public OperationOutcome? Outcome { get; init; }
+
+    /// <summary>Whether neither an attempt is in progress nor an outcome has arrived.</summary>
+    public bool IsIdle => Attempt is null && Outcome is null;
+
+    public OpenOperation WithoutAttempt() => this with { Attempt = null, AttemptAt = null, Due = null };
+
+    public OpenOperation Suspend(string build, StoredError reason) =>
+        WithoutAttempt() with { Outcome = null, Lapses = 0, SuspendedIn = build, LastError = reason };
+
+    /// <summary>Returns the entry of the history for an outcome of this operation.</summary>
+    public HistoryEntry ToEntry(OperationOutcome outcome) => new(Name, Kind, outcome.At)
+    {
+        StartedAt = StartedAt,
+        Target = Target,
+        Value = outcome.Value,
+        Error = outcome.Error,
+        Failures = Failures,
+        LateAfter = LateAfter,
+    };
+}
+
+/// <summary>The result or the error of an operation.</summary>
+internal sealed record OperationOutcome(DateTimeOffset At, RawJson? Value = null, StoredError? Error = null)
+{
+    public int Bytes => (Value?.Bytes ?? 0) + (Error?.Bytes ?? 0);
+}

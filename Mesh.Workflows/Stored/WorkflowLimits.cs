@@ -1,0 +1,67 @@
+namespace Mesh.Workflows;
+
+/// <summary>The fixed limits and times of workflows. Together, the sizes keep the state of a key below its limit of 1 MiB.</summary>
+internal static class WorkflowLimits
+{
+    public const int MaxNameLength = 100;
+
+    /// <summary>The size of a name together with the prefixes of the loops around it.</summary>
+    public const int MaxFullNameBytes = 400;
+
+    public const int MaxOpenOperations = 1_000;
+
+    /// <summary>The size of the names and targets of all open operations.</summary>
+    public const int MaxOpenBytes = 128 * 1024;
+
+    /// <summary>With more open operations, each keeps only the start of its last error.</summary>
+    public const int MaxOpenWithWholeErrors = 20;
+
+    public const int MaxWaitingSignals = 1_000;
+
+    /// <summary>The size of the signals that wait, and separately that of the outcomes that wait.</summary>
+    public const int MaxWaitingBytes = 256 * 1024;
+
+    public const int MaxParents = 20;
+
+    /// <summary>The number of consecutive expired leases that block an instance, because the step may be what crashes the nodes.</summary>
+    public const int MaxLapses = 3;
+
+    /// <summary>After this many events or new entries, a turn commits, and the instance continues in the next one.</summary>
+    public const int EventsPerTurn = 1_000;
+
+    /// <summary>The entries and the bytes that one commit can take, with room for the entries that it removes.</summary>
+    public const int MaxEntriesPerTurn = 5_000;
+
+    /// <inheritdoc cref="MaxEntriesPerTurn"/>
+    public const int MaxBytesPerTurn = 3 * 1024 * 1024;
+
+    /// <summary>Further entries of finished rounds are removed by later commits.</summary>
+    public const int MaxRemovalsPerTurn = 4_000;
+
+    /// <summary>More rounds without a wait are taken for an endless loop, which would hang the key.</summary>
+    public const int MaxRoundsWithoutWait = 100_000;
+
+    /// <summary>How often a blocked instance tries again.</summary>
+    public static readonly TimeSpan BlockedRetry = TimeSpan.FromMinutes(1);
+
+    /// <summary>How long a step waits if its key's node cannot begin steps.</summary>
+    public static readonly TimeSpan BusyRetry = TimeSpan.FromSeconds(1);
+
+    /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
+    public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
+
+    public static readonly TimeSpan MinLease = TimeSpan.FromSeconds(10);
+
+    public static readonly TimeSpan MaxLease = TimeSpan.FromMinutes(1);
+
+    /// <summary>Returns the lease of an attempt. It grows with the age, so that a long step costs few commits.</summary>
+    public static TimeSpan GetLease(TimeSpan age) => TimeSpan.FromTicks(Math.Clamp(age.Ticks, MinLease.Ticks, MaxLease.Ticks));
+
+    /// <summary>Rounds a time down to the precision of reminders.</summary>
+    public static DateTimeOffset Truncate(DateTimeOffset time) => DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());
+
+    /// <summary>Adds a duration, rounded up to the precision of reminders. Returns null for a time that never comes.</summary>
+    public static DateTimeOffset? Add(DateTimeOffset time, TimeSpan duration) => duration > TimeSpan.FromDays(365_000)
+        ? null
+        : time.AddMilliseconds(Math.Ceiling(Math.Max(duration.TotalMilliseconds, 0)));
+}

@@ -1,0 +1,63 @@
+namespace Mesh.Workflows;
+
+/// <summary>The rules behind the guarantees of workflows. A test can switch one off, to check that its scenario then fails.</summary>
+[Flags]
+internal enum WorkflowRule
+{
+    None = 0,
+
+    /// <summary>A replay must arrive at the stored open operations.</summary>
+    OpenOperationsMatch = 1 << 0,
+
+    UniqueNames = 1 << 1,
+
+    /// <summary>A replay delivers outcomes in their recorded order.</summary>
+    RecordedOrder = 1 << 2,
+
+    /// <summary>New events are taken in the order of their times.</summary>
+    EventOrder = 1 << 3,
+
+    StepsBeginAfterCommit = 1 << 4,
+
+    OnlyCurrentAttemptCounts = 1 << 5,
+
+    LeasesAreRenewed = 1 << 6,
+
+    LapsesBlock = 1 << 7,
+
+    /// <summary>A node that drains hands its steps back.</summary>
+    Drain = 1 << 8,
+
+    StepsGetCopies = 1 << 9,
+
+    RefusalsAreFinal = 1 << 10,
+
+    SignalsAreStored = 1 << 11,
+
+    OneReceiverPerSignal = 1 << 12,
+
+    /// <summary>A cancelled step is awaited, so that a success stays one.</summary>
+    CancellationAwaitsSteps = 1 << 13,
+
+    /// <summary>An instance ends only when no step or call is open.</summary>
+    EndAwaitsWork = 1 << 14,
+
+    /// <summary>A bug blocks an instance, instead of failing it.</summary>
+    BugsBlock = 1 << 15,
+
+    LoopsDiscardRounds = 1 << 16,
+
+    /// <summary>All that is recorded must be asked for again, or be retired.</summary>
+    RecordedIsAskedFor = 1 << 17,
+
+    /// <summary>An added operation without a result runs late, instead of being skipped.</summary>
+    CatchUp = 1 << 18,
+
+    /// <summary>A method that continues on another thread, or waits for no operation, blocks its instance.</summary>
+    OneThread = 1 << 19,
+
+    SameBuildReplaysExactly = 1 << 20,
+
+    /// <summary>A node reports all attempts of an instance that have ended in one request.</summary>
+    BatchedReports = 1 << 21,
+}

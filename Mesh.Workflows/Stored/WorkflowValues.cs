@@ -1,0 +1,96 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Converts the application's values to JSON and back, with the application's options. Thread-safe.</summary>
+internal sealed class WorkflowValues(JsonSerializerOptions json)
+{
+    public const int MaxBytes = 128 * 1024;
+
+    /// <summary>The default of the serializer.</summary>
+    public const int DefaultMaxDepth = 64;
+
+    /// <summary>The levels that Mesh's records add around a value. The application's options limit the depth of the whole.</summary>
+    private const int EnvelopeDepth = 8;
+
+    private readonly ConcurrentDictionary<Type, string?> _typeErrors = new();
+
+    public JsonSerializerOptions Json => json;
+
+    public static bool IsTooDeep(RawJson value, int maxDepth)
+    {
+        if (value.Text.Length < 2 * (maxDepth - EnvelopeDepth))
+        {
+            return false;
+        }
+
+        var reader = new Utf8JsonReader(value.ToUtf8(), new() { MaxDepth = int.MaxValue });
+        while (reader.Read())
+        {
+            if (reader.CurrentDepth > maxDepth - EnvelopeDepth)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Returns why values of a type would not survive a round trip; null if they would.</summary>
+    public string? ValidateType(Type type) =>
+        _typeErrors.GetOrAdd(type, static (type, json) => new JsonTypeCheck(json, type.Assembly).FaultsOf(type, "it").FirstOrDefault(), json);
+
+    /// <summary>Returns why a value cannot be stored, as the end of a sentence about the value; null if it can.</summary>
+    public string? Validate(RawJson? value)
+    {
+        if (value is { Bytes: > MaxBytes })
+        {
+            return $"has {value.Bytes} bytes as JSON; the maximum is {MaxBytes}. Store the data elsewhere, and pass its ID.";
+        }
+
+        var maxDepth = json.MaxDepth == 0 ? DefaultMaxDepth : json.MaxDepth;
+        return value is not null && IsTooDeep(value, maxDepth) ? $"is nested more than {maxDepth - EnvelopeDepth} levels deep. Flatten it." : null;
+    }
+
+    public RawJson? Write<T>(T value) => RawJson.FromText(JsonSerializer.Serialize(value, json.TypeOf<T>()));
+
+    /// <summary>Serializes a value that the workflow's own code has produced.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="what">The start of a sentence about the value, such as "The result of".</param>
+    /// <param name="name">The name that completes it.</param>
+    /// <exception cref="WorkflowFaultException">The value cannot be stored.</exception>
+    public RawJson? WriteChecked<T>(T value, string what, string name)
+    {
+        RawJson? written;
+        try
+        {
+            written = Write(value);
+        }
+        catch (Exception exception) // converters and getters may throw anything
+        {
+            throw new WorkflowFaultException("unwritable-value", $"{what} '{name}' cannot be serialized as JSON.", exception);
+        }
+
+        return Validate(written) is { } error ? throw new WorkflowFaultException("value-too-large", $"{what} '{name}' {error}") : written;
+    }
+
+    public T Read<T>(RawJson? value) => JsonSerializer.Deserialize(value?.Text ?? "null", json.TypeOf<T>())!;
+
+    /// <inheritdoc cref="WriteChecked"/>
+    /// <summary>Deserializes a recorded value for the workflow's own code.</summary>
+    /// <exception cref="WorkflowFaultException">The value does not fit the type.</exception>
+    public T ReadChecked<T>(RawJson? value, string what, string name)
+    {
+        try
+        {
+            return Read<T>(value);
+        }
+        catch (Exception exception) // constructors and converters may throw anything
+        {
+            throw new WorkflowFaultException(
+                "unreadable-value", $"{what} '{name}' cannot be read as {TypeNames.Of(typeof(T))}. Restore the type that was recorded.", exception);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using Mesh.Tests.Support;
+using Xunit.Abstractions;
+
+namespace Mesh.Workflows.Tests;
+
+[Slow]
+public sealed class LongHistoryTests(ITestOutputHelper output) : WorkflowTest(output)
+{
+    [Fact]
+    public async Task Loop_OfTenThousandRoundsWithAKill_LeavesOneEntry()
+    {
+        await StartAsync(
+            async run => $"{await run.Context.LoopAsync("count", 0, count => count < 10_000, async (round, count) =>
+            {
+                await (count == 5_000 ? round.SleepAsync("pause", Day) : Task.CompletedTask);
+                return await round.StepAsync("add", _ => count + 1);
+            })}",
+            nodes: 2,
+            hocon: "mesh.workflows.always-replay = off");
+        await WaitForStatusAsync(status => status.Open is [{ Kind: WorkflowOperationKind.Sleep }]);
+
+        await Cluster.KillOwnerOf<IJob>(Key);
+
+        Assert.Equal("10000", await CompleteAsync());
+        Assert.Equal(["start", "count"], await ReadHistoryAsync());
+    }
+
+    [Fact]
+    public async Task History_OfTwoThousandStepsOfOneKilobyte_StaysOutOfTheStateAndIsReplayed()
+    {
+        await StartAsync(
+            async run =>
+            {
+                var length = 0;
+                for (var index = 0; index < 2_000; index++)
+                {
+                    length += (await run.Context.StepAsync($"item {index}", _ => new string('x', 1_000))).Length;
+                }
+
+                await run.Context.SleepAsync("pause", Day);
+                return $"{length}";
+            },
+            nodes: 2,
+            hocon: "mesh.workflows.always-replay = off");
+        await WaitForStatusAsync(status => status.Open is [{ Kind: WorkflowOperationKind.Sleep }]);
+
+        await Cluster.KillOwnerOf<IJob>(Key);
+
+        Assert.InRange(Cluster.Database.Tables.Read(new("job", Key))!.Stored.State!.Length, 1, 1_000);
+        Assert.Equal("2000000", await CompleteAsync());
+        Assert.InRange((await Job.GetHistoryAsync(limit: 1_000)).Count, 100, 300);
+    }
+}

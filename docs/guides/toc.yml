@@ -16,6 +16,10 @@
   href: live-objects.md
 - name: Events (publish/subscribe)
   href: events.md
+- name: Workflows
+  href: workflows.md
+- name: Change a workflow
+  href: workflow-changes.md
 - name: Streams
   href: streams.md
 - name: References and named implementations

@@ -17,6 +17,8 @@
     href: benchmarks/replicas.md
   - name: Collections and queries
     href: benchmarks/collections.md
+  - name: Workflows
+    href: benchmarks/workflows.md
   - name: Timers
     href: benchmarks/timers.md
   - name: Events
@@ -130,3 +132,5 @@
     href: decisions/0036-live-keys.md
   - name: 37. Entries and index values are rows in the key's commit
     href: decisions/0037-collections-and-indexes.md
+  - name: 38. A workflow is a typed service that replays its history
+    href: decisions/0038-workflows.md

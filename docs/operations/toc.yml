@@ -18,6 +18,8 @@
   href: backup-and-restore.md
 - name: Parked messages (dead letters)
   href: parked-messages.md
+- name: Workflows
+  href: workflows.md
 - name: Security, TLS and tokens
   href: security.md
 - name: Capacity

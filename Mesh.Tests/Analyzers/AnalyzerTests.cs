@@ -79,13 +79,15 @@ public sealed class AnalyzerTests
         }
         """));
 
-    private static async Task<string[]> AnalyzeAsync(string source)
+    private static Task<string[]> AnalyzeAsync(string source) => AnalyzeAsync(source, new ContractAnalyzer(), new LostFieldAnalyzer());
+
+    internal static async Task<string[]> AnalyzeAsync(string source, params DiagnosticAnalyzer[] analyzers)
     {
         const string Usings = "using System; using System.Collections.Generic; using System.Threading; using System.Threading.Tasks; using Mesh;";
         var compilation = CSharpCompilation.Create(
             "Sample", [CSharpSyntaxTree.ParseText(Usings + source)], References, new(OutputKind.DynamicallyLinkedLibrary));
         Assert.DoesNotContain(compilation.GetDiagnostics(), diagnostic => diagnostic.Severity == DiagnosticSeverity.Error);
-        var found = await compilation.WithAnalyzers([new ContractAnalyzer(), new LostFieldAnalyzer()]).GetAnalyzerDiagnosticsAsync();
+        var found = await compilation.WithAnalyzers([.. analyzers]).GetAnalyzerDiagnosticsAsync();
         return [.. found.Select(diagnostic => diagnostic.ToString())];
     }
 }

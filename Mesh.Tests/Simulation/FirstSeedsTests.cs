@@ -4,6 +4,7 @@ using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Simulation.Takeover;
 using Mesh.Tests.Simulation.Topics;
+using Mesh.Tests.Simulation.Workflows;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation;
@@ -19,6 +20,9 @@ public sealed class FirstSeedsTests(ITestOutputHelper output)
 
     [Fact]
     public void Topics_FirstSeeds_DeliverEachEventOnceAndInOrder() => SeedRange.FastTier.Check(seed => NewsRun.Run(seed, TopicTests.Few), output);
+
+    [Fact]
+    public void Workflows_FirstSeeds_CompleteAndCallOnce() => SeedRange.FastTier.Check(seed => ShipmentRun.Run(seed, ShipmentTests.Few), output);
 
     [Fact]
     public void Takeover_FirstSeeds_GivesNoStaleAnswer() => SeedRange.FastTier.Check(seed => TakeoverRun.Run(seed), output);

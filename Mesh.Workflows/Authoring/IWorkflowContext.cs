@@ -65,7 +65,7 @@ public interface IWorkflowContext
 
     /// <summary>Waits for a time. A sleeping instance needs no memory on any node.</summary>
     /// <param name="name">The name of the operation.</param>
-    /// <param name="duration">The time from <see cref="Now"/>. A negative value counts as zero.</param>
+    /// <param name="duration">The length of the wait, or <see cref="Timeout.InfiniteTimeSpan"/>. Any other negative value counts as zero.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     Task SleepAsync(string name, TimeSpan duration, CancellationToken cancellationToken = default);
 
@@ -85,7 +85,7 @@ public interface IWorkflowContext
     /// <summary>Returns the oldest signal of a type that has not been received, or null if none arrives in time.</summary>
     /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
     /// <param name="name">The name of the operation.</param>
-    /// <param name="timeout">The time from <see cref="Now"/>. With zero or less, only a signal that has already arrived is returned.</param>
+    /// <param name="timeout">The longest wait, or <see cref="Timeout.InfiniteTimeSpan"/>. With zero, only a signal that has already arrived is returned.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
         where T : class;

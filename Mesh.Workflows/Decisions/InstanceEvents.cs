@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.IO.Hashing;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
@@ -18,15 +17,9 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public static Instance Resume(Instance instance) =>
         instance with { Open = instance.Open.ConvertAll(open => open with { SuspendedIn = null }) };
 
-    /// <summary>Throws if the outcomes that wait have grown too large. Their senders then try again later.</summary>
-    /// <exception cref="PostponedException">They have.</exception>
-    public void CheckWaitingOutcomes(Instance instance)
-    {
-        if (instance.Open.Sum(open => open.Outcome?.Bytes ?? 0) > WorkflowLimits.MaxWaitingBytes)
-        {
-            throw new PostponedException($"{Name} is blocked, and already holds {WorkflowLimits.MaxWaitingBytes} bytes of results.");
-        }
-    }
+    /// <summary>Whether further outcomes fit into the state. Outcomes wait there only while the method cannot see them.</summary>
+    public static bool HasRoomForOutcomes(Instance instance, int bytes) =>
+        instance.Open.Sum(open => open.Outcome?.Bytes ?? 0) is var waiting && (waiting == 0 || waiting + bytes <= WorkflowLimits.MaxWaitingBytes);
 
     /// <exception cref="MeshException">The signals that wait have grown too large.</exception>
     public void CheckWaitingSignals(Instance instance)

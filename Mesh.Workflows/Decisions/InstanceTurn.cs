@@ -82,6 +82,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     private TurnResult Advance(Execution execution)
     {
         _instance = _instance with { Build = definition.Build };
+        foreach (var late in _open.Values.Where(open => open.LateAfter is not null).ToArray())
+        {
+            _open[late.Name] = late with { LateAfter = null }; // this build does not need to catch it up
+        }
+
         for (var events = 0; ; events++)
         {
             while (execution.TryDeliverRecorded())
@@ -90,6 +95,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             }
 
             Synchronize(execution);
+            if (execution.History.HasRemovalBacklog)
+            {
+                _hasMore = true;
+                break;
+            }
+
             if (HasEnded(execution))
             {
                 _open.Clear();
@@ -101,7 +112,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 break;
             }
 
-            if (events > 0 && IsCommitDue(execution, events))
+            if (IsCommitDue(execution, events))
             {
                 _hasMore = true;
                 break;
@@ -117,12 +128,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 _instance = signal is null ? _instance : _instance with { Signals = _instance.Signals.Remove(signal, ReferenceEqualityComparer.Instance) };
             }
 
-            execution.Record(entry with { LateAfter = null });
+            execution.Record(entry);
         }
 
         foreach (var operation in execution.Open.Values.Where(operation => operation.IsWork))
         {
-            _open[operation.Name] = Begin(execution, _open[operation.Name] with { LateAfter = null }, operation);
+            _open[operation.Name] = Begin(execution, _open[operation.Name], operation);
         }
 
         return CreateResult(execution);
@@ -130,7 +141,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
     private static bool IsCommitDue(Execution execution, int events) =>
         Math.Max(events, Math.Max(execution.History.AddedCount, execution.MessageCount)) >= WorkflowLimits.EventsPerTurn
-        || Math.Max(execution.History.AddedBytes, execution.MessageBytes) >= WorkflowLimits.MaxBytesPerTurn / 4;
+        || Math.Max(execution.History.AddedBytes, execution.MessageBytes) >= WorkflowLimits.BytesPerTurn;
 
     /// <summary>Makes the stored operations match those that the method waits for.</summary>
     private void Synchronize(Execution execution)
@@ -153,17 +164,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         }
     }
 
-    /// <summary>A wait that was added to the code begins now, and not at the place in the past where the replay has asked for it.</summary>
-    private OpenOperation CreateOpen(Operation operation)
+    /// <summary>A wait begins when it is stored. If it began at the method's time, it could be over before a blocked instance is repaired.</summary>
+    private OpenOperation CreateOpen(Operation operation) => new(operation.Name, operation.Kind, Now)
     {
-        var startedAt = operation.IsWork ? Now : operation.AskedAt ?? Now;
-        var duration = operation.Until is { } until ? until - startedAt : operation.Duration;
-        return new(operation.Name, operation.Kind, startedAt)
-        {
-            Target = operation.Target,
-            Due = duration is { } length ? WorkflowLimits.Add(startedAt, length) : null,
-        };
-    }
+        Target = operation.Target,
+        Due = (operation.Until - Now ?? operation.Duration) is { } duration ? WorkflowLimits.Add(Now, duration) : null,
+    };
 
     private bool HasEnded(Execution execution)
     {
@@ -185,7 +191,9 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     {
         if (!open.IsIdle)
         {
-            return operation.Token.IsCancellationRequested && open is { Attempt: not null, IsCancelling: false } ? Cancel(execution, open, operation) : open;
+            // A late operation belongs before the cancellation, so it runs to its end.
+            var isToBeCancelled = operation.Token.IsCancellationRequested && open is { Attempt: not null, IsCancelling: false, LateAfter: null };
+            return isToBeCancelled ? Cancel(execution, open, operation) : open;
         }
 
         if (open.SuspendedIn == definition.Build || open.Due > facts.Now)
@@ -203,7 +211,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         if (_attempts.Count >= facts.StepCapacity)
         {
-            return open with { Due = facts.Now + WorkflowLimits.BusyRetry };
+            return open with { Due = WorkflowLimits.Add(facts.Now, WorkflowLimits.GetBusyRetry(facts.IsDraining ? default : Now - open.StartedAt)) };
         }
 
         var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
@@ -290,12 +298,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 + $"{WorkflowLimits.MaxOpenOperations} operations and {WorkflowLimits.MaxOpenBytes} bytes. Work in batches, for example with LoopAsync.");
         }
 
-        if (Math.Max(history.AddedCount, messageCount) > WorkflowLimits.MaxEntriesPerTurn
-            || Math.Max(history.AddedBytes, messageBytes) > WorkflowLimits.MaxBytesPerTurn)
+        if (Math.Max(history.AddedCount, messageCount) > WorkflowLimits.EventsPerTurn + WorkflowLimits.MaxEntriesPerEvent
+            || Math.Max(history.AddedBytes, messageBytes) > WorkflowLimits.BytesPerTurn + WorkflowLimits.MaxBytesPerEvent)
         {
             throw new WorkflowFaultException(
                 "limit-exceeded",
-                $"The workflow sends or records more than {WorkflowLimits.MaxEntriesPerTurn} operations or {WorkflowLimits.MaxBytesPerTurn} bytes without "
+                $"The workflow sends or records more than {WorkflowLimits.MaxEntriesPerEvent} operations or {WorkflowLimits.MaxBytesPerEvent} bytes without "
                 + "waiting. Work in batches, and await SleepAsync with a duration of zero between them.");
         }
     }

@@ -4,7 +4,7 @@ namespace Mesh.Workflows;
 internal static class Leases
 {
     public static OpenOperation Begin(OpenOperation step, string attempt, DateTimeOffset now) =>
-        Renew(step with { Attempt = attempt, AttemptAt = now, SuspendedIn = null }, now);
+        Renew(step with { Attempt = attempt, AttemptAt = now, SuspendedIn = null, IsCancelling = false }, now);
 
     public static OpenOperation Renew(OpenOperation step, DateTimeOffset now) =>
         step with { Due = WorkflowLimits.Add(now, WorkflowLimits.GetLease(now - (step.AttemptAt ?? now))) };

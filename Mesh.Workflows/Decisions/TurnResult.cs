@@ -31,8 +31,9 @@ internal sealed record TurnResult(Instance Instance)
 /// <summary>What a turn needs to know of its node.</summary>
 /// <param name="Now">The node's time, in whole milliseconds.</param>
 /// <param name="StepCapacity">See <see cref="StepRunner.Capacity"/>.</param>
+/// <param name="IsDraining">Whether the node is stopping, so that the key soon has another owner.</param>
 /// <param name="HasAttempt">See <see cref="StepRunner.Has"/>.</param>
 /// <param name="CreateId">Returns a random ID.</param>
 /// <param name="ValidateReceiver">Returns why a service cannot receive messages, or null.</param>
 internal readonly record struct TurnFacts(
-    DateTimeOffset Now, int StepCapacity, Func<string, string, bool> HasAttempt, Func<string> CreateId, Func<string, string?> ValidateReceiver);
+    DateTimeOffset Now, int StepCapacity, bool IsDraining, Func<string, string, bool> HasAttempt, Func<string> CreateId, Func<string, string?> ValidateReceiver);

@@ -10,6 +10,7 @@ internal sealed class WorkflowDefinition
 {
     private readonly FrozenDictionary<Type, string> _signals;
     private readonly Regex? _retired;
+    private readonly Regex? _retiredBySetting;
 
     public WorkflowDefinition(WorkflowShape shape, ServiceContract contract, WorkflowSettings settings, int maxPayloadBytes)
     {
@@ -21,14 +22,8 @@ internal sealed class WorkflowDefinition
             .CreateDelegate<Func<object, IWorkflowContext, RawJson?, CancellationToken, Task<RawJson?>>>(this);
         _signals = shape.Signals.ToFrozenDictionary(
             signal => WorkflowShape.GetValueParameter(signal).ParameterType, signal => contract.Methods.Single(method => method.Info == signal).Name);
-
-        var patterns = shape.Class.GetCustomAttributes<RetiredAttribute>().Select(attribute => attribute.Name)
-            .Concat(settings.Retired.Where(entry => entry.Service == Service).Select(entry => entry.Name))
-            .Select(name => string.Join(".*", name.Split('*').Select(Regex.Escape)))
-            .ToArray();
-
-        // A pattern matches an operation in any round of a loop, and everything within a loop of that name.
-        _retired = patterns.Length == 0 ? null : new($@"(^|\]/)({string.Join('|', patterns)})($|\[\d+\]/)", RegexOptions.NonBacktracking);
+        _retired = CreatePattern(shape.Class.GetCustomAttributes<RetiredAttribute>().Select(attribute => attribute.Name));
+        _retiredBySetting = CreatePattern(settings.Retired.Where(entry => entry.Service == Service).Select(entry => entry.Name));
     }
 
     public WorkflowShape Shape { get; }
@@ -58,9 +53,19 @@ internal sealed class WorkflowDefinition
     public bool IsSignal(string? storedName, string? signal) =>
         storedName == signal || (storedName is not null && signal is not null && Contract.Find(storedName)?.Name == signal);
 
-    public bool IsRetired(string name) => _retired?.IsMatch(name) == true;
+    public bool IsRetired(string name) => IsRetiredInCode(name) || _retiredBySetting?.IsMatch(name) == true;
+
+    /// <summary>Whether the code knows of an operation. One that only the setting retires comes from newer code.</summary>
+    public bool IsRetiredInCode(string name) => _retired?.IsMatch(name) == true;
 
     public bool Applies(WorkflowRule rule) => Settings.Applies(rule);
+
+    /// <summary>A name matches an operation in any round of a loop, and everything within a loop of that name.</summary>
+    private static Regex? CreatePattern(IEnumerable<string> names)
+    {
+        var patterns = string.Join('|', names.Select(name => string.Join(".*", name.Split('*').Select(Regex.Escape))));
+        return patterns.Length == 0 ? null : new($@"(^|\]/)({patterns})($|\[\d+\]/)", RegexOptions.NonBacktracking);
+    }
 
     private async Task<RawJson?> RunAsync<TInput, TResult>(object workflow, IWorkflowContext context, RawJson? input, CancellationToken cancellationToken)
     {

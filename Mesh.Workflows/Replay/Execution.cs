@@ -153,12 +153,11 @@ internal sealed class Execution : IDisposable
             Recorded.MarkAskedFor(operation.Name);
         }
 
-        var withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
-        operation.AskedAt = IsReplaying ? null : Now;
+        operation.Withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
         operation.Task = completion.Task;
         operation.Complete = entry =>
         {
-            withdrawal.Dispose();
+            operation.Withdrawal.Unregister();
             if (entry.IsCancelled)
             {
                 completion.SetCanceled(operation.Token);
@@ -233,6 +232,7 @@ internal sealed class Execution : IDisposable
         {
             if (Open.GetAt(index).Value is { IsWork: false } wait && wait.Name.StartsWith(prefix, StringComparison.Ordinal))
             {
+                wait.Withdrawal.Unregister();
                 Open.RemoveAt(index);
             }
         }

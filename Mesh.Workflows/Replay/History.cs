@@ -45,6 +45,9 @@ internal sealed class History
     /// <summary>The size of the entries that the next commit adds.</summary>
     public long AddedBytes { get; private set; }
 
+    /// <summary>Whether more entries are to be removed than one commit can take.</summary>
+    public bool HasRemovalBacklog => _discarded.Count > WorkflowLimits.MaxRemovalsPerTurn;
+
     /// <summary>Adds an entry, or replaces the one with its ID.</summary>
     public HistoryRow Append(HistoryEntry entry)
     {

@@ -29,8 +29,8 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The receiver and the call, of a call or of the start of a child.</summary>
     public (DurableKey To, RecordedCall Call)? Message { get; init; }
 
-    /// <summary>The method's time when it asked; null if it asked during a replay.</summary>
-    public DateTimeOffset? AskedAt { get; set; }
+    /// <summary>Ends a wait when its token is cancelled.</summary>
+    public CancellationTokenRegistration Withdrawal { get; set; }
 
     /// <summary>The task that the method holds.</summary>
     public Task Task { get; set; } = Task.CompletedTask;

@@ -43,6 +43,9 @@ internal sealed class RecordedOutcomes
     /// <summary>The names of all entries that the method must still ask for.</summary>
     public IEnumerable<string> Required => _required.Where(_unused.ContainsKey).Select(id => _unused[id].Entry.Name);
 
+    /// <summary>The names of all entries that the method has not used, including retired ones and the marks of changes.</summary>
+    public IEnumerable<string> Unused => _unused.Values.Select(row => row.Entry.Name);
+
     /// <summary>The number of the latest entry that the method has seen.</summary>
     public long Position { get; private set; } = 1;
 

@@ -125,6 +125,17 @@ internal sealed class Replayer(WorkflowDefinition definition, WorkflowActivator 
             // A bug that ends the method early is the cause of the difference, and says more than the difference does.
             throw MethodEnd.FindFault(execution) ?? CreateMismatch(added, missing, isSameBuild);
         }
+
+        // After a rollback, an operation that the instance has not recorded is not new: the newer code has replaced it, or has left it out.
+        var unknown = execution.Recorded.Unused.Concat(stored.Keys.Where(definition.IsRetired).Except(execution.Open.Keys).Except(skipped));
+        if (skipped.Concat(execution.LateMessages).FirstOrDefault() is { } late && definition.Applies(WorkflowRule.RecordedIsAskedFor)
+            && unknown.FirstOrDefault(name => !definition.IsRetiredInCode(name)) is { } newer)
+        {
+            throw new WorkflowFaultException(
+                "code-mismatch",
+                $"The code would catch up '{late}', but it does not know '{newer}', which newer code may have recorded instead. Deploy the newer code "
+                + $"again. If this is the newer code, add [Retired(\"{OperationNames.GetOwnName(newer)}\")] to the class.");
+        }
     }
 }
 

@@ -45,7 +45,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     }
 
     public Task SleepAsync(string name, TimeSpan duration, CancellationToken cancellationToken = default) => Claim(name) is { } fullName
-        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Duration = duration }, static _ => true)
+        ? execution.Ask(new(fullName, WorkflowOperationKind.Sleep, cancellationToken) { Duration = ToLimit(duration) }, static _ => true)
         : Never<bool>();
 
     public Task SleepUntilAsync(string name, DateTimeOffset time, CancellationToken cancellationToken = default) => Claim(name) is { } fullName
@@ -56,7 +56,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         where T : class => Receive<T>(name, timeout: null, cancellationToken);
 
     public Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
-        where T : class => Receive<T?>(name, timeout, cancellationToken);
+        where T : class => Receive<T?>(name, ToLimit(timeout), cancellationToken);
 
     public IWorkflowTarget<T> To<T>(string key)
         where T : class => new WorkflowTarget<T>(this, execution, MeshRef<T>.DefaultService, key);
@@ -152,6 +152,8 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     public Func<RawJson?, T> CreateReader<T>(string name) => value => Values.ReadChecked<T>(value, "The recorded result of", name);
 
     public void Fail(string code, string message, Exception? cause = null) => execution.Scheduler.Fail(new(code, message, cause));
+
+    private static TimeSpan? ToLimit(TimeSpan duration) => duration == Timeout.InfiniteTimeSpan ? null : duration;
 
     private void Remember(string id)
     {

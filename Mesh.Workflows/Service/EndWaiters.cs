@@ -1,3 +1,5 @@
+using Mesh.Primitives;
+
 namespace Mesh.Workflows;
 
 /// <summary>Lets callers wait briefly for the end of an instance, without holding its key. Thread-safe.</summary>
@@ -10,7 +12,7 @@ internal sealed class EndWaiters(TimeProvider clock)
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Waiters> _waiting = [];
-    private readonly HashSet<string> _ended = []; // for a caller that has read the state just before the last commit
+    private readonly Dictionary<string, TimeSpan> _ended = []; // for a caller that has read the state just before the last commit
     private readonly Queue<string> _endedInOrder = new();
 
     /// <summary>Returns the instance after its end, or the given one if the end does not come in time.</summary>
@@ -19,7 +21,8 @@ internal sealed class EndWaiters(TimeProvider clock)
         Waiters? waiters;
         lock (_lock)
         {
-            if (_ended.Contains(instance.Id))
+            // An older end belongs to an instance that has been imported again.
+            if (_ended.TryGetValue(instance.Id, out var endedAt) && clock.Monotonic() - endedAt < MaxWait)
             {
                 return instance; // the caller asks again at once
             }
@@ -49,7 +52,7 @@ internal sealed class EndWaiters(TimeProvider clock)
         lock (_lock)
         {
             _waiting.GetValueOrDefault(instance.Id)?.TrySetResult(instance);
-            _ended.Add(instance.Id);
+            _ended[instance.Id] = clock.Monotonic();
             _endedInOrder.Enqueue(instance.Id);
             if (_endedInOrder.Count > RecentEnds)
             {

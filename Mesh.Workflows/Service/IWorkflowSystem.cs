@@ -12,7 +12,7 @@ internal interface IWorkflowSystem
     /// <summary>Called by the instance's reminder.</summary>
     ValueTask WakeAsync();
 
-    /// <summary>Takes <see cref="StepReports"/>, and returns the IDs of the running attempts that must stop.</summary>
+    /// <summary>Takes <see cref="StepReports"/>, and returns a <see cref="StepReportAnswer"/>.</summary>
     ValueTask<RawJson> ReportAsync(RawJson reports);
 
     /// <summary>Takes the answer to a call. See <see cref="TypedServices.ReplyAddress"/>.</summary>

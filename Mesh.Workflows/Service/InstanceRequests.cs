@@ -88,21 +88,21 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
     }
 
-    /// <summary>Returns the running attempts that must stop.</summary>
-    public async ValueTask<string[]> ReportAsync(StepReports reports)
+    public async ValueTask<StepReportAnswer> ReportAsync(StepReports reports)
     {
-        var (instance, hasNews) = Events.Report(store.Instance, reports);
+        var isPostponed = !InstanceEvents.HasRoomForOutcomes(store.Instance, reports.Ended.Sum(report => report.Bytes));
+        var (instance, hasNews) = Events.Report(store.Instance, isPostponed ? new([], [.. reports.Running, .. reports.Ended.Select(report => report.Attempt)]) : reports);
         if (hasNews)
         {
             instance = await store.AdvanceAsync(instance).ConfigureAwait(false);
-            Events.CheckWaitingOutcomes(instance);
         }
         else if (!ReferenceEquals(instance, store.Instance))
         {
             store.Update(instance);
         }
 
-        return reports.Running.Count == 0 ? [] : [.. reports.Running.Except(instance.Open.Where(open => !open.IsCancelling).Select(open => open.Attempt!))];
+        var wanted = instance.Open.Where(open => !open.IsCancelling).Select(open => open.Attempt!);
+        return new(reports.Running.Count == 0 ? [] : [.. reports.Running.Except(wanted)], isPostponed && reports.Ended.Count > 0);
     }
 
     public async ValueTask AnswerAsync(string id, RawJson? value, StoredError? error)
@@ -113,12 +113,17 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
             return; // the instance was terminated
         }
 
+        if (!InstanceEvents.HasRoomForOutcomes(instance, (value?.Bytes ?? 0) + (error?.Bytes ?? 0)))
+        {
+            throw new PostponedException($"{Definition.Service}/{key} is blocked, and cannot hold more than {WorkflowLimits.MaxWaitingBytes} bytes of results.");
+        }
+
         if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null)
         {
             store.Send(SystemCalls.CreateWatch(operation.Target!, SystemCalls.CreateReplyAddress(Definition.Service, key, id, WorkflowValues.MaxBytes)));
         }
 
-        Events.CheckWaitingOutcomes(await store.AdvanceAsync(Events.Answer(instance, operation, value, error)).ConfigureAwait(false));
+        await store.AdvanceAsync(Events.Answer(instance, operation, value, error)).ConfigureAwait(false);
     }
 
     public void Watch(ReplyAddress parent)

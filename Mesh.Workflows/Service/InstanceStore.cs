@@ -1,3 +1,4 @@
+using Mesh.Primitives;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -13,6 +14,8 @@ internal sealed class InstanceStore(
     ILocal<Execution> cache)
 {
     private const string Reminder = "wake";
+
+    private readonly TimeSpan _beganAt = engine.Clock.Monotonic();
 
     /// <summary>The node's time, which stays the same throughout the request.</summary>
     public DateTimeOffset Now { get; } = WorkflowLimits.Truncate(engine.Clock.GetUtcNow());
@@ -72,7 +75,7 @@ internal sealed class InstanceStore(
 
     private TurnResult RunTurn(Instance instance, Func<ReplayResult> getExecution)
     {
-        var facts = new TurnFacts(Now, engine.Steps.Capacity, engine.Steps.Has, engine.CreateId, messages.ValidateReceiver);
+        var facts = new TurnFacts(Now, engine.Steps.Capacity, engine.Steps.IsDraining, engine.Steps.Has, engine.CreateId, messages.ValidateReceiver);
         return new InstanceTurn(engine.Definition, key, instance, facts).Run(getExecution);
     }
 
@@ -122,7 +125,7 @@ internal sealed class InstanceStore(
     {
         foreach (var attempt in result.Attempts)
         {
-            engine.Steps.Start(attempt);
+            engine.Steps.Start(attempt, _beganAt);
         }
     }
 

@@ -8,9 +8,11 @@ namespace Mesh.Workflows;
 /// <param name="attempt">The attempt. This object releases its workflow object.</param>
 /// <param name="definition">The workflow.</param>
 /// <param name="node">This node.</param>
+/// <param name="reporter">Knows the lease of the attempt.</param>
 /// <param name="onEnded">Receives the report.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The token source has no timer, and an abandoned step may still use its token.")]
-internal sealed class RunningStep(StepAttempt attempt, WorkflowDefinition definition, NodeContext node, Action<RunningStep, StepReport> onEnded)
+internal sealed class RunningStep(
+    StepAttempt attempt, WorkflowDefinition definition, NodeContext node, StepReporter reporter, Action<RunningStep, StepReport> onEnded)
     : IThreadPoolWorkItem
 {
     /// <summary>How long a step has to react to its token after a timeout or a drain.</summary>
@@ -31,7 +33,12 @@ internal sealed class RunningStep(StepAttempt attempt, WorkflowDefinition defini
 
     public void Execute()
     {
-        if (Interlocked.Exchange(ref _hasBegun, 1) == 0)
+        // After a pause of this process, or a long wait for a slot, another attempt may already have recorded its result.
+        if (!reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Applies(WorkflowRule.StepsBeginWithinLease))
+        {
+            Stop();
+        }
+        else if (Interlocked.Exchange(ref _hasBegun, 1) == 0)
         {
             _ = RunAsync();
         }

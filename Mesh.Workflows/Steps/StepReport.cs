@@ -33,10 +33,15 @@ internal sealed record StepReport(string Attempt, StepEnding Ending)
     public int Bytes => 100 + (Value?.Bytes ?? 0) + (Error?.Bytes ?? 0);
 }
 
-/// <summary>One request of a node to the owner of an instance. Repeating it is harmless. The answer lists the attempts that must stop.</summary>
+/// <summary>One request of a node to the owner of an instance. Repeating it is harmless.</summary>
 /// <param name="Ended">The attempts that have ended.</param>
 /// <param name="Running">The attempts whose leases are to be renewed.</param>
 internal sealed record StepReports(IReadOnlyList<StepReport> Ended, IReadOnlyList<string> Running)
 {
     public byte[] ToPayload() => TypedCall.ToPayload("$report", Encoding.UTF8.GetBytes($"{{\"reports\":{RawJson.FromRecord(this).Text}}}"));
 }
+
+/// <summary>The owner's answer to <see cref="StepReports"/>.</summary>
+/// <param name="Stop">The running attempts that must stop.</param>
+/// <param name="IsPostponed">Whether the instance had no room for the ended attempts. Their leases were renewed instead.</param>
+internal sealed record StepReportAnswer(IReadOnlyList<string> Stop, bool IsPostponed);

@@ -46,6 +46,8 @@ internal sealed class StepReporter : IDisposable
     /// <summary>The number of attempts that have not ended, or whose end is not stored yet.</summary>
     public int Count => Volatile.Read(ref _count);
 
+    public bool IsDraining { get; set; }
+
     public bool Contains(string key, string attempt)
     {
         lock (_lock)
@@ -54,8 +56,21 @@ internal sealed class StepReporter : IDisposable
         }
     }
 
+    /// <summary>Whether the lease of an attempt certainly holds, so that no other attempt can have replaced it.</summary>
+    public bool HasLease(string key, string attempt)
+    {
+        var now = _node.RequestClock.Monotonic();
+        lock (_lock)
+        {
+            return now < _instances.GetValueOrDefault(key)?.LeaseEnds.GetValueOrDefault(attempt);
+        }
+    }
+
     /// <summary>Begins to renew the lease of an attempt.</summary>
-    public void Add(string key, string attempt)
+    /// <param name="key">The key of the instance.</param>
+    /// <param name="attempt">The ID of the attempt.</param>
+    /// <param name="leasedAt">When the turn began that gave the attempt its first lease, as monotonic time.</param>
+    public void Add(string key, string attempt, TimeSpan leasedAt)
     {
         var now = _node.RequestClock.Monotonic();
         bool startsTimer;
@@ -67,7 +82,8 @@ internal sealed class StepReporter : IDisposable
             }
 
             instance.Since[attempt] = now;
-            instance.RenewAt = Min(instance.RenewAt, GetRenewalTime(now, now));
+            instance.LeaseEnds[attempt] = leasedAt + WorkflowLimits.MinLease;
+            instance.RenewAt = Min(instance.RenewAt, GetRenewalTime(leasedAt, leasedAt));
             _count++;
             (startsTimer, _isTicking) = (!_isTicking, true);
         }
@@ -121,7 +137,7 @@ internal sealed class StepReporter : IDisposable
         bool continues;
         lock (_lock)
         {
-            due = [.. _instances.Values.Where(instance => IsRenewalDue(instance, now) && instance.TryBeginSending())];
+            due = [.. _instances.Values.Where(instance => (IsRenewalDue(instance, now) || IsDraining) && instance.TryBeginSending())];
             continues = _isTicking = _instances.Count > 0;
         }
 
@@ -149,12 +165,7 @@ internal sealed class StepReporter : IDisposable
             if (result.IsReplied || refusals == MaxRefusals)
             {
                 (failures, refusals) = (0, 0);
-                Acknowledge(instance, batch, sentAt);
-                if (result.IsReplied && batch.Running.Count > 0)
-                {
-                    _stop(new RawJson(Encoding.UTF8.GetString(result.Payload.Span)).ToRecord<string[]>());
-                }
-
+                OnAnswer(instance, batch, result, sentAt);
                 continue;
             }
 
@@ -166,6 +177,20 @@ internal sealed class StepReporter : IDisposable
 
             await Task.Delay(pause, _node.RequestClock).ConfigureAwait(false);
         }
+    }
+
+    private void OnAnswer(InstanceAttempts instance, StepReports batch, in RequestResult result, TimeSpan sentAt)
+    {
+        var answer = result.IsReplied ? new RawJson(Encoding.UTF8.GetString(result.Payload.Span)).ToRecord<StepReportAnswer>() : null;
+        if (answer is not null && batch.Running.Count > 0)
+        {
+            _stop(answer.Stop);
+            ExtendLeases(instance, batch.Running, sentAt);
+        }
+
+        // A node that drains gives postponed results up. Their steps run again.
+        var isPostponed = answer is { IsPostponed: true } && !IsDraining;
+        Acknowledge(instance, isPostponed ? batch with { Ended = [] } : batch, sentAt, isPostponed);
     }
 
     private async ValueTask<RequestResult> TrySendAsync(string key, StepReports batch)
@@ -186,7 +211,7 @@ internal sealed class StepReporter : IDisposable
         lock (_lock)
         {
             var renews = instance.Since.Count > 0 && IsRenewalDue(instance, _node.RequestClock.Monotonic());
-            if (instance.Ended.Count == 0 && !renews)
+            if ((instance.Ended.Count == 0 || (instance.IsPostponed && !IsDraining)) && !renews)
             {
                 instance.IsSending = false;
                 if (instance.Since.Count == 0)
@@ -203,18 +228,31 @@ internal sealed class StepReporter : IDisposable
         }
     }
 
-    private void Acknowledge(InstanceAttempts instance, StepReports batch, TimeSpan sentAt)
+    private void ExtendLeases(InstanceAttempts instance, IReadOnlyList<string> attempts, TimeSpan sentAt)
+    {
+        lock (_lock)
+        {
+            foreach (var attempt in attempts)
+            {
+                instance.LeaseEnds[attempt] = sentAt + WorkflowLimits.GetLease(sentAt - instance.Since[attempt]);
+            }
+        }
+    }
+
+    private void Acknowledge(InstanceAttempts instance, StepReports batch, TimeSpan sentAt, bool isPostponed)
     {
         TaskCompletionSource? empty = null;
         lock (_lock)
         {
+            instance.IsPostponed = isPostponed;
             instance.Ended.RemoveRange(0, batch.Ended.Count);
             foreach (var report in batch.Ended)
             {
                 instance.Since.Remove(report.Attempt);
+                instance.LeaseEnds.Remove(report.Attempt);
             }
 
-            if (batch.Running.Count > 0 || instance.Since.Count == 0)
+            if (batch.Running.Count > 0 || instance.Since.Count == 0 || (isPostponed && instance.RenewAt <= sentAt))
             {
                 instance.RenewAt = instance.Since.Values.Select(since => GetRenewalTime(since, sentAt)).Append(TimeSpan.MaxValue).Min();
             }
@@ -237,9 +275,15 @@ internal sealed class StepReporter : IDisposable
         /// <summary>When each attempt was added, by its ID.</summary>
         public Dictionary<string, TimeSpan> Since { get; } = [];
 
+        /// <summary>The earliest time at which the lease of each attempt can expire.</summary>
+        public Dictionary<string, TimeSpan> LeaseEnds { get; } = [];
+
         public List<StepReport> Ended { get; } = [];
 
         public TimeSpan RenewAt { get; set; } = TimeSpan.MaxValue;
+
+        /// <summary>Whether the ended attempts wait for the next renewal, because the instance has had no room for them.</summary>
+        public bool IsPostponed { get; set; }
 
         public bool IsSending { get; set; }
 

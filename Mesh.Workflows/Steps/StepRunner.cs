@@ -38,6 +38,8 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     /// <inheritdoc cref="IWorkflowOperations.ActiveSteps"/>
     public int Active => _reporter.Count;
 
+    public bool IsDraining => _isDraining;
+
     /// <summary>How many further attempts this node can take.</summary>
     public int Capacity => _isDraining ? 0 : Math.Max(_definition.Settings.Steps * WaitingPerSlot, MinWaiting) + _definition.Settings.Steps - Active;
 
@@ -45,16 +47,18 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     public bool Has(string key, string attempt) => _reporter.Contains(key, attempt);
 
     /// <summary>Runs an attempt as soon as the limit allows.</summary>
-    public void Start(StepAttempt attempt)
+    /// <param name="attempt">The attempt.</param>
+    /// <param name="leasedAt">When the turn began that gave the attempt its first lease, as monotonic time.</param>
+    public void Start(StepAttempt attempt, TimeSpan leasedAt)
     {
-        _reporter.Add(attempt.Origin.Key, attempt.Id);
+        _reporter.Add(attempt.Origin.Key, attempt.Id, leasedAt);
         if (!attempt.Origin.Workflow.TryAcquire()) // a later message of the same commit has dropped the execution
         {
             _reporter.Report(attempt.Origin.Key, new(attempt.Id, StepEnding.Interrupted));
             return;
         }
 
-        var step = new RunningStep(attempt, _definition, _node, OnEnded);
+        var step = new RunningStep(attempt, _definition, _node, _reporter, OnEnded);
         bool isDraining;
         lock (_lock)
         {
@@ -97,7 +101,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
             return;
         }
 
-        _isDraining = true;
+        _isDraining = _reporter.IsDraining = true;
         var began = _node.Clock.Monotonic();
         var grace = _definition.Settings.StopGrace < timeLeft / 2 ? _definition.Settings.StopGrace : timeLeft / 2;
         Array.ForEach(FindSteps(step => !step.HoldsSlot), step => step.Stop());

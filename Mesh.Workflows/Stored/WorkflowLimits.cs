@@ -29,23 +29,23 @@ internal static class WorkflowLimits
     /// <summary>After this many events or new entries, a turn commits, and the instance continues in the next one.</summary>
     public const int EventsPerTurn = 1_000;
 
-    /// <summary>The entries and the bytes that one commit can take, with room for the entries that it removes.</summary>
-    public const int MaxEntriesPerTurn = 5_000;
+    /// <summary>A turn also commits after this many bytes of entries or messages.</summary>
+    public const int BytesPerTurn = 256 * 1024;
 
-    /// <inheritdoc cref="MaxEntriesPerTurn"/>
-    public const int MaxBytesPerTurn = 3 * 1024 * 1024;
+    /// <summary>What the method can record and send between two waits. With the rest of a turn, it must fit into one commit.</summary>
+    public const int MaxEntriesPerEvent = 5_000;
+
+    /// <inheritdoc cref="MaxEntriesPerEvent"/>
+    public const int MaxBytesPerEvent = 3 * 1024 * 1024;
 
     /// <summary>Further entries of finished rounds are removed by later commits.</summary>
-    public const int MaxRemovalsPerTurn = 4_000;
+    public const int MaxRemovalsPerTurn = 3_000;
 
     /// <summary>More rounds without a wait are taken for an endless loop, which would hang the key.</summary>
     public const int MaxRoundsWithoutWait = 100_000;
 
     /// <summary>How often a blocked instance tries again.</summary>
     public static readonly TimeSpan BlockedRetry = TimeSpan.FromMinutes(1);
-
-    /// <summary>How long a step waits if its key's node cannot begin steps.</summary>
-    public static readonly TimeSpan BusyRetry = TimeSpan.FromSeconds(1);
 
     /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
     public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
@@ -56,6 +56,9 @@ internal static class WorkflowLimits
 
     /// <summary>Returns the lease of an attempt. It grows with the age, so that a long step costs few commits.</summary>
     public static TimeSpan GetLease(TimeSpan age) => TimeSpan.FromTicks(Math.Clamp(age.Ticks, MinLease.Ticks, MaxLease.Ticks));
+
+    /// <summary>Returns when a step tries again whose node could not begin it. The pause grows, so that a backlog does not flood the store.</summary>
+    public static TimeSpan GetBusyRetry(TimeSpan waited) => TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 2, 1, 60));
 
     /// <summary>Rounds a time down to the precision of reminders.</summary>
     public static DateTimeOffset Truncate(DateTimeOffset time) => DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());

@@ -60,4 +60,7 @@ internal enum WorkflowRule
 
     /// <summary>A node reports all attempts of an instance that have ended in one request.</summary>
     BatchedReports = 1 << 21,
+
+    /// <summary>An attempt whose lease may have expired does not begin.</summary>
+    StepsBeginWithinLease = 1 << 22,
 }

@@ -1,9 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
 /// <summary>The state of a workflow's key. Its first members repeat those of the instance that <see cref="WorkflowInfo"/> shows.</summary>
+[HiddenFromQueries("instance")]
 internal sealed record WorkflowState
 {
     [Indexed]

@@ -238,6 +238,69 @@ public sealed class CodeChangeTests(ITestOutputHelper output) : WorkflowTest(out
         Assert.Equal(["a", "added"], Effects);
     }
 
+    [Theory]
+    [InlineData("?psp:charge2 wait", "job:charge2")]
+    [InlineData("?psp:wait", "")]
+    public async Task OldCode_AfterARollback_DoesNotCatchUpWhatNewCodeHasReplaced(string newer, string retired)
+    {
+        await StartAsync(Program(newer));
+        await SettleAsync();
+        Configure = mesh => mesh.Set("mesh.workflows.retired", retired);
+        await DeployAsync<SecondBuild>(Program("charge wait"));
+        await Job.Approve(new());
+
+        AssertBlocked(await SettleAsync(), "code-mismatch", "would catch up 'charge'");
+        Assert.DoesNotContain("charge", Effects);
+    }
+
+    [Fact]
+    public async Task RemovedGuard_GoesOn()
+    {
+        await ChangeAsync<SecondBuild>("?v2:a wait", "a wait");
+
+        Assert.Equal("done", await CompleteAsync());
+        Assert.Equal(["a"], Effects);
+    }
+
+    [Fact]
+    public async Task RetiredCall_ThatWasBeingCaughtUp_DoesNotStopTheTimers()
+    {
+        await StartAsync(Program("a ~s"));
+        await SettleAsync();
+        await Cluster.Get<IStock>("tea").SetOutOfOrder(true);
+        await DeployAsync<SecondBuild>(Program("@old a ~s"));
+        await Operations.ResumeAsync("job", Key, default);
+        await DeployAsync<RetiringBuild>(Program("a ~s"));
+        await Operations.ResumeAsync("job", Key, default);
+
+        Clock.Advance(Day);
+
+        await WaitForStatusAsync(status => status.Result == "done");
+    }
+
+    [Fact]
+    public async Task AddedStep_InAnInstanceThatIsCompensating_RunsToItsEnd()
+    {
+        async Task<string> Compensate(Run run)
+        {
+            await run.Context.SleepAsync("pause", Day, run.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+            return await Program("wait")(run);
+        }
+
+        await StartAsync(Compensate);
+        await Job.CancelAsync();
+        await DeployAsync<SecondBuild>(async run =>
+        {
+            await run.Context.StepAsync("slow", step => Task.Delay(TimeSpan.FromSeconds(20), run.Clock, step.CancellationToken), cancellationToken: run.Token);
+            return await Compensate(run);
+        });
+
+        await Job.Approve(new());
+        await Job.Approve(new());
+
+        Assert.Equal("done", (await Cluster.RunFor(Job, TimeSpan.FromSeconds(25))).Result);
+    }
+
     private async Task ChangeAsync<TBuild>(string before, string after)
         where TBuild : class
     {

@@ -82,6 +82,36 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Wait_AfterALongBlock_HasItsWholeTimeout()
+    {
+        var hasBug = true;
+        await StartAsync(async run =>
+        {
+            await Step(run.Context, "reserve");
+            _ = hasBug ? throw new FormatException() : 0;
+            return $"{await run.Context.ReceiveAsync<Payment>("payment", 3 * Day)}";
+        });
+        await Cluster.RunFor(Job, 4 * Day);
+
+        hasBug = false;
+        var status = await Operations.ResumeAsync("job", Key, default);
+
+        Assert.Equal(Clock.GetUtcNow() + (3 * Day), Assert.Single(status.Open).DueAt);
+    }
+
+    [Fact]
+    public async Task Query_ReturnsNoExceptionMessageAndNoSignal()
+    {
+        await StartAsync(_ => throw new FormatException("a secret"));
+        await Job.Pay(new(1, "another secret"));
+
+        var (_, state) = Assert.Single((await Cluster.Query<IJob, Dictionary<string, System.Text.Json.JsonElement>>().GetPageAsync()).Items);
+
+        Assert.Equal(["endedAt", "phase", "reason", "startedAt"], state.Keys.Order());
+        Assert.DoesNotContain("secret", string.Concat(state.Values), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Instance_BlockedForTenMinutes_RaisesAnAlarmUntilItEnds()
     {
         await StartAsync(_ => throw new FormatException());
@@ -188,7 +218,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
             "own cancellation" => Task.FromCanceled(new(canceled: true)),
             _ => Task.CompletedTask,
         });
-        for (var index = 0; mistake == "many messages" && index < 5_001; index++)
+        for (var index = 0; mistake == "many messages" && index < 6_001; index++)
         {
             context.To<IStock>("tea").Send($"reserve {index}", stock => stock.Reserve(1));
         }

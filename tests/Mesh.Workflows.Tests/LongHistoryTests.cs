@@ -50,4 +50,42 @@ public sealed class LongHistoryTests(ITestOutputHelper output) : WorkflowTest(ou
         Assert.Equal("2000000", await CompleteAsync());
         Assert.InRange((await Job.GetHistoryAsync(limit: 1_000)).Count, 100, 300);
     }
+
+    [Fact]
+    public async Task Messages_InBatchesWithAWaitBetweenThem_AreAllSent()
+    {
+        await StartAsync(async run =>
+        {
+            foreach (var batch in Enumerable.Range(0, 8_000).Chunk(4_000))
+            {
+                Array.ForEach(batch, index => run.Context.To<IStock>("tea").Send($"reserve {index}", stock => stock.Reserve(1)));
+                await run.Context.SleepAsync($"pause {batch[0]}", TimeSpan.Zero);
+            }
+
+            return "done";
+        });
+
+        Assert.Equal("done", await Job.GetResultAsync().WaitAsync(Timeout));
+        await Eventually.Async(async () => (await Cluster.Get<IStock>("tea").Read()).Reserved == 8_000, () => "messages are missing", Timeout);
+    }
+
+    [Fact]
+    public async Task Steps_BeyondTheCapacityOfTheNode_WaitInTheStoreAndAllRun()
+    {
+        var gate = new TaskCompletionSource();
+        await StartClusterAsync(
+            async run =>
+            {
+                await Task.WhenAll(Enumerable.Range(0, 600).Select(index => run.Context.StepAsync($"item {index}", _ => gate.Task)));
+                return "done";
+            },
+            hocon: "mesh.workflows { steps = 1, always-replay = off }");
+        await Cluster.Get<IJob>("first").StartAsync("input");
+        await Job.StartAsync("input");
+
+        Assert.Equal((1_001, 199), (Operations.ActiveSteps, (await Job.GetStatusAsync()).Open.Count(open => !open.IsRunning)));
+        gate.SetResult();
+
+        Assert.Equal("done", await CompleteAsync());
+    }
 }

@@ -3,7 +3,9 @@ using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
-/// <summary>Switches each rule off, and runs a test that passes with it. The simulation does the same for the rules of the core.</summary>
+/// <summary>
+/// Switches each rule off, and runs a test that passes with it. The simulation does the same for the rules that need a paused node or the core.
+/// </summary>
 [Slow]
 public sealed class RuleTests(ITestOutputHelper output)
 {
@@ -33,7 +35,7 @@ public sealed class RuleTests(ITestOutputHelper output)
         [WorkflowRule.BatchedReports] = (typeof(StepTests), nameof(StepTests.Steps_ThatEndTogether_ShareCommits)),
     };
 
-    public static TheoryData<string> Rules => [.. Enum.GetNames<WorkflowRule>().Except([nameof(WorkflowRule.None)])];
+    public static TheoryData<string> Rules => [.. Enum.GetNames<WorkflowRule>().Except([nameof(WorkflowRule.None), nameof(WorkflowRule.StepsBeginWithinLease)])];
 
     [Theory]
     [MemberData(nameof(Rules))]

@@ -96,6 +96,33 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Signal_JustAfterItsTimeout_IsFoundByAReceiveWithoutWaiting()
+    {
+        var hasBug = false;
+        await StartAsync(async run =>
+        {
+            var payment = await run.Context.ReceiveAsync<Payment>("payment", Day);
+            _ = hasBug ? throw new FormatException() : 0;
+            return $"{payment?.Cents}/{(await run.Context.ReceiveAsync<Payment>("late payment", TimeSpan.Zero))?.Cents}";
+        });
+        hasBug = true; // keeps the timeout from being recorded before the signal has arrived
+        Clock.Advance(2 * Day);
+        await Job.Pay(new(5));
+
+        hasBug = false;
+
+        Assert.Equal("/5", (await Operations.ResumeAsync("job", Key, default)).Result?.GetString());
+    }
+
+    [Fact]
+    public async Task Receive_WithAnInfiniteTimeout_Waits()
+    {
+        await StartAsync(async run => $"{await run.Context.ReceiveAsync<Payment>("payment", System.Threading.Timeout.InfiniteTimeSpan)}");
+
+        Assert.Null(Assert.Single((await Cluster.RunFor(Job, Day)).Open).DueAt);
+    }
+
+    [Fact]
     public async Task Receive_WhileTheLoserOfARaceStillWaits_Blocks()
     {
         await StartAsync(async run =>

@@ -1,4 +1,5 @@
 using System.Buffers;
+using System.Reflection;
 using System.Text.Json;
 using Mesh.Storage;
 
@@ -13,6 +14,8 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
     private const int MaxBuildSteps = 4;
 
     public string Service => service;
+
+    private readonly string? _hiddenMember = indexes.State.GetCustomAttribute<HiddenFromQueriesAttribute>()?.Member;
 
     public StateIndexes Indexes => indexes;
 
@@ -69,7 +72,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
         return buffer.WrittenSpan.ToArray();
     }
 
-    private static void WritePage(Utf8JsonWriter json, BoundQuery query, KeyPage page)
+    private void WritePage(Utf8JsonWriter json, BoundQuery query, KeyPage page)
     {
         json.WriteStartArray("items");
         foreach (var key in page.Keys)
@@ -77,13 +80,22 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
             json.WriteStartObject();
             json.WriteString("key", key.Position.Key);
             json.WritePropertyName("state");
-            json.WriteRawValue(key.State, skipInputValidation: true);
+            json.WriteRawValue(_hiddenMember is null ? key.State : WithoutHiddenMember(key.State), skipInputValidation: true);
             json.WriteEndObject();
         }
 
         json.WriteEndArray();
         json.WriteString("continuationToken", page.HasMore ? query.CreateToken(page.Keys[^1].Position) : null);
     }
+
+    private byte[] WithoutHiddenMember(byte[] state) => Write(json =>
+    {
+        using var document = JsonDocument.Parse(state, new() { MaxDepth = int.MaxValue });
+        foreach (var member in document.RootElement.EnumerateObject().Where(member => !member.NameEquals(_hiddenMember)))
+        {
+            member.WriteTo(json);
+        }
+    });
 
     /// <summary>Returns null if an index is not complete.</summary>
     private async Task<byte[]?> TryRunAsync(BoundQuery query, bool isCount, IReadOnlyList<IndexStatus> statuses, CancellationToken cancellationToken)

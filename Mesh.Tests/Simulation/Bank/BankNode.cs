@@ -35,6 +35,7 @@ internal sealed class BankNode : WorldProcess
     /// <param name="view">Returns the members of the cluster.</param>
     /// <param name="look">Tells a key of its mail.</param>
     /// <param name="services">What it offers; null for the accounts.</param>
+    /// <param name="isReplica">Whether only the store can confirm reads, as in replica mode.</param>
     public BankNode(
         World world,
         MeshMember member,
@@ -42,7 +43,8 @@ internal sealed class BankNode : WorldProcess
         Safeguards safeguards,
         Func<MeshView> view,
         Func<BankNode, DurableKey, Task> look,
-        IReadOnlyList<StoredService>? services = null)
+        IReadOnlyList<StoredService>? services = null,
+        bool isReplica = false)
         : base(world)
     {
         (_world, Member) = (world, member);
@@ -53,9 +55,15 @@ internal sealed class BankNode : WorldProcess
             random.Seconds(1, 1_000_000),
             (random.NextDouble() - 0.5) * 200e-6,
             WorldTime.Start + random.Between(TimeSpan.FromMilliseconds(-20), TimeSpan.FromMilliseconds(20)));
-        var context = new NodeContext(member.Name, Clock, world.Trace, safeguards);
+
+        // The simulated database has no standby, and no health checks for which a replica's reads could wait.
+        var context = new NodeContext(member.Name, Clock, world.Trace, safeguards with { DisabledRules = ReplicaRule.RequireWritableStore });
         CheckMailbox tell = key => look(this, key);
-        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view) { Notices = new MailNotices(tell) };
+        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view)
+        {
+            Notices = new MailNotices(tell),
+            ComparesReads = isReplica,
+        };
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
 

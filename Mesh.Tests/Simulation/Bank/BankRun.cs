@@ -32,6 +32,7 @@ internal sealed class BankRun
     private readonly List<string> _broken = [];
     private int _starts;
     private bool _hasRetried;
+    private bool _isReplica;
 
     private BankRun(ulong seed, Safeguards safeguards, Trace trace)
     {
@@ -49,10 +50,10 @@ internal sealed class BankRun
     }
 
     /// <summary>Runs one seed, on a thread of its own: nothing else runs there, and it has no context.</summary>
-    public static Verdict Run(ulong seed, Safeguards? safeguards = null, bool traced = false)
+    public static Verdict Run(ulong seed, Safeguards? safeguards = null, bool traced = false, bool isReplica = false)
     {
         Verdict? verdict = null;
-        var thread = new Thread(() => verdict = new BankRun(seed, safeguards ?? Safeguards.All, new Trace(traced)).Run(seed));
+        var thread = new Thread(() => verdict = new BankRun(seed, safeguards ?? Safeguards.All, new Trace(traced)) { _isReplica = isReplica }.Run(seed));
         thread.Start();
         thread.Join();
         return verdict!;
@@ -165,7 +166,7 @@ internal sealed class BankRun
     }
 
     private BankNode Start(string name) =>
-        new(_world, BankNode.NewMember(name, ++_starts), _server, _safeguards, () => _owners.View, LookAsync);
+        new(_world, BankNode.NewMember(name, ++_starts), _server, _safeguards, () => _owners.View, LookAsync, isReplica: _isReplica);
 
     /// <summary>Tells a key of its mail, as nodes do: by an ordinary request.</summary>
     private Task<AttemptReply> LookAsync(BankNode sender, DurableKey key) =>

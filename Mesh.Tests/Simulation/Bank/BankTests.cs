@@ -15,6 +15,9 @@ public sealed class BankTests(ITestOutputHelper output)
     public void NoSeedLosesACentOrARequest() => SeedRange.SlowTier(lastSeed: 100).Check(seed => BankRun.Run(seed), output);
 
     [Fact]
+    public void NoSeedLosesACentOrARequestInReplicaMode() => SeedRange.SlowTier(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
+
+    [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);
 
     [Fact]

@@ -16,6 +16,7 @@ internal static class BenchmarksCommandLine
         DurableVerb.Command,
         SoakVerb.Command,
         CollectionsVerb.Command,
+        WorkflowsVerb.Command,
         PairVerb.Tls.Command,
         PairVerb.Telemetry.Command,
         PairVerb.GatewayTelemetry.Command,

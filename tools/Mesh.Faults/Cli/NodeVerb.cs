@@ -53,6 +53,11 @@ internal static class NodeVerb
                     mesh.AddService<ITally, TallyService>();
                 }
 
+                if (Environment.GetEnvironmentVariable(DeliveryWorkflow.Variable) is { Length: > 0 })
+                {
+                    mesh.AddWorkflow<IDelivery, DeliveryWorkflow>().AddService<IWarehouse, WarehouseService>();
+                }
+
                 mesh.AddService<IVault, Vault>();
                 if (new[] { NodeSetup.PostgresVariable, NodeSetup.ClusterVariable }.Any(name => Environment.GetEnvironmentVariable(name)?.Length > 0))
                 {

@@ -44,6 +44,26 @@ public sealed class MaintenanceAlarmsTests : IAsyncLifetime, IAsyncDisposable
     }
 
     [Fact]
+    public async Task Update_IndexBuildFailsForOneServiceOnly_RaisesAnAlarmUntilThatServiceSucceeds()
+    {
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            _clock.Advance(TimeSpan.FromMinutes(1));
+            await Assert.ThrowsAsync<IOException>(() => BuildAsync("order", Task.FromException<bool>(new IOException("disk full"))));
+            await BuildAsync("stock", Task.FromResult(true));
+        }
+
+        var alarm = Assert.Single(GetAlarmsAfter(minutes: 1));
+
+        Assert.Equal(("store-maintenance", "index-build"), (alarm.Kind, alarm.Subject));
+        Mentions.All(alarm.Text, "service order", "disk full");
+        await BuildAsync("order", Task.FromResult(true));
+        Assert.Empty(GetAlarmsAfter(minutes: 1));
+
+        Task<bool> BuildAsync(string service, Task<bool> outcome) => _store.Jobs.RunAsync(StoreJobs.IndexBuild, () => outcome, service);
+    }
+
+    [Fact]
     public void Update_BackupBlocksTheCleanup_RaisesAnAlarmOnlyAfterAnHour()
     {
         _database.CleanupError = new(DatabaseFault.Delayed, "lock timeout");

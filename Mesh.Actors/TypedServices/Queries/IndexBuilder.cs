@@ -80,7 +80,7 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
         var (startedAt, progress) = (store.Clock.Monotonic(), Progress.Blocked);
         try
         {
-            progress = await store.Store.Jobs.RunAsync(StoreJobs.IndexBuild, BuildAsync).ConfigureAwait(false);
+            progress = await store.Store.Jobs.RunAsync(StoreJobs.IndexBuild, BuildAsync, service).ConfigureAwait(false);
         }
         catch (Exception)
         {

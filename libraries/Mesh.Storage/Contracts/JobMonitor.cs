@@ -14,43 +14,46 @@ internal sealed class JobMonitor(TimeProvider clock)
     /// <summary>A job that has not run for this long has moved to another node.</summary>
     private static readonly TimeSpan ForgetAfter = TimeSpan.FromMinutes(3);
 
-    private readonly ConcurrentDictionary<string, Failures> _failures = new();
+    private readonly ConcurrentDictionary<(string Job, string? Service), Failures> _failures = new();
 
     /// <summary>Runs one attempt of a job, and records its outcome.</summary>
     /// <param name="job">One of <see cref="StoreJobs"/>.</param>
     /// <param name="attempt">The attempt. Its exceptions are rethrown.</param>
-    public async Task<T> RunAsync<T>(string job, Func<Task<T>> attempt)
+    /// <param name="service">The service, if the job runs separately for each. The success of one service does not clear another's failures.</param>
+    public async Task<T> RunAsync<T>(string job, Func<Task<T>> attempt, string? service = null)
     {
+        var key = (job, service);
         try
         {
             var result = await attempt().ConfigureAwait(false);
-            _failures.TryRemove(job, out _);
+            _failures.TryRemove(key, out _);
             return result;
         }
         catch (Exception exception)
         {
             var now = clock.GetTimestamp();
-            var first = _failures.TryGetValue(job, out var known) && IsRecent(known) ? known.First : now;
-            _failures[job] = new(first, now, exception);
+            var first = _failures.TryGetValue(key, out var known) && IsRecent(known) ? known.First : now;
+            _failures[key] = new(first, now, exception);
             throw;
         }
     }
 
-    /// <summary>Returns the last error of a job that keeps failing, or null.</summary>
-    public string? GetPersistentError(string job)
-    {
-        if (!_failures.TryGetValue(job, out var failures) || !IsRecent(failures))
-        {
-            return null;
-        }
-
-        var isBlockedCleanup = job == StoreJobs.ReplyCleanup && failures.Exception is DatabaseException { Fault: DatabaseFault.Delayed };
-        var threshold = isBlockedCleanup ? ReportBlockedCleanupAfter : ReportAfter;
-        return clock.GetElapsedTime(failures.First, failures.Last) >= threshold ? failures.Exception.Message : null;
-    }
+    /// <summary>Returns the last error of a job that keeps failing, or null. If the job fails for several services, returns that of the first.</summary>
+    public string? GetPersistentError(string job) => _failures
+        .Where(entry => entry.Key.Job == job && IsPersistent(job, entry.Value))
+        .OrderBy(entry => entry.Key.Service, StringComparer.Ordinal)
+        .Select(entry => entry.Key.Service is { } service ? $"service {service}: {entry.Value.Exception.Message}" : entry.Value.Exception.Message)
+        .FirstOrDefault();
 
     /// <summary>Forgets all failures. An outage of the whole store has its own alarm.</summary>
     public void Reset() => _failures.Clear();
+
+    private bool IsPersistent(string job, Failures failures)
+    {
+        var isBlockedCleanup = job == StoreJobs.ReplyCleanup && failures.Exception is DatabaseException { Fault: DatabaseFault.Delayed };
+        var threshold = isBlockedCleanup ? ReportBlockedCleanupAfter : ReportAfter;
+        return IsRecent(failures) && clock.GetElapsedTime(failures.First, failures.Last) >= threshold;
+    }
 
     private bool IsRecent(Failures failures) => clock.GetElapsedTime(failures.Last) < ForgetAfter;
 

@@ -47,9 +47,27 @@ internal static class StateListCommand
             query,
             arguments.Value("where"),
             context.Cancellation));
+        if (query.Count ? result.GetProperty("count").GetInt64() == 0 : result.GetProperty("items").GetArrayLength() == 0)
+        {
+            await ThrowIfUnknownAsync(context, arguments.Required("service"));
+        }
+
         yield return query.Count
             ? new(JsonObject.Create(result), [Output.LineOf($"{result.GetProperty("count").GetInt64()}")])
             : DescribePage(result, arguments.Required("service"));
+    }
+
+    /// <summary>Keeps a mistyped name from passing for a service without keys.</summary>
+    private static async Task ThrowIfUnknownAsync(CommandContext context, string service)
+    {
+        var offered = context.Services.GetRequiredService<IMeshState>().View.Services;
+        if (!offered.ContainsKey(service)
+            && !await context.ReadStoreAsync(service, key: null, mostMessages: 1, includesEntries: true, context.Cancellation).AnyAsync(context.Cancellation))
+        {
+            throw new CommandFailedException(
+                $"No data is stored for \"{TerminalText.Escape(service)}\", and no member offers that service. "
+                + $"Available services: {string.Join(", ", offered.Keys.Order(StringComparer.Ordinal))}.");
+        }
     }
 
     private static Output DescribePage(JsonElement page, string service)

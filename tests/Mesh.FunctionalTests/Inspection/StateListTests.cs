@@ -64,7 +64,14 @@ public sealed class StateListTests(TicketNodes nodes) : IClassFixture<TicketNode
         Assert.Equal("a", JoinKeys((await nodes.GetJsonAsync("list", "retired"))["items"]));
         (await nodes.RunAsync("list", "retired", "--where", "cents = 1")).AssertFailed(1, "'retired'", "no indexes");
         (await nodes.RunAsync("list", "Retired!")).AssertFailed(1, "service name");
+        Mentions.All(await nodes.GetOutputAsync("list", "retired", "--prefix", "z"), "No key of retired matches");
     }
+
+    [Theory]
+    [InlineData("--descending")]
+    [InlineData("--total")]
+    public async Task AMistypedServiceIsReported(string option) =>
+        (await nodes.RunAsync("list", "tickte", option)).AssertFailed(1, "\"tickte\"", "no member offers", "ticket");
 
     [Fact]
     public async Task IndexesAreListedWithTheirTypesAndBecomeComplete()

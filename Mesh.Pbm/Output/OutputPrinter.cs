@@ -8,6 +8,9 @@ internal sealed class OutputPrinter(Terminal terminal)
 {
     private const int BetweenColumns = 2;
 
+    /// <summary>Times, phases and most names are no longer than this.</summary>
+    private const int MaxUnwrappedChars = 24;
+
     private Table? _table;
 
     public void Print(OutputPart part)
@@ -18,6 +21,11 @@ internal sealed class OutputPrinter(Terminal terminal)
             if (_table?.Columns.Count == row.Length)
             {
                 _table.AddRow(row.Select(Terminal.TextOf));
+                foreach (var (column, cell) in _table.Columns.Zip(row))
+                {
+                    // If no column can wrap, a table that is too wide shrinks all columns equally, and its narrow columns disappear.
+                    column.NoWrap &= cell.Text.Length <= MaxUnwrappedChars;
+                }
             }
             else
             {

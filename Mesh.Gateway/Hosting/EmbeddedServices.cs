@@ -7,6 +7,7 @@ using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
 using Mesh.TypedServices;
 using Mesh.Upstreams;
+using Mesh.Workflows;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.Options;
@@ -67,6 +68,10 @@ internal static class EmbeddedServices
         Defer<CallPipeline>();
         Defer<QueryDispatcher>();
         Defer<INodeQueryClient>();
+        if (host.GetService<IServiceProviderIsService>()?.IsService(typeof(IWorkflowOperations)) == true)
+        {
+            Defer<IWorkflowOperations>();
+        }
 
         void Defer<T>()
             where T : class => services.AddSingleton(_ => host.GetRequiredService<T>());

@@ -7,7 +7,7 @@ namespace Mesh.Tests.Dashboard;
 internal sealed record HtmlPage(HttpStatusCode Status, string Html, bool IsNoStore)
 {
     /// <summary>The text without markup.</summary>
-    public string Text => ToText(Regex.Replace(Html, "</(t[dh]|p|h[12]|a)>", " "));
+    public string Text => ToText(Regex.Replace(Html, "</(t[dh]|p|h[12]|a|button)>", " "));
 
     public string? ErrorCode => Find("role=\"alert\" data-code=\"([^\"]*)\"").SingleOrDefault();
 

@@ -58,7 +58,8 @@ internal static class OperatorPage
     internal static Task ShowErrorAsync(HttpContext context, string title, PageError error) =>
         RenderAsync<OperatorLayout>(context, error, new() { ["Title"] = title });
 
-    private static Task RenderAsync<TPage>(HttpContext context, PageError? error, Dictionary<string, object?> parameters)
+    /// <summary>Renders a page. The caller must have checked the user.</summary>
+    internal static Task RenderAsync<TPage>(HttpContext context, PageError? error, Dictionary<string, object?> parameters)
         where TPage : IComponent
     {
         parameters["Error"] = error;

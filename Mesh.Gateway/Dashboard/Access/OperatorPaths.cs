@@ -7,9 +7,11 @@ internal static class OperatorPaths
 {
     internal const string KeyList = "/state";
     internal const string Key = "/state/key";
+    internal const string WorkflowList = "/workflows";
+    internal const string WorkflowInstance = "/workflows/instance";
 
     /// <summary>The gateway passes GET requests for these paths to the dashboard, and a sign-in can return to them.</summary>
-    internal static ImmutableArray<string> All { get; } = [KeyList, Key];
+    internal static ImmutableArray<string> All { get; } = [KeyList, Key, WorkflowList, WorkflowInstance];
 
     /// <summary>Returns an address relative to the dashboard's root. Parameters whose value is null are left out.</summary>
     /// <remarks>Keys belong in the query, because servers and proxies normalize slashes and dots in a path.</remarks>

@@ -9,6 +9,9 @@ public sealed record Viewer(string? Name, bool MayLook, bool MayDrain)
     /// <summary>Whether the user may read the stored data of services, as an operator may with <c>pbm state show</c>.</summary>
     public bool MayReadStoredData { get; init; }
 
+    /// <summary>Whether the user may resume, cancel and terminate workflow instances. Like a drain, that needs a signed-in operator.</summary>
+    internal bool MayManageWorkflows => MayDrain;
+
     /// <summary>A user without a valid token, on a gateway that authenticates.</summary>
     internal static Viewer Unauthenticated { get; } = new(null, false, false);
 

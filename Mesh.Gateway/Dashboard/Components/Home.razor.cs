@@ -4,6 +4,7 @@ using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Dashboard.Views;
 using Mesh.Membership;
+using Mesh.Workflows;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Authorization;
 
@@ -58,6 +59,11 @@ public sealed partial class Home : ComponentBase, IDisposable
     private Viewer Who { get; set; } = Viewer.Unauthenticated;
 
     private ImmutableArray<string> BrowsableServices => Who.MayReadStoredData ? StateBrowser.GetStoredServices(State.View) : [];
+
+    private bool ShowsWorkflows => Who.MayReadStoredData && Services.GetService<IWorkflowOperations>() is not null;
+
+    [Inject]
+    private IServiceProvider Services { get; set; } = null!;
 
     [Inject]
     private IClusterSnapshotSource Snapshots { get; set; } = null!;

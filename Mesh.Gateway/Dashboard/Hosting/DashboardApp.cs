@@ -5,6 +5,8 @@ using Mesh.Gateway.Connections;
 using Mesh.Gateway.Dashboard.Access;
 using Mesh.Gateway.Dashboard.Components;
 using Mesh.Gateway.Dashboard.StoredState;
+using Mesh.Gateway.Dashboard.Workflows;
+using Mesh.Workflows;
 using Microsoft.AspNetCore.Authentication.Cookies;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.AspNetCore.Components.Server;
@@ -59,6 +61,11 @@ internal static class DashboardApp
         if (node.GetService<INodeQueryClient>() is { } queryClient)
         {
             services.AddSingleton(queryClient);
+        }
+
+        if (node.GetService<IWorkflowOperations>() is { } workflows)
+        {
+            services.AddSingleton(workflows);
         }
     }
 
@@ -119,6 +126,8 @@ internal static class DashboardApp
         SignInPages.Map(app);
         DrainPages.Map(app);
         StatePages.Map(app);
+        WorkflowPages.Map(app);
+        WorkflowActions.Map(app);
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode(pages =>
         {
             pages.ContentSecurityFrameAncestorsPolicy = null; // PageHeaders sets it

@@ -15,7 +15,7 @@ internal sealed class StoredStateHost : IAsyncDisposable
     private readonly List<HttpClient> _browsers = [];
     private readonly WebApplication _app;
 
-    private StoredStateHost(string hocon, Action<IServiceCollection>? configure)
+    private StoredStateHost(string hocon, Action<IServiceCollection>? configure, Action<MeshBuilder>? addServices)
     {
         var defaults = ConfigurationFactory.ParseString($$"""
             mesh {
@@ -31,7 +31,7 @@ internal sealed class StoredStateHost : IAsyncDisposable
         var builder = WebApplication.CreateBuilder(new WebApplicationOptions { EnvironmentName = "Development" });
         builder.Logging.ClearProviders();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Services.AddMesh(defaults, mesh => mesh.AddService<ISampleOrders, SampleOrders>());
+        builder.Services.AddMesh(defaults, addServices ?? (mesh => mesh.AddService<ISampleOrders, SampleOrders>()));
         configure?.Invoke(builder.Services);
         _app = builder.Build();
         _app.MapMesh();
@@ -40,11 +40,14 @@ internal sealed class StoredStateHost : IAsyncDisposable
     /// <summary>The root of the dashboard.</summary>
     public Uri Address => new($"{_app.Urls.Single()}/mesh/");
 
+    public IServiceProvider Services => _app.Services;
+
     public string AuditFile => Path.Combine(_folder, "audit.jsonl");
 
-    public static async Task<StoredStateHost> StartAsync(string hocon = "", Action<IServiceCollection>? configure = null)
+    public static async Task<StoredStateHost> StartAsync(
+        string hocon = "", Action<IServiceCollection>? configure = null, Action<MeshBuilder>? addServices = null)
     {
-        var host = new StoredStateHost(hocon, configure);
+        var host = new StoredStateHost(hocon, configure, addServices);
         await Task.Run(() => host._app.StartAsync()).WaitAsync(Patience);
         await host._app.Services.GetRequiredService<IMeshState>().WaitUntilReadyAsync().WaitAsync(Patience);
         return host;
@@ -54,9 +57,22 @@ internal sealed class StoredStateHost : IAsyncDisposable
     public async Task ImportAsync(IEnumerable<object> items)
     {
         using var file = new TemporaryFile(SampleOrders.ToExport(items));
+        await GetPbmOutputAsync("state", "import", file.Path);
+    }
+
+    /// <summary>Runs a <c>pbm</c> command as an operator.</summary>
+    public async Task<ClientRun> RunPbmAsync(params string[] words)
+    {
         using var token = new TemporaryFile(DashboardGateway.Operator);
-        var run = await ClientRun.Of(["--token-file", token.Path, $"127.0.0.1:{_ports[1]}", "state", "import", file.Path]);
+        return await ClientRun.Of(["--token-file", token.Path, $"127.0.0.1:{_ports[1]}", .. words]);
+    }
+
+    /// <summary>Returns the output of a <c>pbm</c> command that must succeed.</summary>
+    public async Task<string> GetPbmOutputAsync(params string[] words)
+    {
+        var run = await RunPbmAsync(words);
         Assert.True(run.ExitCode == 0, run.Error);
+        return run.Output;
     }
 
     /// <summary>Returns a client that keeps cookies and follows no redirects. The host disposes it.</summary>

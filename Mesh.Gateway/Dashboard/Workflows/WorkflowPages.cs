@@ -1,0 +1,140 @@
+using System.Globalization;
+using System.Text.Json;
+using Mesh.Gateway.Dashboard.Access;
+using Mesh.Workflows;
+
+namespace Mesh.Gateway.Dashboard.Workflows;
+
+/// <summary>The pages that show workflows: the instances of a workflow, and one instance.</summary>
+internal static class WorkflowPages
+{
+    private const int PageSize = 50;
+
+    internal static PageError NoWorkflows { get; } =
+        new(StatusCodes.Status404NotFound, "no-workflows", "This node has no workflow. Open the dashboard of a node that has the workflow.");
+
+    internal static void Map(IEndpointRouteBuilder app)
+    {
+        app.MapGet(OperatorPaths.WorkflowList, ShowListAsync);
+        app.MapGet(OperatorPaths.WorkflowInstance, ShowInstanceAsync);
+    }
+
+    internal static PageError ToError(MeshException exception)
+    {
+        var status = exception switch
+        {
+            { Code: "unknown-workflow" or "not-started" } => StatusCodes.Status404NotFound,
+            { Code: "already-ended" } => StatusCodes.Status409Conflict,
+            { Code: "index-not-ready" or "not-queryable" } => StatusCodes.Status503ServiceUnavailable,
+            { Code: "invalid-key" } or { Outcome: Outcome.Refused } => StatusCodes.Status400BadRequest,
+            _ => StatusCodes.Status503ServiceUnavailable,
+        };
+        return new(status, exception.Code, exception.Message);
+    }
+
+    internal static PageError CreateNotFound(InstanceAddress address) => new(
+        StatusCodes.Status404NotFound,
+        "not-started",
+        $"The workflow instance {address.Service}/{address.Key} does not exist. It was never started, or was deleted after it had ended.");
+
+    private static Task ShowListAsync(HttpContext context)
+    {
+        var operations = context.RequestServices.GetService<IWorkflowOperations>();
+        var (address, services) = (InstanceListAddress.Parse(context.Request.Query), operations?.Services ?? []);
+        var model = new InstanceListModel(address with { Service = address.Service ?? (services is [var first, ..] ? first : null) }, services);
+        return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, model, token));
+    }
+
+    private static Task ShowInstanceAsync(HttpContext context)
+    {
+        var operations = context.RequestServices.GetService<IWorkflowOperations>();
+        var viewer = context.RequestServices.GetRequiredService<DashboardAccess>().Of(context.User);
+        var model = new InstanceModel(InstanceAddress.Parse(context.Request.Query), viewer.MayManageWorkflows);
+        return OperatorPage.ShowAsync<InstancePage>(context, model.Address.Command, token => ReadInstanceAsync(operations, model, token));
+    }
+
+    private static async Task<(object, PageError?)> ReadListAsync(
+        IWorkflowOperations? operations, InstanceListModel model, CancellationToken cancellationToken)
+    {
+        var address = model.Address;
+        if (operations is null || address.Service is not { } service)
+        {
+            return (model, NoWorkflows);
+        }
+
+        try
+        {
+            var counts = await Task.WhenAll(
+                WorkflowText.Phases.Select(async phase => (phase, await operations.CountAsync(service, phase, cancellationToken))));
+            model = model with { Counts = counts, Phase = WorkflowText.FindPhase(address.Phase) };
+            if (address.Phase is not null && model.Phase is null)
+            {
+                var names = string.Join(", ", WorkflowText.Phases.Select(WorkflowText.GetName));
+                return (model, new(StatusCodes.Status400BadRequest, "invalid-query", $"The phase is \"{address.Phase}\"; it must be one of these: {names}."));
+            }
+
+            var page = await operations.ListAsync(service, model.Phase, address.Prefix, PageSize, address.After, cancellationToken);
+            return (model with { Instances = page }, null);
+        }
+        catch (MeshException exception)
+        {
+            return (model, ToError(exception));
+        }
+    }
+
+    private static async Task<(object, PageError?)> ReadInstanceAsync(
+        IWorkflowOperations? operations, InstanceModel model, CancellationToken cancellationToken)
+    {
+        var (service, key) = model.Address;
+        if (operations is null || model.Address.Error is not null)
+        {
+            return (model, model.Address.Error ?? NoWorkflows);
+        }
+
+        if (!long.TryParse(model.Address.After ?? "0", NumberStyles.None, CultureInfo.InvariantCulture, out var after))
+        {
+            return (model, new(StatusCodes.Status400BadRequest, "invalid-query", "The parameter \"after\" must be the number of an event."));
+        }
+
+        try
+        {
+            var status = await operations.GetStatusAsync(service, key, cancellationToken);
+            if (status.Phase == WorkflowPhase.NotStarted)
+            {
+                return (model, CreateNotFound(model.Address));
+            }
+
+            model = model with { Status = status };
+            var events = await operations.GetHistoryAsync(service, key, after, PageSize, cancellationToken);
+
+            // A page of large values is shorter than its limit, so its length does not show whether it is the last page.
+            var hasMore = events.Count > 0 && (await operations.GetHistoryAsync(service, key, events[^1].Number, 1, cancellationToken)).Count > 0;
+            return (model with { History = events, HasMoreHistory = hasMore }, null);
+        }
+        catch (MeshException exception)
+        {
+            return (model, ToError(exception));
+        }
+    }
+}
+
+/// <summary>What the page of instances shows. The parts that could not be read are null.</summary>
+internal sealed record InstanceListModel(InstanceListAddress Address, IReadOnlyList<string> Services)
+{
+    /// <summary>The selected phase; null for all phases.</summary>
+    public WorkflowPhase? Phase { get; init; }
+
+    public IReadOnlyList<(WorkflowPhase Phase, long Count)>? Counts { get; init; }
+
+    public MeshQueryPage<WorkflowInfo>? Instances { get; init; }
+}
+
+/// <summary>What the page of one instance shows. The parts that could not be read are null.</summary>
+internal sealed record InstanceModel(InstanceAddress Address, bool MayManage)
+{
+    public WorkflowStatus<JsonElement?>? Status { get; init; }
+
+    public IReadOnlyList<WorkflowEvent>? History { get; init; }
+
+    public bool HasMoreHistory { get; init; }
+}

@@ -14,7 +14,7 @@ internal static class WorkflowMeter
             "mesh.workflows.started", () => Measure(engine => engine.Monitor.Started), "{instance}", "Workflow instances that this node has started.");
         meter.CreateObservableCounter(
             "mesh.workflows.ended",
-            () => MeasureBy(engine => FinalPhases.Select(phase => ($"{phase}", engine.Monitor.CountEnded(phase)))),
+            () => MeasureBy(engine => FinalPhases.Select(phase => ($"{phase}".ToLowerInvariant(), engine.Monitor.CountEnded(phase)))),
             "{instance}",
             "Workflow instances that have ended on this node.");
         meter.CreateObservableUpDownCounter(
@@ -24,8 +24,8 @@ internal static class WorkflowMeter
         meter.CreateObservableCounter(
             "mesh.workflows.step.attempts",
             () => MeasureBy(engine => Enum.GetValues<StepEnding>()
-                .Select(ending => ($"{ending}", engine.Monitor.CountAttempts(ending)))
-                .Append(("Lost", engine.Monitor.LostAttempts))),
+                .Select(ending => ($"{ending}".ToLowerInvariant(), engine.Monitor.CountAttempts(ending)))
+                .Append(("lost", engine.Monitor.LostAttempts))),
             "{attempt}",
             "Attempts of steps that have ended.");
         meter.CreateObservableUpDownCounter(

@@ -58,7 +58,7 @@ public sealed class RegistrationTests
         Assert.Equal(("2030-01-01", _clock.GetUtcNow()), (key, info.StartedAt));
         Assert.Equal("""{"DAY_OF_YEAR":1}""", (await report.GetHistoryAsync())[0].Value?.GetRawText());
         Assert.Equal(
-            ["mesh.workflows.ended Completed", "mesh.workflows.started ", "mesh.workflows.step.attempts Succeeded"],
+            ["mesh.workflows.ended completed", "mesh.workflows.started ", "mesh.workflows.step.attempts succeeded"],
             Measure(cluster.Nodes[0]).Where(name => !name.Contains("replays", StringComparison.Ordinal)).Order());
     }
 

@@ -89,7 +89,8 @@ internal sealed class NodePair : IAsyncDisposable
         var host = new NodeHost(plan, NodeCustomization.None with
         {
             AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>()
-                .AddService<IMetronome, MetronomeService>().AddService<Inspection.ITicket, Inspection.TicketService>(),
+                .AddService<IMetronome, MetronomeService>().AddService<Inspection.ITicket, Inspection.TicketService>()
+                .AddWorkflow<IDelivery, SampleWorkflow>(),
         });
         _hosts.Add(host);
         await host.StartAsync();

@@ -1,6 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Reflection;
 using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -26,7 +26,7 @@ internal sealed class PlaceholderServices(IServiceProvider? real) : IKeyedServic
     {
         if (type.IsInterface)
         {
-            return DispatchProxy.Create(type, typeof(Placeholder));
+            return new Placeholder(type);
         }
 
         if (type == typeof(TimeProvider))
@@ -44,10 +44,14 @@ internal sealed class PlaceholderServices(IServiceProvider? real) : IKeyedServic
         return placeholder;
     }
 
-    [SuppressMessage("Performance", "CA1852", Justification = "DispatchProxy derives from it at run time.")]
-    internal class Placeholder : DispatchProxy
+    /// <summary>Can be cast to an interface, and throws when one of its members is used.</summary>
+    /// <remarks><c>DispatchProxy</c> cannot implement a public interface with an internal type argument, such as many <c>IOptions</c>.</remarks>
+    private sealed class Placeholder(Type contract) : IDynamicInterfaceCastable
     {
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) => throw new InvalidOperationException(
-            $"The workflow uses {TypeNames.Of(targetMethod!.DeclaringType!)} outside a step. Pass a service provider that has it to WorkflowCheck.Replay.");
+        public bool IsInterfaceImplemented(RuntimeTypeHandle interfaceType, bool throwIfNotImplemented) =>
+            contract.IsAssignableTo(Type.GetTypeFromHandle(interfaceType));
+
+        public RuntimeTypeHandle GetInterfaceImplementation(RuntimeTypeHandle interfaceType) => throw new InvalidOperationException(
+            $"The workflow uses {TypeNames.Of(contract)} outside a step. Pass a service provider that has it to WorkflowCheck.Replay.");
     }
 }

@@ -43,19 +43,28 @@ internal sealed class WorkflowOperations(IEnumerable<WorkflowEngine> engines, Me
     public Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$terminate", new { reason }, isReadOnly: false, cancellationToken);
 
-    /// <summary>Calls the start or a signal with one value. Unlike the other calls, this one passes through the application's filters.</summary>
-    public async Task SendValueAsync(string service, string key, string method, JsonElement value, CancellationToken cancellationToken)
+    /// <summary>Starts an instance. The call passes through the application's filters.</summary>
+    public Task StartAsync(string service, string key, JsonElement input, CancellationToken cancellationToken) =>
+        SendValueAsync(service, key, Find(service).Definition.Contract.Find("start")!, input, cancellationToken);
+
+    /// <summary>Sends a signal. The call passes through the application's filters.</summary>
+    public Task SignalAsync(string service, string key, string method, JsonElement value, CancellationToken cancellationToken)
     {
-        var definition = Find(service).Definition;
-        var methods = definition.Contract.Methods.Where(known => known is { IsReadOnly: false, Parameters.Length: 1 }).ToArray();
-        if (definition.Contract.Find(method) is not { } found || !methods.Contains(found))
+        var contract = Find(service).Definition.Contract;
+        var signals = contract.Methods.Where(known => known is { IsReadOnly: false, Parameters.Length: 1, Name: not "start" }).ToArray();
+        if (contract.Find(method) is not { } found || !signals.Contains(found))
         {
-            var signals = methods.Select(known => known.Name).Where(name => name != "start").DefaultIfEmpty("none");
-            throw MeshException.Refused("unknown-signal", $"The workflow '{service}' has no signal '{method}'. Its signals: {string.Join(", ", signals)}.");
+            var names = signals.Select(known => known.Name).DefaultIfEmpty("none");
+            throw MeshException.Refused("unknown-signal", $"The workflow '{service}' has no signal '{method}'. Its signals: {string.Join(", ", names)}.");
         }
 
-        byte[] arguments = [.. "{\""u8, .. found.Parameters[0].EncodedName.EncodedUtf8Bytes, .. "\":"u8, .. JsonMarshal.GetRawUtf8Value(value), .. "}"u8];
-        await SendAsync(service, key, found.Name, arguments, isReadOnly: false, cancellationToken).ConfigureAwait(false);
+        return SendValueAsync(service, key, found, value, cancellationToken);
+    }
+
+    private async Task SendValueAsync(string service, string key, ContractMethod method, JsonElement value, CancellationToken cancellationToken)
+    {
+        byte[] arguments = [.. "{\""u8, .. method.Parameters[0].EncodedName.EncodedUtf8Bytes, .. "\":"u8, .. JsonMarshal.GetRawUtf8Value(value), .. "}"u8];
+        await SendAsync(service, key, method.Name, arguments, isReadOnly: false, cancellationToken).ConfigureAwait(false);
     }
 
     private WorkflowEngine Find(string service) => _engines.GetValueOrDefault(service) ?? throw MeshException.Refused(

@@ -43,7 +43,7 @@ internal static class WorkflowPalette
             "start",
             "Starts an instance.",
             [Service, Key, ArgumentDefinition.Positional("input", "the input as JSON")],
-            (operations, context) => SendAsync(operations, context, "start", "input")),
+            (operations, context) => SendAsync(operations, context, signal: null, "input")),
         Command(
             "signal",
             "Sends a signal to an instance.",
@@ -118,7 +118,7 @@ internal static class WorkflowPalette
         return WorkflowOutput.DescribeInstance(status, events, hasMore);
     }
 
-    private static async Task<Output> SendAsync(WorkflowOperations operations, CommandContext context, string method, string argument)
+    private static async Task<Output> SendAsync(WorkflowOperations operations, CommandContext context, string? signal, string argument)
     {
         JsonElement value;
         try
@@ -131,8 +131,11 @@ internal static class WorkflowPalette
                 $"The {argument} is not valid JSON: {exception.Message.Split(" LineNumber:")[0]} Put it in single quotes, such as '{{\"sku\":\"tea\"}}'.");
         }
 
-        await operations.SendValueAsync(context.Arguments.Required("service"), context.Arguments.Required("key"), method, value, context.Cancellation)
-            .ConfigureAwait(false);
+        var (service, key) = (context.Arguments.Required("service"), context.Arguments.Required("key"));
+        var sending = signal is null
+            ? operations.StartAsync(service, key, value, context.Cancellation)
+            : operations.SignalAsync(service, key, signal, value, context.Cancellation);
+        await sending.ConfigureAwait(false);
         return await ChangeAsync(context, operations.GetStatusAsync).ConfigureAwait(false);
     }
 

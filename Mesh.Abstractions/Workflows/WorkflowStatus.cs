@@ -43,6 +43,9 @@ public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, 
     /// <summary>Whether a step is running, or a call or a child is in progress.</summary>
     public bool IsRunning { get; init; }
 
+    /// <summary>Whether the operation has ended, and its outcome waits until a blocked instance continues.</summary>
+    public bool HasEnded { get; init; }
+
     /// <summary>When a wait ends, when a step is tried again, or when the lease of a running step expires; otherwise null.</summary>
     public DateTimeOffset? DueAt { get; init; }
 

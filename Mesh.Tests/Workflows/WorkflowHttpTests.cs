@@ -87,7 +87,7 @@ public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<Workflo
         Assert.DoesNotContain("password", status.Body + (await SendAsync($"{item}/history")).Body, StringComparison.Ordinal);
     }
 
-    [Fact(Skip = "A query returns the whole stored state of an instance, which includes the messages of exceptions.")]
+    [Fact]
     public async Task AQueryDoesNotShowTheMessageOfAnException()
     {
         await SampleWorkflow.StartAsync(node.Host, "queried", SampleWorkflow.Buggy);

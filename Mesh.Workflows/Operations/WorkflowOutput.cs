@@ -70,6 +70,7 @@ internal static class WorkflowOutput
         var state = open switch
         {
             { IsRunning: true } => "running",
+            { HasEnded: true } => "ended; its outcome is kept",
             { DueAt: { } due, Kind: WorkflowOperationKind.Step } => $"next attempt at {Format(due)}",
             { DueAt: { } due } => $"until {Format(due)}",
             _ => "waiting",

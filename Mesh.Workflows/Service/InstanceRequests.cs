@@ -144,9 +144,9 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
     }
 
-    private RawJson? Write<T>(T value, string what)
+    private RawJson Write<T>(T value, string what)
     {
-        var json = Definition.Values.Write(value);
+        var json = Definition.Values.Write(value) ?? throw MeshException.Refused("bad-arguments", $"The {what} is null. Pass a value of the type {TypeNames.Of(typeof(T))}.");
         return Definition.Values.Validate(json) is { } error ? throw MeshException.Refused("value-too-large", $"The {what} {error}") : json;
     }
 }

@@ -45,6 +45,7 @@ internal readonly struct InstanceView(bool showsCauses)
     {
         Target = open.Target,
         IsRunning = open.Attempt is not null,
+        HasEnded = open.Outcome is not null,
         DueAt = open.Due,
         FailedAttempts = open.Failures,
         LastError = open.LastError?.ToPublic(showsCauses),

@@ -91,7 +91,7 @@ public sealed class FaultTests(ITestOutputHelper output) : WorkflowTest(output)
             _ = hasBug ? throw new FormatException() : 0;
             return $"{await run.Context.ReceiveAsync<Payment>("payment", 3 * Day)}";
         });
-        await Cluster.RunFor(Job, 4 * Day);
+        Assert.True(Assert.Single((await Cluster.RunFor(Job, 4 * Day)).Open).HasEnded);
 
         hasBug = false;
         var status = await Operations.ResumeAsync("job", Key, default);

@@ -47,6 +47,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
         await AssertRefusedAsync("not-started", () => Job.Pay(new(1)));
         await AssertRefusedAsync("not-started", () => Job.CancelAsync());
         Assert.Equal("not-started", (await Assert.ThrowsAsync<MeshException>(() => Job.GetResultAsync())).Code);
+        await AssertRefusedAsync("bad-arguments", () => Job.StartAsync(null!));
         await Job.StartAsync("input");
         await AssertRefusedAsync("already-ended", () => Job.Pay(new(1)));
         await Job.OnDelivered(new("an event, which is dropped"));

@@ -27,7 +27,7 @@ internal sealed class CaptureCheck(IMethodSymbol function)
                 continue;
             }
 
-            if (operation.Type.IsContext() && operation.Parent is not IPropertyReferenceOperation { Property.Name: "Key" })
+            if (operation.Type.IsContext() && !IsKey(operation.Parent))
             {
                 yield return new(WorkflowRules.WorkflowObjectInStep, operation, variable.Name, "Call it before or after the step, and pass values in variables");
             }
@@ -46,6 +46,11 @@ internal sealed class CaptureCheck(IMethodSymbol function)
             return [];
         }
 
+        if (IsKey(operation))
+        {
+            return [];
+        }
+
         if (FindChanged(operation).FirstOrDefault() is { } changed)
         {
             return [new(WorkflowRules.CaptureInLoop, operation, $"change '{changed.Name}'", UseState)];
@@ -60,6 +65,10 @@ internal sealed class CaptureCheck(IMethodSymbol function)
             _ => operation.ChildOperations.SelectMany(CheckRound),
         };
     }
+
+    /// <summary>The key of an instance never changes, so steps and rounds can read it from any context.</summary>
+    private static bool IsKey(IOperation? operation) =>
+        operation is IPropertyReferenceOperation { Property.Name: "Key", Instance: { } instance } && instance.Type.IsContext();
 
     private static bool IsReadOnly(ITypeSymbol? type) => type is null || type.IsValueType || type.IsRecord || type.SpecialType == SpecialType.System_String
         || type.Name.StartsWith("IReadOnly", StringComparison.Ordinal)

@@ -8,6 +8,8 @@
     href: ../../samples/MultiTenant/README.md
   - name: Game
     href: ../../samples/Game/README.md
+  - name: Order workflow
+    href: ../../samples/OrderWorkflow/README.md
   - name: Aspire
     href: ../../samples/Aspire/README.md
   - name: Access log

@@ -120,7 +120,8 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
         var (waiting, next) = timers.Read();
         if (Operations.Sum(node => node.ActiveSteps) > waiting)
         {
-            plan.Busy = $"The step '{name}' has not returned. A step that waits for the test's clock must use the injected TimeProvider.";
+            plan.Busy = $"The step '{name}' has not returned. A step that waits for the test's clock must get its TimeProvider from the "
+                + "container, because a delay on the FakeTimeProvider itself is not seen.";
             return;
         }
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Mesh.TypedServices;
+using Mesh.Workflows;
 
-namespace Mesh.Workflows;
+namespace Mesh;
 
 /// <summary>Methods for the callers of workflows.</summary>
 public static class WorkflowExtensions

@@ -59,7 +59,7 @@ public sealed class DeterminismAnalyzerTests
     [InlineData("_ = prices.Get(); log.LogInformation(\"{Key}\", key.Value); _ = new Random(1).Next(); _ = nameof(DateTime.UtcNow);", "")]
     [InlineData("await ShipAsync(context, carrier);", "static Task ShipAsync(IWorkflowContext context, ICarrier to) => context.StepAsync(\"a\", _ => to.Ship());")]
     [InlineData("using var race = CancellationTokenSource.CreateLinkedTokenSource(token); await context.SleepAsync(\"a\", default, race.Token).ConfigureAwait(true); race.Cancel();", "")]
-    [InlineData("await context.LoopAsync(\"a\", 0, n => n < 3, async (round, n) => { var sum = n; await round.SleepAsync(input, default, token); return ++sum; });", "")]
+    [InlineData("await context.LoopAsync(\"a\", 0, n => n < 3, async (round, n) => { var sum = n; await round.SleepAsync(input + context.Key, default, token); return ++sum; });", "")]
     [InlineData("", "static DateTime NotCalled() => DateTime.UtcNow;")]
     public async Task DeterministicCode_IsAccepted(string statement, string members) => Assert.Empty(await AnalyzeAsync(statement, members));
 

@@ -32,26 +32,30 @@ public interface IWorkflowContext
     /// Cancels <see cref="StepContext.CancellationToken"/>. The task still waits for a running attempt, and succeeds if that attempt does.
     /// </param>
     /// <exception cref="MeshException">The step's refusal, or <c>step-failed</c> after its last attempt.</exception>
-    [OverloadResolutionPriority(1)] // an async lambda also fits the overloads with ValueTask
+    [OverloadResolutionPriority(3)] // an async lambda also fits the overloads with ValueTask, and new() also fits those with a token
     Task<T> StepAsync<T>(string name, Func<StepContext, Task<T>> body, StepOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(self::typeparam)]"/>
-    [OverloadResolutionPriority(1)]
+    [OverloadResolutionPriority(3)]
     Task StepAsync(string name, Func<StepContext, Task> body, StepOptions? options = null, CancellationToken cancellationToken = default);
 
     /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)"/>
+    [OverloadResolutionPriority(2)]
     Task<T> StepAsync<T>(string name, Func<StepContext, ValueTask<T>> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
         StepAsync(name, step => body(step).AsTask(), options, cancellationToken);
 
     /// <inheritdoc cref="StepAsync(string, Func{StepContext, Task}, StepOptions, CancellationToken)"/>
+    [OverloadResolutionPriority(2)]
     Task StepAsync(string name, Func<StepContext, ValueTask> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
         StepAsync(name, step => body(step).AsTask(), options, cancellationToken);
 
     /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)"/>
+    [OverloadResolutionPriority(2)]
     Task<T> StepAsync<T>(string name, Func<StepContext, T> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
         StepAsync(name, step => Task.FromResult(body(step)), options, cancellationToken);
 
     /// <inheritdoc cref="StepAsync(string, Func{StepContext, Task}, StepOptions, CancellationToken)"/>
+    [OverloadResolutionPriority(2)]
     Task StepAsync(string name, Action<StepContext> body, StepOptions? options = null, CancellationToken cancellationToken = default) =>
         StepAsync(
             name,
@@ -62,6 +66,32 @@ public interface IWorkflowContext
             },
             options,
             cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options')]"/>
+    [OverloadResolutionPriority(1)]
+    Task<T> StepAsync<T>(string name, Func<StepContext, Task<T>> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options' or self::typeparam)]"/>
+    [OverloadResolutionPriority(1)]
+    Task StepAsync(string name, Func<StepContext, Task> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options')]"/>
+    Task<T> StepAsync<T>(string name, Func<StepContext, ValueTask<T>> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options' or self::typeparam)]"/>
+    Task StepAsync(string name, Func<StepContext, ValueTask> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options')]"/>
+    Task<T> StepAsync<T>(string name, Func<StepContext, T> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
+
+    /// <inheritdoc cref="StepAsync{T}(string, Func{StepContext, Task{T}}, StepOptions, CancellationToken)" path="/*[not(@name='options' or self::typeparam)]"/>
+    Task StepAsync(string name, Action<StepContext> body, CancellationToken cancellationToken) =>
+        StepAsync(name, body, options: null, cancellationToken);
 
     /// <summary>Waits for a time. A sleeping instance needs no memory on any node.</summary>
     /// <param name="name">The name of the operation.</param>

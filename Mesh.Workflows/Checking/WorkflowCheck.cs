@@ -44,7 +44,8 @@ public static class WorkflowCheck
         var provider = new PlaceholderServices(services);
         var replayers = hosting.CreateDefinitions(WorkflowSettings.Read(mesh.Settings), mesh.Json, int.MaxValue)
             .ToDictionary(definition => definition.Service, definition => new Replayer(definition, new(definition, provider, ThrottledLog.None)));
-        var (blocked, catchingUp, instances) = (new List<WorkflowCheckFinding>(), new List<WorkflowCheckFinding>(), Read(export, replayers.ContainsKey));
+        var instances = Read(export, replayers.ContainsKey);
+        List<WorkflowCheckFinding> blocked = [], stillBlocked = [], catchingUp = [];
         foreach (var (key, instance, rows) in instances)
         {
             try
@@ -56,11 +57,11 @@ public static class WorkflowCheck
             }
             catch (WorkflowFaultException fault)
             {
-                blocked.Add(new(key.Service, key.Key, fault.ToError().ToPublic(showsCause: true).Message));
+                (instance.Phase == WorkflowPhase.Blocked ? stillBlocked : blocked).Add(new(key.Service, key.Key, fault.ToError().ToPublic(showsCause: true).Message));
             }
         }
 
-        return new(instances.Count, blocked, catchingUp);
+        return new(instances.Count, blocked, catchingUp) { StillBlocked = stillBlocked };
     }
 
     private static string[] FindLate(ReplayResult result)

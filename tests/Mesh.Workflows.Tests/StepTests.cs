@@ -13,9 +13,9 @@ public sealed class StepTests(ITestOutputHelper output) : WorkflowTest(output)
             var sum = await run.Context.StepAsync("sync", _ => 1)
                 + await run.Context.StepAsync("task", _ => Task.FromResult(2))
                 + await run.Context.StepAsync("value task", _ => ValueTask.FromResult(4))
-                + await run.Context.StepAsync("async", async _ => await Task.Run(() => 8));
+                + await run.Context.StepAsync("async", async _ => await Task.Run(() => 8), run.Token);
             await run.Context.StepAsync("action", _ => Record("action"));
-            await run.Context.StepAsync("void value task", _ => ValueTask.CompletedTask);
+            await run.Context.StepAsync("void value task", _ => ValueTask.CompletedTask, run.Token);
             return $"{run.Input} {sum}";
         });
 

@@ -33,8 +33,10 @@ internal static class CollectionCommit
           delete from mesh_entry m using written e where e.value is null and m.collection = any (array[e.id]) and m.entry = e.entry
           returning m.collection
         ), sized as materialized (
-          select t.*, t.size + (select count(*) from put where collection = t.id and is_new)
-                             - (select count(*) from removed where collection = t.id) as new_size from touched t
+          select t.*, t.size + coalesce(c.change, 0) as new_size from touched t left join (
+                select collection, sum(change)::bigint as change
+                from (select collection, 1 as change from put where is_new union all select collection, -1 from removed) changes
+                group by collection) c on c.collection = t.id
         ), resized as (
           insert into mesh_collection select service, key, name, id, new_size from sized where new_size > 0
               on conflict (service, key, name) do update set id = excluded.id, size = excluded.size
@@ -58,7 +60,7 @@ internal static class CollectionCommit
         CommitArrays.Add(parameters, NpgsqlDbType.Bigint, touched, one => one.Place);
         CommitArrays.Add(parameters, NpgsqlDbType.Text, touched, one => one.Item.Name);
         CommitArrays.Add(parameters, NpgsqlDbType.Boolean, touched, one => one.Item.IsCleared || keys[(int)one.Place - 1]!.ClearsAll);
-        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, touched, _ => Guid.NewGuid());
+        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, touched, _ => Guid.CreateVersion7()); // keeps the entries of new collections on few pages
 
         var entries = CommitArrays.Flatten(touched, one => one.Item.Entries);
         CommitArrays.Add(parameters, NpgsqlDbType.Bigint, entries, one => one.Place);

@@ -1,4 +1,3 @@
-using Mesh.Configuration;
 using Mesh.TestKit.Tests.Background;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;

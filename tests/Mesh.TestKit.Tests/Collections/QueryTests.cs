@@ -1,6 +1,5 @@
 using System.Linq.Expressions;
 using System.Text;
-using Mesh.Configuration;
 using Mesh.Storage;
 using Mesh.TestKit.Tests.Background;
 using Mesh.Tests.Support;

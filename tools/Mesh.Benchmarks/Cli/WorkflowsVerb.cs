@@ -48,7 +48,7 @@ internal static class WorkflowsVerb
 
     private static async Task<string[]> CompareAsync(WorkflowNode mesh, DbosPeer? dbos, int rounds, double seconds)
     {
-        await mesh.MeasureAsync(inFlight: 64, 2 * seconds);
+        await mesh.MeasureAsync(inFlight: 64, 8 * seconds); // on two busy processors, the JIT compiler needs about 30 s
         await (dbos?.MeasureAsync(inFlight: 64, 2 * seconds) ?? Task.CompletedTask);
         var runs = new List<(int InFlight, LoadResult Mesh, LoadResult? Dbos)>();
         foreach (var inFlight in Enumerable.Repeat<int[]>([1, 64], rounds).SelectMany(round => round))
@@ -59,7 +59,8 @@ internal static class WorkflowsVerb
         return
         [
             $"- peer: {(dbos is null ? "none" : $"DBOS {dbos.Version}")}",
-            $"- method: workflows of three steps, each started and awaited; after a warm-up, {rounds} rounds of {seconds} s for each contender in turn",
+            $"- method: workflows of three steps, each started and awaited; after a warm-up of {8 * seconds} s for Mesh and {2 * seconds} s for DBOS, "
+            + $"{rounds} rounds of {seconds} s for each contender in turn",
             "",
             .. Report.Head("figure", "Mesh", "DBOS", "Mesh / DBOS"),
             Row("workflows per second, 64 in flight", inFlight: 64, load => load.PerSecond, "N0"),

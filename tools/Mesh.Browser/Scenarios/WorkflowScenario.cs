@@ -1,6 +1,5 @@
 using Mesh.Browser.Views;
 using Mesh.Tests.Support;
-using Mesh.Workflows;
 using Microsoft.Playwright;
 
 namespace Mesh.Browser.Scenarios;

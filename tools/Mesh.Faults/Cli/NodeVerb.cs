@@ -53,9 +53,9 @@ internal static class NodeVerb
                     mesh.AddService<ITally, TallyService>();
                 }
 
-                if (Environment.GetEnvironmentVariable(DeliveryWorkflow.Variable) is { Length: > 0 })
+                if (Environment.GetEnvironmentVariable(DeliveryRouteWorkflow.Variable) is { Length: > 0 })
                 {
-                    mesh.AddWorkflow<IDelivery, DeliveryWorkflow>().AddService<IWarehouse, WarehouseService>();
+                    mesh.AddWorkflow<IDeliveryRoute, DeliveryRouteWorkflow>().AddService<IWarehouse, WarehouseService>();
                 }
 
                 mesh.AddService<IVault, Vault>();

@@ -128,7 +128,7 @@ internal static class WorkflowScenarios
     }
 
     private static NodeSetup WithWorkflows(ScenarioContext context, NodeSetup setup) =>
-        setup with { Variables = setup.Variables.SetItem(DeliveryWorkflow.Variable, Directory.CreateDirectory(GetStepFolder(context)).FullName) };
+        setup with { Variables = setup.Variables.SetItem(DeliveryRouteWorkflow.Variable, Directory.CreateDirectory(GetStepFolder(context)).FullName) };
 
     private static string GetStepFolder(ScenarioContext context) => Path.Combine(context.Folder, "steps");
 
@@ -140,7 +140,7 @@ internal static class WorkflowScenarios
            select (cells[0], cells[1], int.Parse(cells[2], CultureInfo.InvariantCulture), DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(cells[3], CultureInfo.InvariantCulture))),
     ];
 
-    private static async Task StartAsync(RepeatingCaller caller, string key, DeliveryOrder input, int turn)
+    private static async Task StartAsync(RepeatingCaller caller, string key, DeliveryRoutePlan input, int turn)
     {
         await caller.CallAsync(new("delivery", key, "start", new { input }) { Id = $"{key}-start", Turn = turn });
         await caller.CallAsync(new("delivery", key, "sign", new { signature = new DeliverySignature(key) }) { Id = $"{key}-sign", Turn = turn });

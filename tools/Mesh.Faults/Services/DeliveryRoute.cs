@@ -6,7 +6,7 @@ namespace Mesh.Faults.Services;
 
 /// <summary>A workflow with steps, calls, sleeps and a signal.</summary>
 [MeshService("delivery")]
-internal interface IDelivery : IWorkflow<DeliveryOrder, int>
+internal interface IDeliveryRoute : IWorkflow<DeliveryRoutePlan, int>
 {
     ValueTask Sign(DeliverySignature signature);
 }
@@ -15,7 +15,7 @@ internal interface IDelivery : IWorkflow<DeliveryOrder, int>
 /// <param name="Warehouse">The key that counts the calls.</param>
 /// <param name="Legs">How often the workflow runs a step, calls the warehouse and sleeps.</param>
 /// <param name="StepSeconds">How long each step takes.</param>
-internal sealed record DeliveryOrder(string Warehouse, int Legs, double StepSeconds);
+internal sealed record DeliveryRoutePlan(string Warehouse, int Legs, double StepSeconds);
 
 internal sealed record DeliverySignature(string Name);
 
@@ -47,7 +47,7 @@ internal sealed class WarehouseService(IState<Warehouse> state) : IWarehouse
 }
 
 /// <summary>Returns the sum of the warehouse's answers.</summary>
-internal sealed class DeliveryWorkflow(TimeProvider clock) : IWorkflowDefinition<DeliveryOrder, int>
+internal sealed class DeliveryRouteWorkflow(TimeProvider clock) : IWorkflowDefinition<DeliveryRoutePlan, int>
 {
     /// <summary>Names the folder in which each process lists the steps that it begins. Without it, a node has no workflow.</summary>
     internal const string Variable = "FAULTS_STEP_FOLDER";
@@ -55,7 +55,7 @@ internal sealed class DeliveryWorkflow(TimeProvider clock) : IWorkflowDefinition
     private static readonly Lazy<FileStream> Begun = new(() => new(
         Path.Combine(Environment.GetEnvironmentVariable(Variable)!, $"{Environment.ProcessId}.tsv"), FileMode.Append, FileAccess.Write, FileShare.Read, bufferSize: 0));
 
-    public async Task<int> RunAsync(IWorkflowContext context, DeliveryOrder input, CancellationToken cancellationToken)
+    public async Task<int> RunAsync(IWorkflowContext context, DeliveryRoutePlan input, CancellationToken cancellationToken)
     {
         var sum = 0;
         for (var leg = 0; leg < input.Legs; leg++)

@@ -30,7 +30,8 @@ internal sealed class WorkflowDriver(MeshTestCluster cluster, TimeProvider clock
         var proxy = instance as ContractProxy ?? throw new ArgumentException("The instance must come from MeshTestCluster.Get.", nameof(instance));
         var end = clock.GetUtcNow() + duration;
         var began = TimeProvider.System.GetTimestamp();
-        for (var movedAt = began; ; )
+        var movedAt = began;
+        while (true)
         {
             await cluster.Settle().ConfigureAwait(false);
             var waited = TimeProvider.System.GetElapsedTime(movedAt);

@@ -69,8 +69,8 @@ public sealed class StoredStateWarningTests(ITestOutputHelper output) : IAsyncLi
 
         var refusal = await Assert.ThrowsAsync<MeshException>(() => chat.Add(500_000).AsTask());
         Assert.Equal("state-refused", refusal.Code);
-        Mentions.All(refusal.Message, "1048576", "several keys");
-        Mentions.Any(_test.Log, "Error", "anna", "chat", "1048576", "several keys");
+        Mentions.All(refusal.Message, "1048576", "IStateMap");
+        Mentions.Any(_test.Log, "Error", "anna", "chat", "1048576", "IStateMap");
     }
 
     private async Task StoreBalanceAsync(params string[] keys)

@@ -133,17 +133,25 @@ internal sealed class PostgresSource : IAsyncDisposable
         limit.CancelAfter(Limit); // Npgsql's Timeout does not end a TLS handshake
         try
         {
-            return await OpenAsync(server, limit.Token).ConfigureAwait(false);
+            return await OpenWithFreshStateAsync(server, limit.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (!cancellation.IsCancellationRequested)
         {
             throw new TimeoutException($"the connection attempt timed out after {Limit.TotalSeconds} s");
         }
+    }
+
+    private async Task<NpgsqlConnection> OpenWithFreshStateAsync(NpgsqlDataSource server, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await OpenAsync(server, cancellationToken).ConfigureAwait(false);
+        }
         catch (NpgsqlException failure) when (failure is { InnerException: null } and not PostgresException)
         {
-            // Npgsql remembers for ten seconds that it is a standby, or away, and does not ask; it may be the primary by now.
+            // Npgsql remembers for ten seconds that a server is a standby or offline, and does not contact it. It may be the primary by now.
             (server as NpgsqlMultiHostDataSource)?.ClearDatabaseStates();
-            return await OpenAsync(server, limit.Token).ConfigureAwait(false);
+            return await OpenAsync(server, cancellationToken).ConfigureAwait(false);
         }
     }
 

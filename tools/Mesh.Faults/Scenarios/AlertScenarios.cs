@@ -37,6 +37,7 @@ internal static class AlertScenarios
         var alerts = new AlertStage(context, cluster, prometheus);
         await alerts.BeginAsync();
 
+        await RaiseHangAsync(context, alerts, cluster[1]);
         await RaiseErrorsAsync(context, alerts, cluster[1]);
         await RaiseMailAsync(context, alerts, cluster[1], database);
         await alerts.RaiseAsync("the database stops", ["MeshStoreLost"], () => database.StopAsync(isCrash: true), database.StartAsync, "store-lost");
@@ -90,6 +91,14 @@ internal static class AlertScenarios
 
     private static Task ConfigureAsync(string file, bool holdsReminders) => File.WriteAllTextAsync(
         file, $"mesh.tls.reload = 1s\nmesh.state.hold-reminders = {(holdsReminders ? "on" : "off")}\n");
+
+    /// <summary>One request hangs, and the others wait for its key.</summary>
+    private static Task RaiseHangAsync(ScenarioContext context, AlertStage alerts, FaultyNode node)
+    {
+        var callers = context.DisposeAtEnd(
+            new ClosedLoop(3, TimeSpan.FromSeconds(1), (_, _) => alerts.TryAsync(HttpMethod.Post, node, "/v1/services/trouble/stuck/hang", "{}")));
+        return alerts.RaiseAsync("a method hangs", ["MeshAlarm"], () => Task.Run(() => callers.Start(seed: 1)), callers.EndAsync, "requests-hang");
+    }
 
     /// <summary>Half of all requests fail, more than are tried again.</summary>
     private static Task RaiseErrorsAsync(ScenarioContext context, AlertStage alerts, FaultyNode node)

@@ -1,6 +1,6 @@
 namespace Mesh.Faults.Services;
 
-/// <summary>The contract of a service that sends messages which always fail.</summary>
+/// <summary>The contract of a service whose messages always fail, and whose requests hang.</summary>
 [MeshService("trouble")]
 internal interface ITrouble
 {
@@ -9,6 +9,9 @@ internal interface ITrouble
 
     /// <summary>Receives it.</summary>
     ValueTask Fail();
+
+    /// <summary>Ignores its deadline, and holds its key for 90 s.</summary>
+    Task Hang();
 }
 
 internal sealed class Trouble(IMessages messages) : ITrouble
@@ -20,4 +23,6 @@ internal sealed class Trouble(IMessages messages) : ITrouble
     }
 
     public ValueTask Fail() => throw new InvalidOperationException("This method always fails.");
+
+    public Task Hang() => Task.Delay(TimeSpan.FromSeconds(90));
 }

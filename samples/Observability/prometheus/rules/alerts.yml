@@ -173,3 +173,14 @@ groups:
           description: >-
             The reminders are failing (see log event 2308), or more are due than the nodes can run. A backlog after a long outage clears by
             itself. No reminders run while `mesh.state.hold-reminders` is on.
+
+      # The excluded alarms have their own alerts above.
+      - alert: MeshAlarm
+        expr: max by (job, mesh_alarm) (mesh_node_alarms{mesh_alarm!~"messages-parked|ring-disagreement|store-lost|voter-missing"}) > 0
+        for: 30s
+        labels: { severity: warning }
+        annotations:
+          summary: "The alarm {{ $labels.mesh_alarm }} needs an operator"
+          description: >-
+            A node reports a problem that does not make it unready, such as blocked workflows, hung requests, or replicas that have formed
+            several clusters. `pbm cluster status` and the dashboard show the cause and the remedy.

@@ -161,3 +161,15 @@ tests:
           - { labels: '{alertname="MeshStoreLost",instance="node1:8080"}', value: 1 }
           - { labels: '{alertname="MeshMessagesParked",mesh_service="account"}', value: 1 }
           - { labels: '{alertname="MeshRemindersLate",mesh_service="account"}', value: 1 }
+
+  - name: an alarm on two nodes fires one alert, and an alarm with its own alert fires no second one
+    interval: 5s
+    input_series:
+      - { series: 'mesh_node_alarms{job="mesh",instance="node1:8080",mesh_alarm="workflow-blocked"}', values: '_x12 1x48' }
+      - { series: 'mesh_node_alarms{job="mesh",instance="node2:8080",mesh_alarm="workflow-blocked"}', values: '_x12 2x48' }
+      - { series: 'mesh_node_alarms{job="mesh",instance="node1:8080",mesh_alarm="store-lost"}', values: '1x60' }
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 75s }
+      - expr: count by (alertname, mesh_alarm) (ALERTS{alertstate="firing"})
+        eval_time: 120s
+        exp_samples: [{ labels: '{alertname="MeshAlarm",mesh_alarm="workflow-blocked"}', value: 1 }]

@@ -26,10 +26,12 @@ public static class WorkflowCheck
         return Replay(export, configure, services);
     }
 
-    /// <inheritdoc cref="Replay(string, Action{MeshBuilder}, IServiceProvider)" path="/*[not(self::param[@name='path'])]"/>
+    /// <summary>Replays the running and blocked instances of an export from a reader. No step runs, and nothing is sent or stored.</summary>
     /// <param name="export">The output of <c>pbm state export</c>.</param>
     /// <param name="configure">Adds the workflows, and sets the JSON options, as the application does.</param>
     /// <param name="services">Supplies the dependencies that workflows use outside steps.</param>
+    /// <exception cref="FormatException">The text is not a complete export.</exception>
+    /// <exception cref="MeshConfigurationException">No workflow was added, or one is invalid.</exception>
     public static WorkflowCheckResult Replay(TextReader export, Action<MeshBuilder> configure, IServiceProvider? services = null)
     {
         ArgumentNullException.ThrowIfNull(export);

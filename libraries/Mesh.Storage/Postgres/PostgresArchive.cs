@@ -7,7 +7,9 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>The operator functions for PostgreSQL.</summary>
-internal sealed class PostgresArchive(PostgresConnections connections, bool hasCollectionTables) : IStateArchive
+/// <param name="connections">They lead to the database.</param>
+/// <param name="hasSeenCollectionTables">Whether the tables of collections existed when this node last checked.</param>
+internal sealed class PostgresArchive(PostgresConnections connections, bool hasSeenCollectionTables) : IStateArchive
 {
     private const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
 
@@ -65,8 +67,9 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasC
     {
         await using var session = await connections.OpenAsync(cancellation).ConfigureAwait(false);
         await using var transaction = await TryAsync(session, () => BeginAsync(session.Connection)).ConfigureAwait(false);
+        var hasCollectionTables = await HasCollectionTablesAsync(session).ConfigureAwait(false);
         var filter = key is not null ? "service = $1 and key = $2" : service is not null ? "service = $1" : StoredItem.All;
-        foreach (var (sql, read) in Queries(filter, mostMessages).SkipLast(includesEntries && hasCollectionTables ? 0 : 1))
+        foreach (var (sql, read) in Queries(filter, mostMessages, hasCollectionTables).SkipLast(includesEntries && hasCollectionTables ? 0 : 1))
         {
             await using var command = new NpgsqlCommand(sql, session.Connection) { CommandTimeout = 0 };
             foreach (var value in new[] { service, key }.OfType<string>())
@@ -86,6 +89,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasC
     public async Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode)
     {
         await using var session = await connections.OpenAsync(default).ConfigureAwait(false);
+        var hasCollectionTables = await HasCollectionTablesAsync(session).ConfigureAwait(false);
         return await TryAsync(session, () => PostgresImport.RunAsync(session.Connection, items, mode, hasCollectionTables)).ConfigureAwait(false);
     }
 
@@ -131,6 +135,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasC
     {
         var claim = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long)));
         await using var session = await connections.OpenAsync(default).ConfigureAwait(false);
+        var hasCollectionTables = await HasCollectionTablesAsync(session).ConfigureAwait(false);
         await using var batch = new NpgsqlBatch(session.Connection); // one message and one transaction
         batch.BatchCommands.Add(new(LockKey) { Parameters = { new() { Value = key.Service }, new() { Value = key.Key } } });
         batch.BatchCommands.Add(new(hasCollectionTables ? ClearCollections : Clear)
@@ -151,7 +156,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasC
     public Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count) => connections.RunAsync<IReadOnlyList<KeyItem>>(
         $"""
         select service, key, version, shape, state, reminders, wake, null::text from mesh_state s where (service, key) >= ($1, $2)
-           and (state is not null or reminders is not null or {(hasCollectionTables ? PostgresCollections.KeyHasAny : "false")})
+           and (state is not null or reminders is not null or {(hasSeenCollectionTables ? PostgresCollections.KeyHasAny : "false")})
          order by service, key limit $3
         """,
         parameters =>
@@ -193,8 +198,13 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasC
     /// <inheritdoc/>
     public Task PingAsync(CancellationToken cancellation) => connections.PingAsync(cancellation);
 
+    /// <summary>An operator may have added the tables since this node last checked.</summary>
+    private async Task<bool> HasCollectionTablesAsync(PostgresSession session) => hasSeenCollectionTables
+        || await TryAsync(session, () => PostgresMigration.ExecuteAsync(session.Connection, $"select {PostgresCollectionSchema.Exists}"))
+            .ConfigureAwait(false) is true;
+
     /// <summary>Includes keys that have messages or entries but no row, so that an import replaces those too.</summary>
-    private (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages) =>
+    private static (string Sql, Func<NpgsqlDataReader, StoredItem> Read)[] Queries(string filter, long mostMessages, bool hasCollectionTables) =>
     [
         ($"select service, key, version, shape, state, reminders, wake, {AnswersOfReminders} "
             + $"from mesh_state s where {filter} order by service, key", ReadKey),

@@ -14,9 +14,17 @@ internal static class PostgresCollectionSchema
     /// <summary>The setting in which a commit lists the ids of the indexes that it maintains.</summary>
     public const string MaintainedSetting = "mesh.maintained_indexes";
 
-    /// <summary>PL/pgSQL that creates the tables. Roles get the same access to them as to <c>mesh_message</c>.</summary>
+    /// <summary>
+    /// The collation of keys in the index of values. It sorts like <c>"C"</c>, but the planner cannot use the primary key for it.
+    /// </summary>
+    public const string ValueIndexCollation = " collate \"POSIX\"";
+
+    /// <summary>
+    /// PL/pgSQL that creates the tables. They get the owner and the privileges of <c>mesh_state</c>. Only their owner may read the views,
+    /// because a view bypasses the privileges of its tables.
+    /// </summary>
     public const string Create = $"""
-        declare who text; writes boolean; path text := current_setting('search_path'); begin
+        declare who text; what text; writes boolean; path text := current_setting('search_path'); begin
         perform set_config('search_path', {PostgresNodes.Schema}::regnamespace::text || ', pg_temp', true);
 
         create table mesh_collection (            -- the collections that have entries
@@ -52,7 +60,7 @@ internal static class PostgresCollectionSchema
           primary key (key, index_id)
         ) with (autovacuum_vacuum_scale_factor = 0.02);
         -- The value is never null. The condition keeps lookups by key from using this index.
-        create index mesh_index_value on mesh_index_entry (index_id, value, key) where value is not null;
+        create index mesh_index_value on mesh_index_entry (index_id, value, key{ValueIndexCollation}) where value is not null;
         create table mesh_index_backlog (         -- keys whose state was changed without a value for the index
           index_id integer not null,
           key      text collate "C" not null,
@@ -70,11 +78,22 @@ internal static class PostgresCollectionSchema
         create view mesh_entry_view as
           select c.service, c.key, c.name as collection, e.entry, e.value from mesh_collection c join mesh_entry e on e.collection = c.id;
 
+        who := (select relowner::regrole::text from pg_class where oid = 'mesh_state'::regclass);
+        begin
+          foreach what in array string_to_array('{Tables}, mesh_state_view, mesh_entry_view', ', ') loop
+            execute format('alter table %s owner to %s', what, who);
+          end loop;
+          execute 'alter function mesh_track_indexes owner to ' || who;
+          execute 'alter function mesh_register_index owner to ' || who;
+        exception when insufficient_privilege then
+          null; -- that role may not create objects in this schema, so they stay with the current role
+        end;
+
         revoke all on function mesh_track_indexes, mesh_register_index from public;
         for who, writes in select case grantee when 0 then 'public' else grantee::regrole::text end, privilege_type = 'INSERT'
                              from pg_class, aclexplode(coalesce(relacl, acldefault('r', relowner)))
-                            where oid = 'mesh_message'::regclass and privilege_type in ('INSERT', 'SELECT') loop
-          execute 'grant select on {Tables}, mesh_state_view, mesh_entry_view to ' || who;
+                            where oid = 'mesh_state'::regclass and privilege_type in ('INSERT', 'SELECT') loop
+          execute 'grant select on {Tables}, mesh_index_id_seq to ' || who; -- pg_dump reads the sequence
           if writes then
             execute 'grant insert, update, delete on {Tables} to ' || who;
             execute 'grant execute on function mesh_register_index to ' || who;
@@ -110,36 +129,50 @@ internal static class PostgresCollectionSchema
         end $track$;
         """;
 
+    /// <summary>The services in the condition of the triggers. A missing trigger tracks none.</summary>
+    private const string TrackedServices = """
+        coalesce((
+            select replace(substring(pg_get_triggerdef(oid) from $$'(\{.*\})'::text\[\]$$), $$''$$, $$'$$)::text[]
+              from pg_trigger where tgrelid = 'mesh_state'::regclass and tgname = 'mesh_index_update'), '{}')
+        """;
+
     /// <summary>
     /// Registers an index, with the rights of the tables' owner. The first lock waits for a vacuum without blocking commits. The second
-    /// lock waits for the commits in progress, which cannot see the index. If the triggers were missing, as in a logical replica,
-    /// existing indexes may be stale, and are dropped.
+    /// lock waits for the commits in progress, which cannot see the index. If the triggers do not track a service, as in a logical
+    /// replica, its existing indexes may be stale, and are dropped.
     /// </summary>
-    private const string RegisterFunction = """
+    /// <remarks>All services share the triggers, because every commit pays for preparing the condition of each trigger.</remarks>
+    private const string RegisterFunction = $$"""
         create function mesh_register_index(text, text, text, timestamptz) returns void language plpgsql security definer
           set search_path from current set lock_timeout = '2s' as $register$
-        declare
-          prefix text := 'mesh_index_' || left(encode(sha256(convert_to($1, 'UTF8')), 'hex'), 16);
-          tracked text := 'select exists (select from pg_trigger where tgrelid = ''mesh_state''::regclass and tgname = $1)';
-          is_tracked boolean;
+        declare tracked text[]; event text; condition text; verb text := 'create or replace';
         begin
-          execute tracked into is_tracked using prefix || '_update';
-          update mesh_index set used_at = $4 where service = $1 and member = $2 and encoding = $3 and not dropped and is_tracked;
+          if current_setting('transaction_isolation') <> 'read committed' then
+            raise feature_not_supported using message = format('indexes need the isolation level read committed, but the default is %s. '
+              'Run: alter role %I set default_transaction_isolation = ''read committed''', current_setting('transaction_isolation'), session_user);
+          end if;
+          tracked := {{TrackedServices}};
+          update mesh_index set used_at = $4 where service = $1 and member = $2 and encoding = $3 and not dropped and $1 = any (tracked);
           if found then
             return;
           end if;
           lock table mesh_state in share update exclusive mode;
           set local lock_timeout = '100ms';
           lock table mesh_state in share row exclusive mode;
-          execute tracked into is_tracked using prefix || '_update';
-          if not is_tracked then
-            update mesh_index set dropped = true where service = $1;
-            execute format('create trigger %I after update of state on mesh_state for each row when (new.service = %L '
-              'and (new.state is not null or old.state is not null)) execute function mesh_track_indexes()', prefix || '_update', $1);
-            execute format('create trigger %I after insert on mesh_state for each row when (new.state is not null '
-              'and new.service = %L) execute function mesh_track_indexes()', prefix || '_insert', $1);
-            execute format('create trigger %I after delete on mesh_state for each row when (old.state is not null '
-              'and old.service = %L) execute function mesh_track_indexes()', prefix || '_delete', $1);
+          tracked := {{TrackedServices}};
+          if $1 <> all (tracked) then
+            update mesh_index set dropped = true where not dropped and service <> all (tracked);
+            tracked := array(select service from mesh_index where not dropped union select $1);
+            for event, condition in values ('insert', 'new.service = any (%L::text[]) and new.state is not null'),
+                ('update of state', 'new.service = any (%L::text[]) and (new.state is not null or old.state is not null)'),
+                ('delete', 'old.service = any (%L::text[]) and old.state is not null') loop
+              if current_setting('server_version_num')::integer < 140000 then -- dropping a trigger also waits for readers
+                verb := 'create';
+                execute format('drop trigger if exists mesh_index_%s on mesh_state', left(event, 6));
+              end if;
+              execute format('%s trigger mesh_index_%s after %s on mesh_state for each row when (%s) execute function mesh_track_indexes()',
+                verb, left(event, 6), event, format(condition, tracked));
+            end loop;
           end if;
           insert into mesh_index (service, member, encoding, used_at) values ($1, $2, $3, $4) on conflict do nothing;
         end $register$;

@@ -16,11 +16,15 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
     /// Every writer of a key's index rows holds the lock of the key's row. So this statement never waits for a commit, and cannot
     /// deadlock with one. Returns the places of the keys that it could not lock.
     /// </summary>
-    private const string Write = $"""
-        {PostgresStatements.Unsynced}, results as materialized (
+    /// <remarks>
+    /// It waits for the disk, because the scan must not advance past a batch that a crash has undone. The index's id comes from
+    /// <c>locked</c>, or a plan for an empty backlog would read the whole backlog of the index.
+    /// </remarks>
+    private const string Write = """
+        with results as materialized (
           select * from unnest($3, $4, $5, $6) with ordinality as r(key, hash, value, mark, n)
         ), locked as materialized (
-          select r.*, s.is_current from results r, lateral (
+          select r.*, s.is_current, $2 as index_id from results r, lateral (
             select coalesce(sha256(convert_to(state::text, 'UTF8')) = r.hash, false) as is_current
               from mesh_state where service = $1 and key = r.key for no key update skip locked) s
         ), indexed as (
@@ -30,9 +34,9 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
           insert into mesh_index_backlog select $2, key, txid_current() from locked where is_current and value is null on conflict do nothing
         ), done as (
           delete from mesh_index_backlog b using locked l
-           where b.index_id = $2 and b.key = any (array[l.key]) and b.mark = l.mark and not (l.is_current and l.value is null)
+           where b.index_id = any (array[l.index_id]) and b.key = l.key and b.mark = l.mark and not (l.is_current and l.value is null)
         )
-        select n from results r, unsynced
+        select n from results r
          where case when n = any (array(select n from locked)) then false
                     else (select true from mesh_state where service = $1 and key = r.key) end
         """;
@@ -42,7 +46,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
           select id from mesh_index where dropped order by id limit 1 for update skip locked
         ), entries as (
           delete from mesh_index_entry where ctid = any (array(
-            select ctid from mesh_index_entry where index_id = (select id from chosen) and value is not null order by value, key limit 2000))
+            select ctid from mesh_index_entry where index_id = (select id from chosen) and value is not null order by value limit 2000))
           returning 1
         ), backlog as (
           delete from mesh_index_backlog where ctid = any (array(
@@ -125,7 +129,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
     /// <inheritdoc/>
     public async Task<KeyPage?> QueryAsync(QueryPlan plan, int limit, int maxBytes)
     {
-        var sql = new QuerySql(plan, firstParameter: 1);
+        var sql = CreateSql(plan);
         var order = plan.Query.IsDescending ? "p.sort desc, p.key desc" : "p.sort, p.key";
         var text = $"""
             with ready as materialized (select {sql.IsComplete()} as is_complete, {PostgresStatements.FailsOnStandby})
@@ -145,10 +149,12 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
     /// <inheritdoc/>
     public async Task<long?> CountAsync(QueryPlan plan, long limit)
     {
-        var sql = new QuerySql(plan, firstParameter: 1);
+        var sql = CreateSql(plan);
         var text = $"select case when {sql.IsComplete()} then ({sql.Count(limit)}) end, {PostgresStatements.FailsOnStandby}";
         return (await RunAsync(text, sql, row => row.IsDBNull(0) ? (long?)null : row.GetInt64(0)).ConfigureAwait(false))[0];
     }
+
+    private static QuerySql CreateSql(QueryPlan plan) => new(plan, firstParameter: 1, PostgresCollectionSchema.ValueIndexCollation);
 
     private static string ReadSources(string rows) =>
         $"select key, {SqlCall.UpToBytes("state", "key", $"{EntryRead.MaxPageBytes}")}, mark from ({rows}) sources order by key";

@@ -7,12 +7,12 @@ internal static class PostgresStatements
 {
     /// <summary>
     /// Statistics that were taken on empty tables would make PostgreSQL read whole tables, or all of a mailbox for its first message; and
-    /// only a nested loop locks rows in the order of the arrays.
+    /// only a nested loop locks rows in the order of the arrays. A statement that has waited for a lock must see what its holder committed.
     /// </summary>
     private static readonly (string Name, string Value)[] Settings =
     [
         ("enable_seqscan", "off"), ("enable_bitmapscan", "off"), ("enable_hashjoin", "off"), ("enable_mergejoin", "off"), ("jit", "off"),
-        ("plan_cache_mode", "force_generic_plan"),
+        ("plan_cache_mode", "force_generic_plan"), ("default_transaction_isolation", "read committed"),
         ("lock_timeout", "2s"), ("statement_timeout", "5s"), ("idle_in_transaction_session_timeout", "30s"),
     ];
 

@@ -9,7 +9,8 @@ namespace Mesh.Storage.Queries;
 /// </remarks>
 /// <param name="plan">The plan.</param>
 /// <param name="firstParameter">The number of the first parameter: 0 in SQLite, and 1 in PostgreSQL.</param>
-internal sealed class QuerySql(QueryPlan plan, int firstParameter)
+/// <param name="keyCollation">The clause that gives a key the collation that it has in the index of values.</param>
+internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCollation = "")
 {
     private readonly List<object> _parameters = [];
 
@@ -17,6 +18,8 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter)
     public IReadOnlyList<object> Parameters => _parameters;
 
     private KeyQuery Query => plan.Query;
+
+    private string IndexKey => $"d.key{keyCollation}";
 
     /// <summary>Returns the parameter for a value.</summary>
     public string Add(object value)
@@ -52,7 +55,7 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter)
     }
 
     private string SourceOrder(string direction) =>
-        plan.Source is null ? $"order by d.key{direction}" : $"order by d.value{direction}, d.key{direction}";
+        plan.Source is null ? $"order by d.key{direction}" : $"order by d.value{direction}, {IndexKey}{direction}";
 
     private string Rows()
     {
@@ -84,8 +87,19 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter)
 
         // The concatenation keeps the planner from using the primary key for the prefix.
         var prefix = range.IsSingleValue || keys == TextRange.All ? "" : $" and {Between("d.key || ''", keys)}";
-        return $"mesh_index_entry d where d.index_id = {Add(range.Index)} and d.value is not null "
-            + $"and (d.value, d.key) >= ({Add(from.Value)}, {Add(from.Key)}) and (d.value, d.key) < ({Add(to.Value)}, {Add(to.Key)}){prefix}";
+        return $"mesh_index_entry d where d.index_id = {Add(range.Index)} and d.value is not null and {IndexBounds(from, to)}{prefix}";
+    }
+
+    /// <summary>PostgreSQL can start a scan at a pair of columns, but stops it only by the first. So only a page's start is a pair.</summary>
+    private string IndexBounds(QueryPosition from, QueryPosition to)
+    {
+        return from.Value.AsSpan().SequenceEqual(to.Value)
+            ? $"d.value = {Add(from.Value)} and {Between(IndexKey, new(from.Key, to.Key))}"
+            : $"{Bound(">=", from)} and {Bound("<", to)}";
+
+        string Bound(string comparison, QueryPosition position) => position.Key.Length == 0
+            ? $"d.value {comparison} {Add(position.Value)}"
+            : $"(d.value, {IndexKey}) {comparison} ({Add(position.Value)}, {Add(position.Key)})";
     }
 
     private string Between(string column, TextRange range) =>

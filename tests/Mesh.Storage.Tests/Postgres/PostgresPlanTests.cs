@@ -33,7 +33,7 @@ public sealed partial class PostgresPlanTests : StoreTest
             before = rows;
             await Beside.QueryAsync($"""
                 insert into mesh_state (service, key, claim, wake) select 's' || n % 5, n, 0, now() + n * interval '1s' from {added};
-                insert into mesh_reply (id, slot, digest, answer) select gen_random_uuid(), n % 6, 0, '' from {added};
+                insert into mesh_reply (id, slot, digest, answer) select md5(random()::text)::uuid, n % 6, 0, '' from {added};
                 insert into mesh_message (service, key, method, body, parked, due)
                 select 's' || n % 5, n % 100, '', '1', n % 2 = 0, case when n % 4 = 0 then now() + n * interval '1s' end from {added};
                 analyze mesh_state; analyze mesh_reply; analyze mesh_message

@@ -37,8 +37,8 @@ internal static class AlertScenarios
         var alerts = new AlertStage(context, cluster, prometheus);
         await alerts.BeginAsync();
 
-        await RaiseHangAsync(context, alerts, cluster[1]);
         await RaiseErrorsAsync(context, alerts, cluster[1]);
+        await RaiseHangAsync(context, alerts, cluster[1]); // its failed requests would also raise the previous alerts
         await RaiseMailAsync(context, alerts, cluster[1], database);
         await alerts.RaiseAsync("the database stops", ["MeshStoreLost"], () => database.StopAsync(isCrash: true), database.StartAsync, "store-lost");
         await alerts.RaiseAsync(

@@ -27,12 +27,13 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
     private const int SettlesWithin = 60;
     private const string Waiting = "select count(*) from mesh_message where service = 'account'";
 
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
-
     internal BankLoad(ScenarioContext context, Cluster cluster, AskDatabase ask)
         : this(context, cluster.Nodes.Select(node => node.Address.Gateway), ask)
     {
     }
+
+    /// <summary>How long each caller waits between its requests.</summary>
+    internal TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>How many accounts have reminders.</summary>
     internal int RemindingAccounts { get; init; } = BankBook.Accounts;

@@ -39,7 +39,14 @@ internal static class PausedMachineScenarios
             Deadline = TimeSpan.FromSeconds(5),
         });
 
-        var bank = new BankLoad(context, cluster, database.AskAsync) { RemindEvery = 10, IsAlwaysAnswered = false };
+        // A removed node needs about three seconds of processor time to start again. The default load would saturate a small machine,
+        // and the scenario would then measure the scheduler.
+        var bank = new BankLoad(context, cluster, database.AskAsync)
+        {
+            Pause = TimeSpan.FromMilliseconds(400),
+            RemindEvery = 20,
+            IsAlwaysAnswered = false,
+        };
         await bank.RunAsync(async book =>
         {
             var until = Monotonic.Now + lasts.Nanoseconds();
@@ -52,8 +59,13 @@ internal static class PausedMachineScenarios
                     FaultyNode[] paused = [.. Enumerable.Range(random.Next(Nodes), machines).Select(number => cluster.Nodes[number % Nodes])];
                     pauses.Add($"{string.Join(" and ", paused.Select(node => node.Name))} for {seconds} s");
                     await Task.WhenAll(paused.Select(node => PauseAndReadAsync(context, book, node, seconds)));
-                    answered.AddRange(await Task.WhenAll(paused.Select(node => AnswersAsync(context, node))));
+                    answered.AddRange(await Task.WhenAll(paused.Select(node => AnswersAsync(context, node, Monotonic.Now))));
+
+                    // A node can answer before it learns that it was removed. Its restart must then be measured separately.
+                    var measured = Monotonic.Now;
                     await cluster.AgreeWithinAsync(WholeWithin, cluster.Nodes);
+                    var restarted = paused.Where(node => node.StartedAt > measured);
+                    answered.AddRange(await Task.WhenAll(restarted.Select(node => AnswersAsync(context, node, node.StartedAt))));
                 }
             }
             while (Monotonic.Now < until);
@@ -81,10 +93,9 @@ internal static class PausedMachineScenarios
     /// <summary>
     /// Returns how long after its pause a node answers all requests; null if it doesn't. One that was removed meanwhile starts again.
     /// </summary>
-    private static async Task<TimeSpan?> AnswersAsync(ScenarioContext context, FaultyNode node)
+    private static async Task<TimeSpan?> AnswersAsync(ScenarioContext context, FaultyNode node, long woken)
     {
         const int Requests = 20;
-        var woken = Monotonic.Now;
         while (!await node.AnswersAllAsync(Requests))
         {
             if (Monotonic.Duration(Monotonic.Now - woken).TotalSeconds > WholeWithin)

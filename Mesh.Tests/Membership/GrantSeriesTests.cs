@@ -77,6 +77,19 @@ public sealed class GrantSeriesTests
     }
 
     [Fact]
+    public void StateAt_BeforeTheGrantsWereRevoked_CountsThem()
+    {
+        _lease.Granted(1, At(10), At(10.01));
+        _lease.Granted(2, At(10), At(10.01));
+        _lease.Refused(1, silentFor: At(60), At(11));
+        _lease.Refused(2, silentFor: At(60), At(11.5));
+
+        Assert.Equal(new LeaseState(true, 3, 3), _lease.StateAt(At(10.9)));
+        Assert.Equal(new LeaseState(true, 2, 3), _lease.StateAt(At(11.4)));
+        Assert.Equal(new LeaseState(false, 1, 3), _lease.StateAt(At(11.5)));
+    }
+
+    [Fact]
     public void OneVoterCanVouchForAnotherOfThree()
     {
         _lease.Granted(1, At(10), At(10.01), new(Voter, 4));

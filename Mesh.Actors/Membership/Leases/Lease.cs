@@ -111,14 +111,15 @@ internal sealed partial class Lease
         }
     }
 
-    /// <summary>Returns the state of the lease at this monotonic time.</summary>
+    /// <summary>Returns the state of the lease at this monotonic time. A revoked grant counts until its revocation.</summary>
     public LeaseState StateAt(TimeSpan now)
     {
         lock (_gate)
         {
             var voters = _voters.Now;
-            return new LeaseState(
-                Holds(now), voters.Indexes.Count(voter => now < EndOf(GrantedAt(voters, voter), _options.Duration)), voters.Indexes.Length);
+            var granting = voters.Indexes.Count(voter =>
+                now < EndOf(GrantedAt(voters, voter), _options.Duration) || now < _revokedAt.GetValueOrDefault(voter, TimeSpan.MinValue));
+            return new LeaseState(Holds(now), granting, voters.Indexes.Length);
         }
     }
 

@@ -7,7 +7,7 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>The operator functions for PostgreSQL.</summary>
-/// <param name="connections">They lead to the database.</param>
+/// <param name="connections">The connections to the database.</param>
 /// <param name="hasSeenCollectionTables">Whether the tables of collections existed when this node last checked.</param>
 internal sealed class PostgresArchive(PostgresConnections connections, bool hasSeenCollectionTables) : IStateArchive
 {

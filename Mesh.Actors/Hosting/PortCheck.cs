@@ -27,7 +27,7 @@ internal static class PortCheck
         }
         finally
         {
-            open.ForEach(socket => socket.Dispose());
+            open.ForEach(Close);
         }
     }
 
@@ -59,6 +59,24 @@ internal static class PortCheck
 
     /// <summary>Whether there are faults, and time alone may end them all.</summary>
     internal static bool MayPass(ImmutableArray<PortFault> faults) => !faults.IsEmpty && faults.All(fault => fault.MayPass);
+
+    /// <summary>
+    /// Stops listening, and closes the socket. Closing alone is not enough: a child process that the application starts at the same moment
+    /// has a copy of the socket until its program is loaded, and that copy would keep the node from binding the port.
+    /// </summary>
+    private static void Close(Socket socket)
+    {
+        try
+        {
+            socket.Shutdown(SocketShutdown.Both);
+        }
+        catch (SocketException)
+        {
+            // The socket does not listen, or this system shuts down only connected sockets.
+        }
+
+        socket.Dispose();
+    }
 
     private static PortFault? FaultOf(ListeningPort port, List<Socket> open)
     {

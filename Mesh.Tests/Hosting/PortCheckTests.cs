@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Mesh.Hosting;
@@ -26,6 +27,28 @@ public sealed class PortCheckTests
         Assert.Contains("an outgoing connection of this machine is using the port", held.Text, StringComparison.Ordinal);
         Assert.False(taken.MayPass);
         Mentions.All(taken.Text, "free port", "already in use", "127.0.0.1");
+    }
+
+    [LinuxFact(Requires.Programs)]
+    public async Task Find_WhileChildProcessesStart_LeavesThePortFree()
+    {
+        var endpoint = new IPEndPoint(IPAddress.Loopback, Ports.Free());
+        var children = Task.Run(async () =>
+        {
+            for (var i = 0; i < 40; i++)
+            {
+                using var child = Process.Start("true");
+                await child.WaitForExitAsync();
+            }
+        });
+
+        do
+        {
+            Assert.Empty(PortCheck.Find([Port(endpoint)]));
+        }
+        while (!children.IsCompleted);
+
+        await children;
     }
 
     [Fact]

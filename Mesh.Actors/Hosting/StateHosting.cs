@@ -66,10 +66,10 @@ internal static class StateHosting
                 Decorator = provider.GetService<DatabaseDecorator>(),
             };
             runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
-            return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View)
+            var trustsLease = !options.ComparesReads || !runtime.Node.Safeguards.Applies(ReplicaRule.CompareWithStore);
+            return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View, trustsLease)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
-                ComparesReads = options.ComparesReads && runtime.Node.Safeguards.Applies(ReplicaRule.CompareWithStore),
                 HoldsReminders = options.HoldsReminders,
                 Json = options.Json,
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),

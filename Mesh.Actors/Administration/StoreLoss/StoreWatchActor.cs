@@ -113,7 +113,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         if (!facts.OthersDoBetter)
         {
             _worseSince = null; // its keys would be no better off elsewhere
-            var requests = _store.ComparesReads ? "read or change" : "change";
+            var requests = _store.Authority.TrustsLease ? "change" : "read or change";
             Publish(new($"the state store is not accepting writes: {reason}. Requests that {requests} state fail.", OthersDoBetter: false));
             return;
         }

@@ -64,7 +64,7 @@ public sealed record MeshOptions(
     /// <summary>Where the state of typed services is.</summary>
     internal StateOptions State { get; init; } = StateOptions.InMemory;
 
-    /// <inheritdoc cref="NodeStore.ComparesReads"/>
+    /// <summary>Whether the node uses the <see cref="DatabaseAuthority"/> (<c>mesh.cluster.postgres</c>).</summary>
     internal bool ComparesReads { get; init; }
 
     /// <summary>The keys of the ports that the node replaces with free ports if they are in use.</summary>

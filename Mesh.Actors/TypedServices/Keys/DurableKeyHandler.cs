@@ -33,7 +33,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
 
     /// <inheritdoc/>
     public bool AnswersFromMemory(RequestKind kind) =>
-        kind == RequestKind.ReadOnlyCall && !_context.Store.ComparesReads && _context.StoredKey.Loaded is not null;
+        kind == RequestKind.ReadOnlyCall && _context.Store.Authority.TrustsLease && _context.StoredKey.Loaded is not null;
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch

@@ -45,7 +45,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
     private LoadedState<TState>? FindReadableState(in Request request)
     {
-        if (!Store.ComparesReads)
+        if (Store.Authority.TrustsLease)
         {
             return request.IsConfirmed || !context.Served.NeedsConfirmation ? context.StoredKey.Loaded : null;
         }
@@ -67,7 +67,8 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
     private async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)
     {
-        var mayBeStale = Store.ComparesReads && context.Served.Definition.StaleReads == StaleReads.DuringOutage && FindRecentState() is not null;
+        var mayBeStale = !Store.Authority.TrustsLease && context.Served.Definition.StaleReads == StaleReads.DuringOutage
+            && FindRecentState() is not null;
         return mayBeStale && await LoadOrFindRecentStateAsync(request).ConfigureAwait(false) is { } recent
             ? (recent, default)
             : await context.LoadAsync(request, deadline).ConfigureAwait(false);

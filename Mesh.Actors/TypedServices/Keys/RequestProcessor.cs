@@ -45,7 +45,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             context.IsRunningMethod = false;
             reply = default;
         }
-        catch (Exception) when (Store.ComparesReads && !cancellationToken.IsCancellationRequested)
+        catch (Exception) when (!Store.Authority.TrustsLease && !cancellationToken.IsCancellationRequested)
         {
             // Stale state may be why the method has thrown.
             context.IsRunningMethod = false;
@@ -63,17 +63,21 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
                 : readFailure.Answer;
         }
 
-        // A caller who has no access to the key must not use up a request ID there, or postpone the key's expiry.
-        var isTurnedAway = !changes.IsUsed && reply.Reason != Reason.None
-            && (request.Context is not null || reply.Reason is Reason.Forbidden or Reason.Unauthenticated);
-
-        // A request that may be repeated stores its reply even without a change, so that every later attempt gets the same reply.
-        var isChanged = changes.DiffersFrom(loaded);
-        var canStoreReply = id is not null && !isTurnedAway && StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes);
-        if (!isChanged && !(canStoreReply && request.MayHaveRun))
+        var decision = CommitDecision.Decide(new()
         {
-            // No caller sees the result of a key's own turn, so such a turn does not pay for a check of its state.
-            if (request.Kind == RequestKind.Call && await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) is { } failure)
+            Kind = request.Kind,
+            HasStarted = changes.IsUsed,
+            IsChanged = changes.DiffersFrom(loaded),
+            Reason = reply.Reason,
+            IsReplyStorable = StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes),
+            HasContext = request.Context is not null,
+            HasId = id is not null,
+            MayHaveRun = request.MayHaveRun,
+        });
+        if (decision.Action != CommitAction.Commit)
+        {
+            if (decision.Action == CommitAction.VerifyState
+                && await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false) is { } failure)
             {
                 return failure;
             }
@@ -89,8 +93,9 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return StoreReplies.MailboxFull(limitError);
         }
 
-        // With a refusal, the changes are those of the activation hook.
-        var storedReply = canStoreReply ? CreateStoredReply(id!.Value, request, reply, isChanged && reply.Reason == Reason.None) : null;
+        var storedReply = decision.Reply == ReplyStorage.None
+            ? null
+            : CreateStoredReply(id!.Value, request, reply, isChange: decision.Reply == ReplyStorage.Change);
         context.Expirer.Renew(loaded, changes);
         var result = await context.CommitAsync(loaded, changes, loaded.CreateCommit(changes, storedReply), isBrief: true, deadline.Token)
             .ConfigureAwait(false);
@@ -100,7 +105,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // The store refuses a commit before it checks the claim and the version.
-        var stale = result.Outcome == CommitOutcome.Refused && Store.ComparesReads
+        var stale = result.Outcome == CommitOutcome.Refused && !Store.Authority.TrustsLease
             ? await ValidateStateAsync(request, loaded, deadline).ConfigureAwait(false)
             : null;
         return stale ?? StoreReplies.FromCommit(result, reply);

@@ -134,7 +134,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
                 return null;
             }
 
-            return await (store.ComparesReads ? store.Primary.QueryAsync(ReadAsync, cancellationToken) : ReadAsync()).ConfigureAwait(false);
+            return await store.Authority.QueryAsync(ReadAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreRefusedException exception)
         {

@@ -18,13 +18,14 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <param name="node">The node's name, clock and log.</param>
     /// <param name="maxPayloadBytes">The largest payload of a request and of a reply.</param>
     /// <param name="getView">Returns the members of the cluster.</param>
-    public NodeStore(StoreConnection connection, NodeContext node, int maxPayloadBytes, Func<MeshView> getView)
+    /// <param name="trustsLease">See <see cref="IStateAuthority.TrustsLease"/>.</param>
+    public NodeStore(StoreConnection connection, NodeContext node, int maxPayloadBytes, Func<MeshView> getView, bool trustsLease = true)
     {
         (_node, _getView) = (node, getView);
         Connection = connection;
         MaxPayloadBytes = maxPayloadBytes;
         Health = new(connection, node);
-        Primary = new(connection, Health, node);
+        Authority = trustsLease ? new LeaseAuthority(connection) : new DatabaseAuthority(connection, Health, node);
         Peers = new(connection, node, getView);
         Versions = new(node, getView);
         SweepTakeovers = new(node);
@@ -34,8 +35,8 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     }
 
     /// <summary>Creates the components for a store that no other cluster uses.</summary>
-    public NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> getView)
-        : this(new StoreConnection(options, node, getView), node, maxPayloadBytes, getView)
+    public NodeStore(StateOptions options, NodeContext node, int maxPayloadBytes, Func<MeshView> getView, bool trustsLease = true)
+        : this(new StoreConnection(options, node, getView), node, maxPayloadBytes, getView, trustsLease)
     {
     }
 
@@ -43,7 +44,7 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     public StoreHealth Health { get; }
 
-    public PrimaryReader Primary { get; }
+    public IStateAuthority Authority { get; }
 
     public StorePeers Peers { get; }
 
@@ -86,12 +87,6 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     /// <summary>How state and arguments are stored.</summary>
     public JsonSerializerOptions Json { get; init; } = ContractJson.Options;
-
-    /// <summary>
-    /// Whether only the store can confirm that a key's state in memory is current (<c>mesh.cluster.postgres</c>). Otherwise, the node's
-    /// lease does.
-    /// </summary>
-    public bool ComparesReads { get; init; }
 
     /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
     public bool HoldsReminders { get; init; }

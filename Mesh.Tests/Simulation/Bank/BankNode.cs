@@ -59,10 +59,9 @@ internal sealed class BankNode : WorldProcess
         // The simulated database has no standby, and no health checks for which a replica's reads could wait.
         var context = new NodeContext(member.Name, Clock, world.Trace, safeguards with { DisabledRules = ReplicaRule.RequireWritableStore });
         CheckMailbox tell = key => look(this, key);
-        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view)
+        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view, trustsLease: !isReplica)
         {
             Notices = new MailNotices(tell),
-            ComparesReads = isReplica,
         };
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once

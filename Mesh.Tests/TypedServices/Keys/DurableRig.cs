@@ -27,10 +27,8 @@ internal sealed class DurableRig : IAsyncDisposable
         Database = new(new SqliteDatabase(_directory));
         var node = new NodeContext("node1", clock, NullLogger.Instance, replicaRules);
         provider ??= replicaRules is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
-        _store = new(new StateOptions(provider), node, maxPayloadBytes: 1_000, () => View)
-        {
-            ComparesReads = replicaRules?.Applies(ReplicaRule.CompareWithStore) == true,
-        };
+        var trustsLease = replicaRules?.Applies(ReplicaRule.CompareWithStore) != true;
+        _store = new(new StateOptions(provider), node, maxPayloadBytes: 1_000, () => View, trustsLease);
     }
 
     public BreakableDatabase Database { get; }

@@ -75,7 +75,7 @@ public sealed class ReplicaKeyTests
         await owner.Ask("add");
         Assert.Equal("1", await owner.Ask("count"));
 
-        _clock.Advance(PrimaryReader.CheckValidFor);
+        _clock.Advance(DatabaseAuthority.CheckValidFor);
         var read = owner.Ask("count", seconds: 1);
         _clock.Advance(requiresWrites ? TimeSpan.FromSeconds(1) : TimeSpan.Zero);
 

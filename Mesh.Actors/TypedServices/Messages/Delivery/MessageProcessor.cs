@@ -69,7 +69,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             await _mailbox.RecordFailureAsync(message, _mailbox.Track(message), failure).ConfigureAwait(false);
         }
 
-        if (failed.Count > 0 && Store.ComparesReads) // stale state may be why they have failed, and no commit may have noticed that
+        if (failed.Count > 0 && !Store.Authority.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
         {
             using var refresh = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
             await context.StoredKey.RefreshAsync(refresh.OrStopped).ConfigureAwait(false);

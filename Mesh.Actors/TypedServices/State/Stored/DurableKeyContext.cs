@@ -55,7 +55,7 @@ internal sealed class DurableKeyContext<TState>
     }
 
     /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>
-    public bool IsConfirmed(in Request request) => request.IsConfirmed && !Store.ComparesReads;
+    public bool IsConfirmed(in Request request) => request.IsConfirmed && Store.Authority.TrustsLease;
 
     /// <summary>Returns a working copy of the committed state.</summary>
     /// <param name="loaded">The committed state.</param>

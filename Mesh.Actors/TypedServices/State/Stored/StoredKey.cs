@@ -52,7 +52,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded)
     {
-        if (store.ComparesReads || !loaded.LastCheck.HoldsAt(CurrentCheck))
+        if (!store.Authority.TrustsLease || !loaded.LastCheck.HoldsAt(CurrentCheck))
         {
             return new(false);
         }
@@ -294,9 +294,8 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
-    private Task<bool> CompareAsync(LoadedState<T> loaded, CancellationToken cancellationToken) => store.ComparesReads
-        ? store.Primary.CompareAsync(loaded.Version, cancellationToken)
-        : store.Store.IsCurrentAsync(loaded.Version, cancellationToken);
+    private Task<bool> CompareAsync(LoadedState<T> loaded, CancellationToken cancellationToken) =>
+        store.Authority.IsCurrentAsync(loaded.Version, cancellationToken);
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
@@ -324,8 +323,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
     private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
-        var read = store.ComparesReads ? store.Primary.ReadAsync(key, cancellationToken) : store.Store.ReadAsync(key, cancellationToken);
-        var stored = await read.ConfigureAwait(false);
+        var stored = await store.Authority.ReadAsync(key, cancellationToken).ConfigureAwait(false);
         store.Health.OnReached();
         return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
     }

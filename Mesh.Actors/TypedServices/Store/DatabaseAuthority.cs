@@ -9,7 +9,7 @@ namespace Mesh.TypedServices;
 /// A former primary that is cut off together with this node still answers queries, and would confirm old state indefinitely. Its writes
 /// wait for a standby, so the health checks stop succeeding.
 /// </remarks>
-internal sealed class PrimaryReader
+internal sealed class DatabaseAuthority : IStateAuthority
 {
     /// <summary>How long after its start a successful health check counts. A check runs every second.</summary>
     public static readonly TimeSpan CheckValidFor = TimeSpan.FromSeconds(4);
@@ -24,7 +24,7 @@ internal sealed class PrimaryReader
     /// <param name="connection">The store.</param>
     /// <param name="health">Reports the health checks.</param>
     /// <param name="node">The node's clock and safeguards.</param>
-    public PrimaryReader(StoreConnection connection, StoreHealth health, NodeContext node)
+    public DatabaseAuthority(StoreConnection connection, StoreHealth health, NodeContext node)
     {
         (_connection, _health, _clock) = (connection, health, node.Clock);
         _needsChecks = connection.Provider?.HealthCheckInterval is not null && node.Safeguards.Applies(ReplicaRule.RequireWritableStore);
@@ -32,20 +32,16 @@ internal sealed class PrimaryReader
         health.CheckSucceeded += OnCheckSucceeded;
     }
 
+    public bool TrustsLease => false;
+
     private bool IsWritable => !_needsChecks || _clock.Monotonic().Ticks < Volatile.Read(ref _validUntilTicks);
 
-    /// <summary>Returns whether a key's row has a claim and a version.</summary>
-    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
-    public Task<bool> CompareAsync(KeyVersion version, CancellationToken cancellationToken) =>
+    public Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken) =>
         AskAsync(static (store, version, token) => store.CompareWithPrimaryAsync(version, token), version, cancellationToken);
 
-    /// <summary>Reads a key's row without claiming it.</summary>
-    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
     public Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken) =>
         AskAsync(static (store, key, token) => store.ReadFromPrimaryAsync(key, token), key, cancellationToken);
 
-    /// <summary>Runs a query.</summary>
-    /// <exception cref="StoreUnavailableException">The store did not answer in time, or does not accept writes.</exception>
     public Task<T> QueryAsync<T>(Func<Task<T>> query, CancellationToken cancellationToken) =>
         AskAsync(static (_, query, _) => query(), query, cancellationToken);
 

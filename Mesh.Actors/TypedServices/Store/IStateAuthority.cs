@@ -1,0 +1,28 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>
+/// Answers whether a key's state in memory is current. With seeds, the node's lease does (<see cref="LeaseAuthority"/>). With
+/// <c>mesh.cluster.postgres</c>, only the database does (<see cref="DatabaseAuthority"/>). Thread-safe.
+/// </summary>
+internal interface IStateAuthority
+{
+    /// <summary>
+    /// Whether a lease can prove that state in memory is current. Otherwise any method may have seen stale state, and every outcome that
+    /// no commit has confirmed needs <see cref="IsCurrentAsync"/>.
+    /// </summary>
+    bool TrustsLease { get; }
+
+    /// <summary>Returns whether a key's row has a claim and a version.</summary>
+    /// <exception cref="StoreUnavailableException">The store gave no reliable answer in time.</exception>
+    Task<bool> IsCurrentAsync(KeyVersion version, CancellationToken cancellationToken);
+
+    /// <summary>Reads a key's row without claiming it.</summary>
+    /// <exception cref="StoreUnavailableException">The store gave no reliable answer in time.</exception>
+    Task<StoredState> ReadAsync(DurableKey key, CancellationToken cancellationToken);
+
+    /// <summary>Runs a query.</summary>
+    /// <exception cref="StoreUnavailableException">The store gave no reliable answer in time.</exception>
+    Task<T> QueryAsync<T>(Func<Task<T>> query, CancellationToken cancellationToken);
+}

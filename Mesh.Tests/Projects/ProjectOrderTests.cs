@@ -19,6 +19,7 @@ public sealed class ProjectOrderTests
         "Mesh.Actors",
         "Mesh.MessagePack",
         "Mesh.Workflows",
+        "Mesh.EntityFrameworkCore",
         "Mesh.TestKit",
         "Mesh.Gateway",
         "Mesh.Node",

@@ -8,6 +8,8 @@
   href: queries.md
 - name: Messages
   href: messages.md
+- name: EF Core and your own tables
+  href: ef-core.md
 - name: Reminders and scheduling
   href: reminders.md
 - name: Timers and activation hooks

@@ -66,6 +66,9 @@ internal sealed class StateStore : IAsyncDisposable
     /// <inheritdoc cref="IStateDatabase.Nodes"/>
     public INodeTable? Nodes => _database.Nodes;
 
+    /// <inheritdoc cref="IStateDatabase.ApplicationTables"/>
+    public IApplicationTables? ApplicationTables => _database.ApplicationTables;
+
     /// <summary>The failures of background jobs.</summary>
     public JobMonitor Jobs { get; }
 
@@ -84,7 +87,8 @@ internal sealed class StateStore : IAsyncDisposable
         "Cannot export, import or list stored data in this kind of state store. Store the state in SQLite or PostgreSQL.");
 
     /// <summary>Whether a claim, a commit or a read is waiting or running.</summary>
-    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _reads.IsBusy;
+    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _reads.IsBusy
+        || ApplicationTables is { IsBusy: true };
 
     private TimeProvider DueClock => _options.DueClock ?? _options.Clock;
 
@@ -160,6 +164,11 @@ internal sealed class StateStore : IAsyncDisposable
         if (commit.Sent.Count > 0 && !Older.AreThere)
         {
             commit = commit with { Sent = [.. commit.Sent.Select(message => message with { Id = message.Id ?? NewId() })] };
+        }
+
+        if (commit.Transaction is { } transaction)
+        {
+            return transaction.CommitAsync(commit, giveUp);
         }
 
         var entry = new CommitEntry(commit, isBrief ? TaskCreationOptions.None : _options.Resumption, giveUp);

@@ -28,4 +28,14 @@ internal enum CommitOutcome
 /// <summary>How a commit ended, and why.</summary>
 /// <param name="Outcome">The outcome.</param>
 /// <param name="Detail">A readable explanation of why the commit did not succeed.</param>
-internal readonly record struct CommitResult(CommitOutcome Outcome, string? Detail = null);
+internal readonly record struct CommitResult(CommitOutcome Outcome, string? Detail = null)
+{
+    /// <summary>
+    /// With <see cref="CommitOutcome.Unavailable"/>: the application's transaction was rolled back, for example after a deadlock. The store
+    /// may be healthy, and running the method again can succeed.
+    /// </summary>
+    public bool MustRunAgain { get; init; }
+
+    /// <summary>With <see cref="CommitOutcome.Refused"/>: the method's own SQL is at fault, for example a deferred constraint.</summary>
+    public Exception? MethodFailure { get; init; }
+}

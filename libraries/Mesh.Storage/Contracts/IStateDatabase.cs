@@ -28,6 +28,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The table of the nodes that use the database; null if only one cluster can reach the database.</summary>
     INodeTable? Nodes => null;
 
+    /// <summary>Transactions that include the application's tables; null if the database does not support them.</summary>
+    IApplicationTables? ApplicationTables => null;
+
     /// <summary>The collections of keys. Available once the database is open.</summary>
     ICollectionTables Collections { get; }
 

@@ -43,6 +43,9 @@ internal sealed record KeyCommit
     /// <summary>The values of <see cref="State"/> for the indexes that the writer knows. See <see cref="IIndexTables"/>.</summary>
     public IReadOnlyList<IndexValue> IndexValues { get; init; } = [];
 
+    /// <summary>The open transaction with the changes to the application's tables; null for none. Such a commit joins no group.</summary>
+    public IApplicationTransaction? Transaction { get; init; }
+
     /// <summary>
     /// Whether the commit was sent to the database and may have been stored. Other readers can then see its changes before the key's owner
     /// knows the outcome.

@@ -2,7 +2,7 @@ namespace Mesh.Storage;
 
 /// <summary>
 /// The checks that keep a key's commits correct. A simulation switches off one of them in the in-memory database, to prove that the
-/// simulation then fails. The SQL databases always apply all checks.
+/// simulation then fails. The SQL databases always apply all checks, except the two for the application's tables.
 /// </summary>
 internal sealed record StoreSafeguards
 {
@@ -41,4 +41,10 @@ internal sealed record StoreSafeguards
 
     /// <summary>A query is answered only if its indexes are complete.</summary>
     public bool CompleteIndexes { get; init; } = true;
+
+    /// <summary>A commit that has lost its claim also rolls back the changes to the application's tables.</summary>
+    public bool TableGuard { get; init; } = true;
+
+    /// <summary>A commit that includes the application's tables is never sent again after a lost connection.</summary>
+    public bool TableCommitsSentOnce { get; init; } = true;
 }

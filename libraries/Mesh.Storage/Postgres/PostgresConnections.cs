@@ -64,7 +64,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     public TableLockTimeout TableLockTimeout { get; } = new();
 
     /// <summary>Runs a statement, and returns what is read from its rows.</summary>
-    /// <inheritdoc cref="PostgresSession.RunAsync"/>
+    /// <inheritdoc cref="PostgresSession.RunAsync{T}"/>
     /// <exception cref="DatabaseException">It failed.</exception>
     public async Task<T> RunAsync<T>(
         string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds = 0)
@@ -102,6 +102,20 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
             throw fault;
         }
+    }
+
+    /// <summary>Runs a batch on a connection of the application, with the same rules for overdue statements and standbys.</summary>
+    /// <exception cref="DatabaseException">The server stopped waiting for a standby.</exception>
+    public async Task RunOnAsync(NpgsqlConnection connection, NpgsqlBatch batch)
+    {
+        await using var session = new PostgresSession(connection, used =>
+        {
+            _overdue.Remove(used);
+            used.Detach();
+            return ValueTask.CompletedTask;
+        });
+        _overdue.Add(session);
+        await session.RunAsync(batch).ConfigureAwait(false);
     }
 
     /// <summary>

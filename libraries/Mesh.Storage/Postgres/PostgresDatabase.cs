@@ -27,6 +27,7 @@ internal sealed class PostgresDatabase : IStateDatabase
         _mailboxes = new PostgresMailboxes(_connections);
         _replies = new PostgresReplies(_connections, Older);
         _inspector = new PostgresInspector(_connections);
+        ApplicationTables = new PostgresApplicationTables(this, _connections);
     }
 
     /// <summary>Whether <see cref="OpenAsync"/> refuses a database without Mesh's tables, instead of creating them.</summary>
@@ -50,6 +51,9 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public INodeTable Nodes => new PostgresNodes(_connections);
+
+    /// <inheritdoc/>
+    public IApplicationTables ApplicationTables { get; }
 
     /// <inheritdoc/>
     public ICollectionTables Collections => new PostgresCollections(_connections);
@@ -102,6 +106,18 @@ internal sealed class PostgresDatabase : IStateDatabase
     {
         var group = CommitArrays.Of(commits);
         return RunAsync(StatementOf(group), commits, group);
+    }
+
+    /// <summary>Returns the statement for one commit, as part of a batch.</summary>
+    /// <param name="commit">The commit.</param>
+    /// <param name="result">See <see cref="PostgresStatements.Commit"/>.</param>
+    public NpgsqlBatchCommand CreateCommand(KeyCommit commit, string result)
+    {
+        KeyCommit[] commits = [commit];
+        var group = CommitArrays.Of(commits);
+        var command = new NpgsqlBatchCommand(PostgresStatements.Commit(group, _replies.HasOlder, result));
+        CommitArrays.Add(command.Parameters, commits, group);
+        return command;
     }
 
     /// <inheritdoc/>

@@ -16,7 +16,7 @@ internal sealed class PostgresSession : IAsyncDisposable
     public PostgresSession(NpgsqlConnection connection, Func<PostgresSession, ValueTask> release)
     {
         (Connection, _release) = (connection, release);
-        connection.Notice += (_, notice) => _isUnconfirmed |= PostgresFaults.EndsWaitForStandby(notice.Notice);
+        connection.Notice += OnNotice;
     }
 
     /// <summary>The connection, for what takes more than one statement.</summary>
@@ -55,7 +55,7 @@ internal sealed class PostgresSession : IAsyncDisposable
     /// Does the same behind a pooler, which may use another connection to PostgreSQL for each transaction: nothing is prepared, and the
     /// settings are those of the transaction.
     /// </summary>
-    /// <inheritdoc cref="RunAsync"/>
+    /// <inheritdoc cref="RunAsync{T}"/>
     public async Task<T> RunPooledAsync<T>(
         string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds)
     {
@@ -76,6 +76,24 @@ internal sealed class PostgresSession : IAsyncDisposable
             _running = null;
         }
     }
+
+    /// <summary>Runs a batch whose rows are not needed.</summary>
+    public async Task RunAsync(NpgsqlBatch batch)
+    {
+        Begin(batch);
+        try
+        {
+            await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+            await ReadAsync(rows, SkipResultsAsync).ConfigureAwait(false);
+        }
+        finally
+        {
+            _running = null;
+        }
+    }
+
+    /// <summary>Stops observing a connection that belongs to the application.</summary>
+    public void Detach() => Connection.Notice -= OnNotice;
 
     /// <summary>Whether its statement has been under way for so long.</summary>
     public bool HasRunFor(TimeSpan time) => _running is not null && Stopwatch.GetElapsedTime(Volatile.Read(ref _began)) >= time;
@@ -99,6 +117,18 @@ internal sealed class PostgresSession : IAsyncDisposable
 
     /// <summary>Gives the session back, for others to use.</summary>
     public ValueTask DisposeAsync() => _release(this);
+
+    /// <summary>Closing the reader would skip them too, but it hides a cancellation, and the batch would seem to have succeeded.</summary>
+    private static async Task<bool> SkipResultsAsync(NpgsqlDataReader rows)
+    {
+        while (await rows.NextResultAsync().ConfigureAwait(false))
+        {
+        }
+
+        return true;
+    }
+
+    private void OnNotice(object sender, NpgsqlNoticeEventArgs notice) => _isUnconfirmed |= PostgresFaults.EndsWaitForStandby(notice.Notice);
 
     private void Begin(IDisposable statement)
     {

@@ -145,7 +145,8 @@ internal static class PostgresStatements
     /// </remarks>
     /// <param name="group">The group's contents: the fewer, the less PostgreSQL has to prepare each time.</param>
     /// <param name="hasOlder">Whether the replies of older nodes count.</param>
-    public static string Commit(CommitGroup group, bool hasOlder)
+    /// <param name="result">The expression to return, in terms of the places <c>n</c>.</param>
+    public static string Commit(CommitGroup group, bool hasOlder, string result = "n")
     {
         var hasMessages = group.HasFlag(CommitGroup.WithMessages);
         var (rest, nextParameter) = hasMessages ? (Replies + Messages + Answers, 25) : (Replies, 12);
@@ -184,7 +185,7 @@ internal static class PostgresStatements
               returning i.n, i.id, i.digest, i.answer{(group >= CommitGroup.WithCollections ? ", i.service, i.key" : "")}
             )
             {rest}
-            select n from won{(hasIndexes ? $" where {IndexCommit.Declared}" : "")}
+            select {result} from won{(hasIndexes ? $" where {IndexCommit.Declared}" : "")}
             """;
     }
 

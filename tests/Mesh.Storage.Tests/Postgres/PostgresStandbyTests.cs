@@ -1,5 +1,6 @@
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Tests.Support;
+using Npgsql;
 
 namespace Mesh.Storage.Tests.Postgres;
 
@@ -91,6 +92,44 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
         Assert.Equal(CommitOutcome.Committed, (await commit).Outcome);
         Assert.Equal(1, (await store.ReadAsync(Key("anna"), default)).Version);
         Assert.Equal(1, store.LostConnections);
+    }
+
+    [StoreFact]
+    public async Task TableCommit_StandbyDoesNotConfirm_IsInDoubtAndNotCancelled()
+    {
+        await using var store = await OpenSafeAsync("Command Timeout=1");
+        await using var connection = await ConnectSafeAsync();
+        await using var transaction = await store.ApplicationTables!.BeginAsync(connection, new(Patience), default);
+        using var deadline = new CancellationTokenSource();
+        var commit = store.CommitAsync(new() { Before = await ClaimAsync("anna"), State = Json("1"), Transaction = transaction }, deadline.Token);
+        await WaitAsync("true");
+
+        await deadline.CancelAsync();
+
+        Assert.Equal(CommitOutcome.InDoubt, (await commit).Outcome);
+        await WaitAsync("state_change < clock_timestamp() - interval '3 s'");
+        Assert.Null(await ReadAsync("anna"));
+        await GiveUpStandbyAsync();
+        Assert.Equal("1", Text((await store.ClaimAsync(Key("anna"), default)).Stored.State));
+    }
+
+    [StoreFact]
+    public async Task TableCommit_ServerEndsTheWaitForTheStandby_IsInDoubt()
+    {
+        await using var connection = await ConnectSafeAsync();
+        await using var transaction = await Store.ApplicationTables!.BeginAsync(connection, new(Patience), default);
+        var commit = Store.CommitAsync(new() { Before = await ClaimAsync("anna"), State = Json("1"), Transaction = transaction }, default);
+
+        await WaitAsync("pg_cancel_backend(pid)");
+
+        Assert.Equal(CommitOutcome.InDoubt, (await commit).Outcome);
+    }
+
+    private async Task<NpgsqlConnection> ConnectSafeAsync()
+    {
+        var connection = new NpgsqlConnection($"{_database.ConnectionString};Options=-c synchronous_commit=on;Command Timeout=1;Pooling=false");
+        await connection.OpenAsync();
+        return connection;
     }
 
     private static async Task<T> WithinAsync<T>(Func<CancellationToken, Task<T>> ask)

@@ -72,9 +72,12 @@ internal sealed class PooledTestDatabase(PgBouncer pooler) : TestDatabase
 
     public override bool IsShared => true;
 
+    /// <summary>Leads through the pooler.</summary>
+    public string ConnectionString => pooler.ConnectionTo(_name);
+
     private NpgsqlDataSource Source => _source ??= NpgsqlDataSource.Create(pooler.DirectConnectionTo(_name));
 
-    public override IStateDatabase Connect() => new PostgresDatabase(pooler.ConnectionTo(_name));
+    public override IStateDatabase Connect() => new PostgresDatabase(ConnectionString);
 
     public override async Task PrepareAsync()
     {

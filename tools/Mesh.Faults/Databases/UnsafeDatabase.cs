@@ -27,6 +27,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public INodeTable? Nodes => inner.Nodes;
 
+    public IApplicationTables? ApplicationTables => inner.ApplicationTables;
+
     public ICollectionTables Collections => inner.Collections;
 
     public IIndexTables Indexes => inner.Indexes;

@@ -1,0 +1,61 @@
+using System.Data.Common;
+
+namespace Mesh.Storage;
+
+/// <summary>Lets a key's commit share a transaction with the application's own tables, on a connection of the application.</summary>
+internal interface IApplicationTables
+{
+    /// <summary>Whether a transaction is open.</summary>
+    bool IsBusy { get; }
+
+    /// <summary>Begins a read-committed transaction. If that fails, the caller must close the connection.</summary>
+    /// <param name="connection">An open connection without a transaction. It must stay open until the transaction is disposed.</param>
+    /// <param name="options">The time limit and the safeguards.</param>
+    /// <param name="cancellationToken">Cancels the operation.</param>
+    /// <exception cref="StoreRefusedException">The connection does not lead to this store, or its role cannot use the store.</exception>
+    /// <exception cref="StoreUnavailableException">The store could not be reached.</exception>
+    /// <exception cref="DbException">The connection failed.</exception>
+    Task<IApplicationTransaction> BeginAsync(
+        DbConnection connection, ApplicationTransactionOptions options, CancellationToken cancellationToken);
+
+    /// <summary>Whether an error of the application's SQL was caused by other transactions or by an unreachable server.</summary>
+    bool IsTransient(Exception exception);
+}
+
+/// <summary>
+/// A transaction that only <see cref="CommitAsync"/> can commit. Disposal waits for a commit in progress, and otherwise rolls back.
+/// </summary>
+internal interface IApplicationTransaction : IAsyncDisposable
+{
+    /// <summary>The transaction for the application's statements.</summary>
+    DbTransaction Transaction { get; }
+
+    ApplicationTransactionState State { get; }
+
+    /// <summary>Stores a key's changes and commits the transaction, in one message that is never sent again. Call it at most once.</summary>
+    /// <param name="commit">The key's changes.</param>
+    /// <param name="cancellationToken">Ends the wait with <see cref="CommitOutcome.InDoubt"/>. The commit itself continues.</param>
+    Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken);
+}
+
+internal enum ApplicationTransactionState
+{
+    Open,
+
+    /// <summary>The connection was lost, so the server rolls the transaction back.</summary>
+    ConnectionLost,
+
+    /// <summary>The application has tried to commit, has rolled back, or has closed the connection. The transaction is rolled back.</summary>
+    EndedByApplication,
+}
+
+/// <summary>The settings of one <see cref="IApplicationTransaction"/>.</summary>
+/// <param name="TimeLeft">The server ends the transaction when it is idle for this long, so that a frozen node releases its locks.</param>
+internal sealed record ApplicationTransactionOptions(TimeSpan TimeLeft)
+{
+    /// <summary>Whether a commit that has lost its claim rolls the transaction back. Only tests switch it off.</summary>
+    public bool HasGuard { get; init; } = true;
+
+    /// <summary>Whether a commit whose connection was lost is not sent again. Only tests switch it off.</summary>
+    public bool SendsOnce { get; init; } = true;
+}

@@ -1,0 +1,97 @@
+using System.Data;
+using System.Data.Common;
+using Npgsql;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>Begins transactions on the application's connections. Thread-safe.</summary>
+/// <param name="database">The store.</param>
+/// <param name="connections">The store's own connections.</param>
+internal sealed class PostgresApplicationTables(PostgresDatabase database, PostgresConnections connections) : IApplicationTables
+{
+    /// <summary>The remedy for a missing privilege.</summary>
+    public const string PrivilegeAdvice = "Grant the role of the application's connection the privileges that `Mesh.Node --state-schema` lists.";
+
+    private volatile Location? _location; // read on first use, so that other applications never run the query
+    private int _openTransactions;
+
+    /// <inheritdoc/>
+    public bool IsBusy => Volatile.Read(ref _openTransactions) > 0;
+
+    /// <inheritdoc/>
+    public async Task<IApplicationTransaction> BeginAsync(
+        DbConnection connection, ApplicationTransactionOptions options, CancellationToken cancellationToken)
+    {
+        if (connection is not NpgsqlConnection npgsql)
+        {
+            throw new StoreRefusedException($"the connection is a {connection.GetType().Name}. It must be an NpgsqlConnection.");
+        }
+
+        var location = _location ??= await ReadLocationAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
+        var transaction = await npgsql.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false);
+        Interlocked.Increment(ref _openTransactions);
+        return new PostgresApplicationTransaction(npgsql, transaction, options, database, connections)
+        {
+            SearchPath = location.SearchPath,
+            OnDisposed = () => Interlocked.Decrement(ref _openTransactions),
+        };
+    }
+
+    /// <inheritdoc/>
+    /// <remarks>A timeout is not transient here: a statement that is always too slow would be repeated forever.</remarks>
+    public bool IsTransient(Exception exception) => exception switch
+    {
+        PostgresException error => error.SqlState is PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure
+            or PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown
+            or PostgresErrorCodes.CannotConnectNow or PostgresErrorCodes.IdleSessionTimeout or PostgresErrorCodes.ConnectionFailure,
+        NpgsqlException failure => failure is { IsTransient: true, InnerException: not TimeoutException },
+        _ => exception.InnerException is { } inner && IsTransient(inner),
+    };
+
+    private async Task<Location> ReadLocationAsync()
+    {
+        try
+        {
+            var rows = await connections.QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1)))
+                .ConfigureAwait(false);
+            return rows[0];
+        }
+        catch (DatabaseException failure)
+        {
+            throw new StoreUnavailableException(failure.Message, failure);
+        }
+    }
+
+    /// <summary>Checks the database for each transaction, because an application can choose a database for each request.</summary>
+    private async Task PrepareAsync(
+        NpgsqlConnection connection, Location location, ApplicationTransactionOptions options, CancellationToken cancellationToken)
+    {
+        var timeout = ApplicationStatements.FormatTimeout(options.TimeLeft);
+        await using var batch = new NpgsqlBatch(connection);
+        batch.BatchCommands.Add(ApplicationStatements.Create(ApplicationStatements.Identify(location.Schema), timeout));
+        batch.BatchCommands.Add(new NpgsqlBatchCommand(ApplicationStatements.ForbidCommit));
+        Guid? id;
+        try
+        {
+            id = await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as Guid?;
+        }
+        catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
+        {
+            id = null;
+        }
+        catch (PostgresException error) when (error.SqlState == PostgresErrorCodes.InsufficientPrivilege)
+        {
+            throw new StoreRefusedException($"the role {connection.UserName} cannot use Mesh's tables. {PrivilegeAdvice}", error);
+        }
+
+        if (id is null || id != database.Id?.Id)
+        {
+            throw new StoreRefusedException(
+                $"the connection leads to the database {connection.Database} at {connection.Host}:{connection.Port}, but Mesh stores its "
+                + $"state in {database.Id?.Name}. Use one database for both, or write to the other database in the method of a message.");
+        }
+    }
+
+    private sealed record Location(string Schema, string SearchPath);
+}

@@ -1,0 +1,200 @@
+using System.Data;
+using System.Data.Common;
+using Npgsql;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>A transaction on a connection of the application, which ends with a key's commit. See decision 40.</summary>
+internal sealed class PostgresApplicationTransaction : IApplicationTransaction
+{
+    private readonly NpgsqlConnection _connection;
+    private readonly NpgsqlTransaction _transaction;
+    private readonly ApplicationTransactionOptions _options;
+    private readonly PostgresDatabase _database;
+    private readonly PostgresConnections _connections;
+    private volatile ApplicationTransactionState _connectionState; // Open until the connection closes for the first time
+    private Task _commit = Task.CompletedTask;
+    private int _isDisposed;
+
+    public PostgresApplicationTransaction(
+        NpgsqlConnection connection, NpgsqlTransaction transaction, ApplicationTransactionOptions options, PostgresDatabase database,
+        PostgresConnections connections)
+    {
+        (_connection, _transaction, _options, _database, _connections) = (connection, transaction, options, database, connections);
+        connection.StateChange += OnStateChange;
+    }
+
+    /// <summary>The search path that finds Mesh's tables.</summary>
+    public required string SearchPath { get; init; }
+
+    public required Action OnDisposed { get; init; }
+
+    /// <inheritdoc/>
+    public DbTransaction Transaction => _transaction;
+
+    /// <inheritdoc/>
+    public ApplicationTransactionState State =>
+        _connectionState == ApplicationTransactionState.Open && IsCompleted() ? ApplicationTransactionState.EndedByApplication : _connectionState;
+
+    /// <inheritdoc/>
+    public async Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken)
+    {
+        if (_connectionState == ApplicationTransactionState.ConnectionLost || cancellationToken.IsCancellationRequested)
+        {
+            return RolledBack(commit, cancellationToken.IsCancellationRequested ? "the deadline has passed" : "the connection was lost");
+        }
+
+        var sending = SendAsync(commit);
+        _commit = sending;
+        try
+        {
+            return await sending.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // Cancelling the batch would end its wait for a standby, and make a commit visible that a failover can lose.
+            return new(CommitOutcome.InDoubt, Describe(commit, "the store has not answered yet"));
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask DisposeAsync()
+    {
+        if (Interlocked.Exchange(ref _isDisposed, 1) == 1)
+        {
+            return;
+        }
+
+        try
+        {
+            await _commit.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+            // Npgsql reuses transaction objects, so after the connection has closed, this one may belong to another request.
+            if (_connectionState == ApplicationTransactionState.Open)
+            {
+                await _transaction.DisposeAsync().ConfigureAwait(false);
+            }
+        }
+        finally
+        {
+            _connection.StateChange -= OnStateChange;
+            OnDisposed();
+        }
+    }
+
+    private static string Describe(KeyCommit commit, string reason) => $"Failed to store {commit.Before.Key} and its table changes: {reason}.";
+
+    private static CommitResult RolledBack(KeyCommit commit, string reason) =>
+        new(CommitOutcome.Unavailable, $"{Describe(commit, reason)} Nothing was stored.") { MustRunAgain = true };
+
+    private static CommitResult Failed(KeyCommit commit, string reason, Exception cause)
+    {
+        var detail = Describe(commit, reason);
+        return new(CommitOutcome.Refused, detail) { MethodFailure = new InvalidOperationException(detail, cause) };
+    }
+
+    /// <summary>Decides what an exception of the last batch means. Only an error from a server that is still connected proves a rollback.</summary>
+    private static CommitResult Classify(KeyCommit commit, Exception exception, bool isConnectionOpen)
+    {
+        if (exception is NpgsqlOperationInProgressException)
+        {
+            return Failed(commit, "the method has returned while a command was running. Await each command, and dispose of each reader", exception);
+        }
+
+        var failure = exception as DatabaseException ?? PostgresFaults.Explain(exception, isConnectionOpen);
+        if (failure.Fault == DatabaseFault.InDoubt || exception is not PostgresException error)
+        {
+            return new(CommitOutcome.InDoubt, Describe(commit, failure.Message));
+        }
+
+        if (ApplicationStatements.IsFromGuard(error))
+        {
+            return new(CommitOutcome.ClaimLost);
+        }
+
+        if (failure.Fault == DatabaseFault.Delayed || error.IsTransient)
+        {
+            return RolledBack(commit, failure.Message);
+        }
+
+        return Failed(commit, Explain(error), error);
+    }
+
+    private static string Explain(PostgresException error) => error.SqlState switch
+    {
+        PostgresErrorCodes.InFailedSqlTransaction =>
+            "a statement has failed, and the method has continued. Let the method throw, or roll back to a savepoint",
+        PostgresErrorCodes.InvalidCursorName => "the method has ended the transaction. Do not commit it or roll it back",
+        PostgresErrorCodes.InsufficientPrivilege => $"{error.MessageText}. {PostgresApplicationTables.PrivilegeAdvice.TrimEnd('.')}",
+        _ => $"PostgreSQL returned an error: {error.MessageText} ({error.SqlState})",
+    };
+
+    private async Task<CommitResult> SendAsync(KeyCommit commit)
+    {
+        commit.MayBeSeen = true;
+        CommitResult result;
+        try
+        {
+            await using var batch = CreateLastBatch(commit);
+            await _connections.RunOnAsync(_connection, batch).ConfigureAwait(false);
+            result = new(CommitOutcome.Committed);
+        }
+        catch (Exception exception) // the application configures this connection, so it may throw anything
+        {
+            result = Classify(commit, exception, _connectionState == ApplicationTransactionState.Open);
+        }
+
+        if (result.Outcome == CommitOutcome.InDoubt && !_options.SendsOnce && await _database.CommitAsync([commit]).ConfigureAwait(false) is [true])
+        {
+            result = new(CommitOutcome.Committed);
+        }
+
+        commit.MayBeSeen = result.Outcome is CommitOutcome.Committed or CommitOutcome.InDoubt;
+        return result;
+    }
+
+    /// <summary>Mesh's rows are locked only while the server runs this one message, so a frozen node cannot delay a takeover.</summary>
+    private NpgsqlBatch CreateLastBatch(KeyCommit commit)
+    {
+        var batch = new NpgsqlBatch(_connection) { Timeout = 0 };
+        var commands = batch.BatchCommands;
+        commands.Add(ApplicationStatements.Create(ApplicationStatements.LimitStatements, ApplicationStatements.FormatTimeout(_options.TimeLeft)));
+        commands.Add(new NpgsqlBatchCommand(ApplicationStatements.AllowCommit));
+        commands.Add(new NpgsqlBatchCommand(ApplicationStatements.CheckConstraints));
+        commands.Add(ApplicationStatements.Create(ApplicationStatements.ApplySettings, SearchPath));
+        commands.Add(_database.CreateCommand(commit, _options.HasGuard ? ApplicationStatements.Guard : "n"));
+        commands.Add(new NpgsqlBatchCommand("commit"));
+        return batch;
+    }
+
+    /// <summary>Npgsql has no public property for this, but a completed or disposed transaction refuses to report its isolation level.</summary>
+    private bool IsCompleted()
+    {
+        try
+        {
+            return _transaction.IsolationLevel != IsolationLevel.ReadCommitted;
+        }
+        catch (InvalidOperationException)
+        {
+            return true;
+        }
+    }
+
+    /// <summary>Dapper and EF Core reopen a closed connection silently. Their next statement would then be committed by itself.</summary>
+    private void OnStateChange(object sender, StateChangeEventArgs change)
+    {
+        if (change.CurrentState == ConnectionState.Open)
+        {
+            throw new InvalidOperationException(
+                "Cannot reopen the connection of a key's transaction, because the transaction has ended. Let the method throw instead of "
+                + "retrying the statement. After a lost connection, Mesh runs the whole method again.");
+        }
+
+        if (_connectionState == ApplicationTransactionState.Open)
+        {
+            _connectionState = _connection.FullState == ConnectionState.Broken
+                ? ApplicationTransactionState.ConnectionLost
+                : ApplicationTransactionState.EndedByApplication;
+        }
+    }
+}

@@ -73,6 +73,7 @@ public sealed class MeshTestCluster : IAsyncDisposable
         _work.IsProgressing = () => storeWork.IsBusy;
         _work.IsMoreExpected = () => Database.Tables.HasWork(clock.GetUtcNow())
             || _nodes.Any(node => node.HasEventsInMemory || node.HasTimerTurns)
+            || _client is { HasEventsInMemory: true }
             || storeWork.IsMoreExpected();
         _network = new MemoryNetwork(_work);
         _clusterTime = new ClusterTime(clock.GetUtcNow());
@@ -166,6 +167,10 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="value">The value.</param>
     public IMesh WithContext<T>(T value)
         where T : class => ClientNode.Services.GetRequiredService<IMesh>().WithContext(value);
+
+    /// <inheritdoc cref="IMesh.PublishAsync{T}"/>
+    public ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
+        where T : notnull => ClientNode.Services.GetRequiredService<IMesh>().PublishAsync(key, value, cancellationToken);
 
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
     /// <remarks>

@@ -44,7 +44,8 @@ public sealed class MeshTestNode
     internal MeshRuntime Runtime => Services.GetRequiredService<MeshRuntime>();
 
     /// <summary>Whether events wait in its memory, since there is no store.</summary>
-    internal bool HasEventsInMemory => _hasEnded == 0 && _store?.Topics.Mail is { IsEmpty: false };
+    internal bool HasEventsInMemory =>
+        _hasEnded == 0 && _store?.Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
 
     /// <summary>Whether a tick of a timer is queued or running.</summary>
     internal bool HasTimerTurns => _hasEnded == 0 && _hosts?.All.Any(host => host is KeyedHost { HasTimerTurns: true }) == true;

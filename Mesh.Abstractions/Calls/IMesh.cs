@@ -84,6 +84,29 @@ public interface IMesh
         where TState : class => throw new NotSupportedException($"{GetType()} does not implement Query.");
 
     /// <summary>
+    /// Publishes an event of a transient topic, which the application has declared with <c>AddTransientTopic</c>. The event is not stored,
+    /// and reaches each listener at most once.
+    /// </summary>
+    /// <remarks>
+    /// <para>
+    /// The task completes when the event is queued, and does not confirm delivery. It waits only while this node has a backlog for the
+    /// topic key. The events of one node and topic key arrive in the order of the calls.
+    /// </para>
+    /// <para>
+    /// The event leaves immediately, even if the calling method fails later. To publish after a method's commit, use <c>IEvents</c>.
+    /// </para>
+    /// </remarks>
+    /// <typeparam name="T">The event type.</typeparam>
+    /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
+    /// <param name="value">The event. Its maximum size is 64 KiB of JSON.</param>
+    /// <param name="cancellationToken">Ends the wait. An event that is already queued is still sent.</param>
+    /// <exception cref="ArgumentException">The type is not a valid event type, the key is invalid, or the event is too large.</exception>
+    /// <exception cref="InvalidOperationException">This node has not declared the topic transient.</exception>
+    /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
+    ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
+        where T : notnull => throw new NotSupportedException($"{GetType()} does not implement PublishAsync.");
+
+    /// <summary>
     /// Listens to new events of a topic key (publish/subscribe). The enumeration continues until you cancel it or the application stops.
     /// </summary>
     /// <remarks>

@@ -74,6 +74,13 @@ internal abstract class ProxyMesh : IMesh, ICallSender
         return ListenTo(Topic.Taken<T>(Json), key, options, cancellation);
     }
 
+    public ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
+        where T : notnull => PublishWithAsync(Context, key, value, cancellationToken);
+
+    /// <summary>Publishes a transient event. The send filters see the values of <paramref name="context"/>.</summary>
+    public abstract ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken)
+        where T : notnull;
+
     public abstract IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken);
 
@@ -105,6 +112,9 @@ internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
     public override ContextTypes ContextTypes => inner.ContextTypes;
 
     protected ProxyMesh Inner => inner;
+
+    public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken) =>
+        inner.PublishWithAsync(context, key, value, cancellationToken);
 
     public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken) =>

@@ -21,7 +21,7 @@ public sealed record MeshEvent<T>
     /// </summary>
     /// <remarks>
     /// The numbers restart when the topic key expires. Without a store, they also restart when the topic key moves to another node, or has
-    /// been idle without subscribers.
+    /// been idle without subscribers. The numbers of a transient topic start at a random value, which changes when the key moves.
     /// </remarks>
     [JsonPropertyName("number")]
     public long Number { get; }

@@ -41,6 +41,7 @@ public sealed partial class MeshBuilder
     internal MeshBuilder AsCallerOf(MeshBuilder other)
     {
         (_configureJson, Calls) = (other._configureJson, other.Calls);
+        (_transientEvents, IsCallerOnly) = (other._transientEvents, true);
         return this;
     }
 }

@@ -133,7 +133,8 @@ public sealed partial class MeshBuilder
     private TypedServicesRead ReadTyped()
     {
         var read = _typed.ConvertAll(read => read(Json));
-        var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
+        var faults = read.SelectMany(one => one.Faults).Concat(Calls.Validate(Json)).Concat(ValidateTransientTopics())
+            .Prepend(ContractJson.FaultOf(Json)).OfType<string>().Distinct();
         return new([.. read.Select(one => one.Class).OfType<ServiceClass>()], [.. faults]);
     }
 

@@ -104,13 +104,14 @@ public static class MeshHosting
         }
 
         var options = (read! with { State = builder.State ?? read.State, Json = builder.Json })
-            .WithServices(builder.Services).WithTopics(builder.Typed).WithStore();
+            .WithServices(builder.Services).WithTopics(builder.Typed).WithTransientTopics(builder).WithStore();
 
         ImmutableArray<string> unfit =
         [
             .. options.Services.SelectMany(service => ServiceDefinitionReader.FaultsOf(service, options.Json)),
             .. options.MissingStores(builder.Typed),
             .. options.TopicFaults(builder.Typed),
+            .. options.ValidateTransientTopics(),
             .. ReplicaHosting.ValidateServices(options, builder.HasSeedsOfTest, safeguards),
         ];
         if (!unfit.IsEmpty)
@@ -220,6 +221,7 @@ public static class MeshHosting
         services.AddTypedServices(builder.Typed, options);
         services.AddNodeStore(builder.Postgres);
         services.AddListeners();
+        services.AddTransientTopics(options);
         services.AddHostedService<LeaveOnStop>();
         return services;
     }

@@ -75,6 +75,8 @@ internal static class StateHosting
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),
                 StoredValues = new StoredValueCheck(runtime.Node),
                 EventTypes = provider.GetRequiredService<EventTypeCheck>(),
+                TopicCounts = provider.GetRequiredService<TopicCounts>(),
+                TransientEvents = provider.GetRequiredService<TransientPublisher>(),
                 GetSendFilters = provider.GetRequiredService<CallPipeline>().GetSendFilters,
             };
         });

@@ -73,11 +73,15 @@ internal static class TopicHosting
     internal static void AddListeners(this IServiceCollection services) => services.AddSingleton(provider =>
     {
         var runtime = provider.GetRequiredService<MeshRuntime>();
+        var transient = provider.GetRequiredService<TransientTopics>();
         var listeners = new Listeners(
             provider.GetRequiredService<MeshClient>().SendAsync,
             runtime.Options.Requests.MaxDeadline,
             runtime.Node,
-            provider.GetRequiredService<NodeStore>().Topics.Counts);
+            provider.GetRequiredService<TopicCounts>())
+        {
+            IsTransient = topic => transient.InCluster.Contains(topic),
+        };
         provider.GetService<IHostApplicationLifetime>()?.ApplicationStopping.Register(listeners.Dispose);
         return listeners;
     });

@@ -18,6 +18,7 @@ internal static class TypedServiceHosting
             provider.GetRequiredService<MeshClient>(), limits.DefaultDeadline, provider.GetRequiredService<TimeProvider>(), json)
         {
             Listeners = provider.GetRequiredService<Listeners>(),
+            TransientEvents = provider.GetRequiredService<TransientPublisher>(),
             SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
             Pipeline = provider.GetRequiredService<CallPipeline>(),
         });

@@ -76,6 +76,9 @@ public static class NodeRoles
     /// <summary>The same, followed by a colon and the key that gets the events of all keys of the topic.</summary>
     internal const string AllEventsPrefix = "mesh-all-events:";
 
+    /// <summary>The prefix of the role with the name of a topic that the node has declared transient.</summary>
+    internal const string TransientTopicPrefix = "mesh-transient-topic:";
+
     /// <summary>The role of a node in replica mode, whose cluster has no voters.</summary>
     internal const string Replica = "mesh-mode:replica";
 
@@ -90,7 +93,7 @@ public static class NodeRoles
 
     private static readonly ImmutableArray<string> Prefixes =
     [
-        StatePrefix, EventsPrefix, AllEventsPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
+        StatePrefix, EventsPrefix, AllEventsPrefix, TransientTopicPrefix, ClusterNamePrefix, ApplicationPrefix, ClassPrefix,
         ServicePrefix, KeyedPrefix, StrictPrefix, TypedPrefix, DurablePrefix, MailPrefix, StorePrefix, TablesPrefix, ReadLeasePrefix,
         WeightPrefix, DataPortPrefix,
     ];

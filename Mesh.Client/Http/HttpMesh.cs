@@ -33,6 +33,10 @@ internal sealed class HttpMesh(GatewayConnection connection, JsonSerializerOptio
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
         GatewayCall.SendQueryAsync(connection, service, query, options, timeout, cancellationToken);
 
+    public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken) =>
+        throw new NotSupportedException(
+            "A Mesh client cannot publish events, because gateways accept none over HTTP. Call a service that publishes the event.");
+
     public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken)
     {

@@ -27,7 +27,8 @@ internal static class OpenTopicWarnings
 
         // A node without services is a gateway to other nodes, whose topics it cannot know.
         var services = host.GetRequiredService<TypedServiceSet>();
-        if (services.All.Any() && !services.All.Any(service => service.Class.UsesEvents))
+        var hasTransientTopics = host.GetRequiredService<TransientTopics>().InCluster.Count > 0;
+        if (services.All.Any() && !services.All.Any(service => service.Class.UsesEvents) && !hasTransientTopics)
         {
             return;
         }

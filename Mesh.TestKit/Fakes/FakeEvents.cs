@@ -57,7 +57,7 @@ public sealed class FakeEvents : IEvents
     public void Publish<T>(string key, T value)
         where T : notnull
     {
-        var (to, json) = RequestEvents.Check(key, value, _json, FakeMessages.MaxBytes);
+        var (to, json) = EventCheck.Serialize(key, value, _json, FakeMessages.MaxBytes);
         _published.Enqueue(new(to.Topic, to.Key, value, Encoding.UTF8.GetString(json)));
     }
 

@@ -94,7 +94,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         (TopicKey To, byte[] Json) published;
         try
         {
-            published = RequestEvents.Check(topicKey ?? Key, value, Values.Json, Definition.MaxPayloadBytes);
+            published = EventCheck.Serialize(topicKey ?? Key, value, Values.Json, Definition.MaxPayloadBytes);
         }
         catch (Exception exception) // converters may throw anything
         {

@@ -36,7 +36,8 @@ internal static class ListenCommand
             throw new CommandFailedException($"--after is \"{after}\"; it must be an event number or 0.");
         }
 
-        if (context.Services.GetRequiredService<IMeshState>().View.IsUnknown(TopicKey.Service))
+        if (!context.Services.GetRequiredService<Listeners>().IsTransient(key.Topic)
+            && context.Services.GetRequiredService<IMeshState>().View.IsUnknown(TopicKey.Service))
         {
             throw new CommandFailedException("No node has a service that publishes or subscribes to events.");
         }

@@ -12,6 +12,7 @@ internal static class TopicsCommand
     private static readonly ImmutableArray<OutputColumn> Columns =
     [
         new("TOPIC"), new("BY CONTRACT"), new("BY REQUEST"), new("EVENTS", true), new("LISTENERS", true), new("CUT OFF", true),
+        new("DROPPED", true), new("KIND"),
     ];
 
     public static CommandDefinition Definition { get; } = new(
@@ -41,6 +42,8 @@ internal static class TopicsCommand
         ["listeners"] = topic.Here.Listeners,
         ["cutOff"] = topic.Here.CutOff,
         ["allKeysTo"] = new JsonArray([.. topic.AllKeysTo.Select(name => (JsonNode)name)]),
+        ["transient"] = topic.IsTransient,
+        ["dropped"] = topic.Here.Dropped,
     };
 
     private static ImmutableArray<OutputSpan> RowOf(TopicSnapshot topic) =>
@@ -51,6 +54,8 @@ internal static class TopicsCommand
         $"{topic.Here.Events}",
         $"{topic.Here.Listeners}",
         $"{topic.Here.CutOff}",
+        $"{topic.Here.Dropped}",
+        topic.IsTransient ? "transient" : "regular",
     ];
 
     private static string Names(ImmutableArray<string> services) => services.IsEmpty ? "-" : string.Join(", ", services);

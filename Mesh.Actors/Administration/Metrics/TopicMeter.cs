@@ -14,6 +14,11 @@ internal static class TopicMeter
             () => counts.Read().Where(one => one.Value.Events > 0).Select(one => Labels.Of(one.Value.Events, Labels.Topic, one.Key)),
             "{event}",
             "Published events that the topic's keys on this node have numbered and forwarded.");
+        meter.CreateObservableCounter(
+            "mesh.topic.events.dropped",
+            () => counts.Read().Where(one => one.Value.Dropped > 0).Select(one => Labels.Of(one.Value.Dropped, Labels.Topic, one.Key)),
+            "{event}",
+            "Transient events of this node that may not have reached their topic key.");
 
         // Listeners may name any topic, so these have no label.
         meter.CreateObservableUpDownCounter(

@@ -121,6 +121,7 @@ public static class AkkaConfig
                 .Where(service => service.State is not null)
                 .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Of(service.State!, options.Json)}"),
             .. options.Subscriptions.Select(subscription => subscription.ToRole()),
+            .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
             .. durable.Length == 0 ? Array.Empty<string>() : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", RoleOf(options.Lease.ReadDuration)],
             .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens] : Array.Empty<string>(),

@@ -82,6 +82,9 @@ public sealed record MeshOptions(
     /// <summary>The topics whose events this node's services take.</summary>
     internal ImmutableArray<Subscription> Subscriptions { get; init; } = [];
 
+    /// <summary>The names of the topics that this node has declared transient.</summary>
+    internal ImmutableArray<string> TransientTopics { get; init; } = [];
+
     /// <summary>Whether stored reminders wait until a start without this.</summary>
     internal bool HoldsReminders { get; init; }
 
@@ -105,8 +108,15 @@ public sealed record MeshOptions(
     /// <summary>
     /// Returns the definition of a service. If the service has no configuration section, the definition has the default settings.
     /// </summary>
-    public ServiceDefinition DefinitionOf(string service) =>
-        Services.FirstOrDefault(definition => definition.Name == service) ?? ServiceDefaults with { Name = service };
+    public ServiceDefinition DefinitionOf(string service)
+    {
+        var found = Services.FirstOrDefault(definition => definition.Name == service) ?? ServiceDefaults with { Name = service };
+
+        // Publishers and listeners must meet at a topic key's owner, whatever the defaults of their nodes are.
+        return service == TopicKey.TransientService
+            ? found with { Policy = ServiceDefinitionReader.OwnerPolicy, Affinity = Affinity.Preferred, SlowStart = default, Hedge = false }
+            : found;
+    }
 
     /// <summary>Adds the services that were registered in code; the settings of their sections apply.</summary>
     internal MeshOptions WithServices(IReadOnlyDictionary<string, Type> added) => this with

@@ -18,6 +18,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     /// <summary>The listeners of the node; null only in tests that have none.</summary>
     public Listeners? Listeners { get; init; }
 
+    /// <summary>Sends transient events; null only in tests that have none.</summary>
+    public TransientPublisher? TransientEvents { get; init; }
+
     /// <summary>Sends queries; null only in tests that have none.</summary>
     public Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>>? SendQuery { get; init; }
 
@@ -33,6 +36,27 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     public override IAsyncEnumerable<MeshEvent<T>> ListenTo<T>(
         Topic<T> topic, string key, TopicListenOptions options, CancellationToken cancellationToken) =>
         ReadAsync(topic, TopicKey.Checked(topic.Name, key), options, cancellationToken);
+
+    public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken)
+    {
+        var publisher = TransientEvents!;
+        var (to, serialized) = EventCheck.Serialize(key, value, Json, publisher.MaxPayloadBytes);
+        if (!publisher.Topics.IsDeclared(to.Topic))
+        {
+            throw new InvalidOperationException(
+                $"Cannot publish to '{to.Topic}' through IMesh, because this node has not declared the topic transient. Call "
+                + $"AddTransientTopic<{TypeNames.Of(typeof(T))}>() in AddMesh, or publish the event from a service with IEvents.");
+        }
+
+        if (cancellationToken.IsCancellationRequested)
+        {
+            return ValueTask.FromCanceled(cancellationToken);
+        }
+
+        return Pipeline.GetSendFilters().Length > 0
+            ? FilterAndPublishAsync(context, to, serialized, cancellationToken)
+            : new(publisher.Publish(to, serialized).WaitAsync(cancellationToken));
+    }
 
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
@@ -51,6 +75,21 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         return left < (options.Deadline ?? defaultDeadline)
             ? options with { Deadline = left > ShortestDeadline ? left : ShortestDeadline }
             : options with { CallersTimeLeft = left };
+    }
+
+    private async ValueTask FilterAndPublishAsync(RequestContext? added, TopicKey to, byte[] serialized, CancellationToken cancellationToken)
+    {
+        var context = added is null ? null : AmbientContext.Begin(RequestContext.Merge(AmbientContext.Current, added));
+        try
+        {
+            new SendCheck(Pipeline.GetSendFilters(), SenderService: "", SenderKey: "").Run(MeshSendKind.Publish, to.Topic, to.Key);
+        }
+        finally
+        {
+            context?.End();
+        }
+
+        await TransientEvents!.Publish(to, serialized).WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(

@@ -6,7 +6,8 @@ namespace Mesh.TypedServices;
 /// <param name="Events">The events that its keys have numbered here.</param>
 /// <param name="Listeners">Those who listen here at present.</param>
 /// <param name="CutOff">The listeners that were too slow.</param>
-internal readonly record struct TopicCount(long Events, int Listeners, long CutOff);
+/// <param name="Dropped">The transient events of this node that may not have reached their topic key.</param>
+internal readonly record struct TopicCount(long Events, int Listeners, long CutOff, long Dropped = 0);
 
 /// <summary>
 /// Counts by topic. Listeners may name any topic, so one that had no events is forgotten with its last listener. Thread-safe.
@@ -23,7 +24,9 @@ internal sealed class TopicCounts
         }
     }
 
-    public void OnPublished(string topic) => Add(topic, new(Events: 1, 0, 0));
+    public void OnPublished(string topic, int events = 1) => Add(topic, new(events, 0, 0));
+
+    public void OnDropped(string topic, int events) => Add(topic, new(0, 0, 0, Dropped: events));
 
     public void OnListeners(string topic, int change) => Add(topic, new(0, change, 0));
 
@@ -34,7 +37,8 @@ internal sealed class TopicCounts
         lock (_counts)
         {
             var count = _counts.GetValueOrDefault(topic);
-            _counts[topic] = count = new(count.Events + more.Events, count.Listeners + more.Listeners, count.CutOff + more.CutOff);
+            _counts[topic] = count = new(
+                count.Events + more.Events, count.Listeners + more.Listeners, count.CutOff + more.CutOff, count.Dropped + more.Dropped);
             if (count == default)
             {
                 _counts.Remove(topic);

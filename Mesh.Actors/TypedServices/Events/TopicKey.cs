@@ -13,6 +13,9 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     /// <summary>The service that runs topics. Nodes offer it if one of their services publishes or takes events.</summary>
     public const string Service = "mesh-topics";
 
+    /// <summary>The service that holds the keys of transient topics. Nodes offer it if they declare such a topic.</summary>
+    public const string TransientService = "mesh-transient-topics";
+
     /// <summary>The longest key, in bytes of UTF-8: the topic's name and a page come before it in the key of a request.</summary>
     public const int MaxBytes = 900;
 

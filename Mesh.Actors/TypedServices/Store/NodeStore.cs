@@ -68,7 +68,14 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
 
     /// <inheritdoc/>
-    public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(ref _topics, () => new(this, _node, _getView));
+    public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(
+        ref _topics, () => new(this, _node, _getView) { Counts = TopicCounts, Transient = TransientEvents });
+
+    /// <inheritdoc cref="NodeTopics.Counts"/>
+    public TopicCounts TopicCounts { private get; init; } = new();
+
+    /// <inheritdoc cref="NodeTopics.Transient"/>
+    public TransientPublisher? TransientEvents { get; init; }
 
     /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }

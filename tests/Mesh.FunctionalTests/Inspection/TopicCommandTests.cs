@@ -38,7 +38,7 @@ public sealed class TopicCommandTests : IAsyncLifetime
 
         await Eventually.Async(() => heard.ToString() == "2 {\"tune\":\"two\"}\n", heard.ToString, Patience);
         Assert.Equal(
-            """{"node":"node1","topics":[{"name":"rang","byContract":["bell"],"byRequest":[],"events":2,"listeners":1,"cutOff":0,"allKeysTo":[]}]}""",
+            """{"node":"node1","topics":[{"name":"rang","byContract":["bell"],"byRequest":[],"events":2,"listeners":1,"cutOff":0,"allKeysTo":[],"transient":false,"dropped":0}]}""",
             (await RunAsync("mesh topics --json")).Output.Trim());
         Assert.Matches("rang +bell +- +2 +1 +0", (await RunAsync("mesh topics")).Output);
         await interrupt.CancelAsync();

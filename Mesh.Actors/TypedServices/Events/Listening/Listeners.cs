@@ -31,6 +31,9 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     private int _listeners;
     private bool _hasStopped;
 
+    /// <summary>Returns whether a topic is transient. The answer can change while nodes are replaced.</summary>
+    public Func<string, bool> IsTransient { get; init; } = static _ => false;
+
     /// <summary>Adds a listener, which its caller disposes of.</summary>
     /// <param name="key">A valid key.</param>
     /// <param name="after">The number of the last event that the listener has; null for the events from now on.</param>
@@ -103,9 +106,15 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         }
     }
 
+    /// <summary>Fetches the events between a number and the position at which a listener began.</summary>
+    /// <remarks>A transient key checks the position too: if the key has moved since, its events also reach the listener as new ones.</remarks>
+    /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
+    public ValueTask<EventPage> ReplayAsync(TopicKey key, long after, long position, CancellationToken cancellation) =>
+        AskAsync(key, TopicMessage.Replay, new() { Number = after, Since = IsTransient(key.Topic) ? position : 0 }, cancellation);
+
     /// <summary>Asks a key until it answers.</summary>
     /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
-    public async ValueTask<EventPage> AskAsync(TopicKey key, string method, TopicMessage asked, CancellationToken cancellation)
+    private async ValueTask<EventPage> AskAsync(TopicKey key, string method, TopicMessage asked, CancellationToken cancellation)
     {
         var payload = TypedCall.ToPayload(method, asked.ToJson());
         var options = new RequestOptions
@@ -117,7 +126,8 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         };
         for (var pause = FirstPause; ; pause = 2 * pause < LongestPause ? 2 * pause : LongestPause)
         {
-            var result = await send(TopicKey.Service, key.ToString(), payload, options, cancellation).ConfigureAwait(false);
+            var service = IsTransient(key.Topic) ? TopicKey.TransientService : TopicKey.Service;
+            var result = await send(service, key.ToString(), payload, options, cancellation).ConfigureAwait(false);
             cancellation.ThrowIfCancellationRequested();
             if (result.IsReplied && EventPage.Read(result.Payload) is { } page)
             {

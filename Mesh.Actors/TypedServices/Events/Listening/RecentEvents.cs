@@ -119,6 +119,15 @@ internal sealed class RecentEvents(TimeProvider clock)
             }
         }
 
+        /// <summary>Returns the events after a number, without waiting.</summary>
+        public EventPage ReadNow(long since, long from)
+        {
+            lock (recent._gate)
+            {
+                return Read(since, from);
+            }
+        }
+
         private EventPage Read(long since, long from)
         {
             if (since != _since && _first < _events.Count)

@@ -127,7 +127,7 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellation, Ended);
         try
         {
-            var page = await listeners.AskAsync(key, TopicMessage.Replay, new() { Number = replayed }, either.Token).ConfigureAwait(false);
+            var page = await listeners.ReplayAsync(key, replayed, position, either.Token).ConfigureAwait(false);
             _skipThrough = Math.Min(page.From, replayed); // lower than requested if the topic's numbering has restarted
             _replayed = page.Events.Length > 0 && page.Last < position ? page.Last : null;
             return (Math.Max(position, _skipThrough), Array.FindAll(page.Events, live => live.Number <= position));

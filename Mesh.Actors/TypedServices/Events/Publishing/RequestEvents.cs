@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
@@ -12,9 +11,6 @@ namespace Mesh.TypedServices;
 internal sealed class RequestEvents(
     RequestMessages messages, RequestSubscriptions subscriptions, ServiceContract contract, string key, int maxPayloadBytes) : IEvents
 {
-    /// <summary>A topic's key copies an event for each subscriber of a page, in one commit.</summary>
-    public const int MaxEventBytes = 64 * 1024;
-
     /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
     public EventTypeCheck? Types { get; init; }
 
@@ -26,7 +22,7 @@ internal sealed class RequestEvents(
     public void Publish<T>(string key, T value)
         where T : notnull
     {
-        var (to, json) = Check(key, value, contract.Json, maxPayloadBytes);
+        var (to, json) = EventCheck.Serialize(key, value, contract.Json, maxPayloadBytes);
         Types?.Validate(Topic.Of<T>(contract.Json), json);
         messages.Filters.Run(MeshSendKind.Publish, to.Topic, to.Key);
         var call = new StoredCall(TopicMessage.Publish, new TopicMessage { Value = json }.ToJson()) { Context = AmbientContext.Current };
@@ -52,22 +48,6 @@ internal sealed class RequestEvents(
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
         ThrowIfByContract<T>(contract, to, Own);
         subscriptions.Unsubscribe(to);
-    }
-
-    /// <summary>Returns where an event goes, and its JSON.</summary>
-    /// <exception cref="ArgumentException">It can't be published.</exception>
-    public static (TopicKey To, byte[] Json) Check<T>(string key, T value, JsonSerializerOptions json, int maxPayloadBytes)
-        where T : notnull
-    {
-        ArgumentNullException.ThrowIfNull(value);
-        var topic = Topic.Of<T>(json);
-        var (to, written, most) = (TopicKey.Checked(topic.Name, key), topic.Write(value), Math.Min(MaxEventBytes, maxPayloadBytes / 2));
-        return written.Length <= most
-            ? (to, written)
-            : throw new ArgumentException(
-                $"Cannot publish an event to '{topic.Name}': the event has {written.Length} bytes as JSON; the maximum is {most} (half of "
-                + $"mesh.requests.max-payload, and never more than {MaxEventBytes}). Store the data elsewhere, and publish its id.",
-                nameof(value));
     }
 
     /// <summary>Whether a key of a service gets the events of a topic's key without a subscription.</summary>

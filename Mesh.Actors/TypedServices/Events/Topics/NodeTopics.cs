@@ -20,7 +20,10 @@ internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshV
     public RecentEvents Recent { get; } = new(node.RequestClock);
 
     /// <summary>Counts events and listeners.</summary>
-    public TopicCounts Counts { get; } = new();
+    public TopicCounts Counts { get; init; } = new();
+
+    /// <summary>Sends transient events; null only in tests.</summary>
+    public TransientPublisher? Transient { get; init; }
 
     /// <summary>Carries events if there is no store; null if there is one, and before the start.</summary>
     public MemoryMail? Mail { get; private set; }

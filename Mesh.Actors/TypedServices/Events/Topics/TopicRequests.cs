@@ -198,6 +198,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         store.Topics.Counts.OnPublished(key.Topic);
         _feed.Add(state.Since, new LiveEvent(state.Number, value));
         Volatile.Write(ref _announced, state.Number);
+        if (store.Topics.Transient is { } transient && transient.Topics.InCluster.Contains(key.Topic))
+        {
+            store.Log.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);
+            transient.ReportGap(key); // the listeners follow the transient topic
+        }
     }
 
     private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)

@@ -16,7 +16,8 @@ internal static class TopicMeter
             "Published events that the topic's keys on this node have numbered and forwarded.");
         meter.CreateObservableCounter(
             "mesh.topic.events.dropped",
-            () => counts.Read().Where(one => one.Value.Dropped > 0).Select(one => Labels.Of(one.Value.Dropped, Labels.Topic, one.Key)),
+            () => counts.Read().Where(one => one.Value.Events > 0 || one.Value.Dropped > 0)
+                .Select(one => Labels.Of(one.Value.Dropped, Labels.Topic, one.Key)),
             "{event}",
             "Transient events of this node that may not have reached their topic key.");
 

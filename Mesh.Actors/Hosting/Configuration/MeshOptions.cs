@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using Mesh.Administration;
+using Mesh.Hosting;
 using Mesh.Transport;
 using Mesh.TypedServices;
 using Mesh.Upstreams;

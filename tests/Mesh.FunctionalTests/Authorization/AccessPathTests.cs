@@ -42,6 +42,7 @@ public sealed class AccessPathTests(SecuredApp app)
             "Query vault/query", user => user.SendAsync("POST queries/vault", """{"keyPrefix":"KEY"}"""), "POST /v1/queries/{service}"),
         ["HTTP listener"] = Checked(
             "Listen salary-changed/listen", user => user.SendAsync("GET events/salary-changed/KEY"), "GET /v1/events/{topic}/{key}"),
+        ["HTTP listener of a transient topic"] = Checked("Listen typing/listen", user => user.SendAsync("GET events/typing/KEY")),
 
         ["message"] = FilteredOnly("Message vault/write", user => user.TriggerAsync("message")),
         ["reminder"] = FilteredOnly("Reminder vault/write", user => user.TriggerAsync("reminder")),
@@ -49,6 +50,8 @@ public sealed class AccessPathTests(SecuredApp app)
         ["event"] = FilteredOnly("Event vault/onOpened", user => user.TriggerAsync("publish")),
         ["send"] = FilteredOnly("Send.Message vault from vault", user => user.TriggerAsync("message"), "IMessages.To"),
         ["publish"] = FilteredOnly("Send.Publish opened from vault", user => user.TriggerAsync("publish"), "IEvents.Publish"),
+        ["transient publish"] = FilteredOnly(
+            "Send.Publish typing from ", user => user.Mesh.PublishAsync(user.Key, new Typing("anna")).AsTask(), "IMesh.PublishAsync"),
         ["subscribe"] = FilteredOnly("Send.Subscribe audited from vault", user => user.TriggerAsync("subscribe"), "IEvents.Subscribe"),
 
         ["workflow start"] = Checked("Request job/start", user => user.Job.StartAsync("x").AsTask(), "IWorkflow.StartAsync"),

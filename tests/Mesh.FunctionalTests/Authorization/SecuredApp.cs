@@ -55,6 +55,7 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
             .Set("mesh.state.directory", _directory)
             .AddAuthorization(options => (options.CheckWorkflowCalls, options.AllowOperators) = (true, true))
             .AddFilter<ProbeFilter>()
+            .AddTransientTopic<Typing>()
             .AddService<IPolicies, PoliciesService>()
             .AddService<IVault, VaultService>()
             .AddWorkflow<IJob, JobWorkflow>()

@@ -47,6 +47,9 @@ public sealed record Audited(int Number);
 [Authorize(Roles = "admin")]
 public sealed record SalaryChanged(int Salary);
 
+[Authorize(Roles = "admin")]
+public sealed record Typing(string User);
+
 public sealed record Vault
 {
     public int Writes { get; init; }

@@ -20,6 +20,8 @@ internal sealed class TopicClient(string address) : IDisposable
     public static string Settings { get; } = string.Join('\n', Tokens.Select((token, number) =>
         $"mesh.access.tokens.c{number} {{ hashes = [\"{AccessToken.HashOf(token.Value)}\"], scopes = [\"{token.Key}\"] }}"));
 
+    public static string GetToken(string scope) => Tokens[scope];
+
     /// <summary>Sends "METHOD target" as it is written, and returns when the headers are there.</summary>
     public async Task<HttpResponseMessage> SendAsync(
         string request, string? scope = AllTopics, string? lastEventId = null, int waitMs = 30_000)

@@ -172,6 +172,16 @@ public sealed class MeshTestCluster : IAsyncDisposable
     public ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
         where T : notnull => ClientNode.Services.GetRequiredService<IMesh>().PublishAsync(key, value, cancellationToken);
 
+    /// <summary>
+    /// Sends durable messages and events through the first running node, like <see cref="IMesh.SendAsync"/>. To wait for their delivery,
+    /// call <see cref="Settle"/>.
+    /// </summary>
+    /// <param name="write">A synchronous delegate that sends the messages and publishes the events.</param>
+    /// <param name="options">The message ID and the deadline.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
+        ClientNode.Services.GetRequiredService<IMesh>().SendAsync(write, options, cancellationToken);
+
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>
     /// <remarks>
     /// A test can therefore publish first and listen afterward. The enumeration waits for further events until you cancel it.
@@ -396,9 +406,16 @@ public sealed class MeshTestCluster : IAsyncDisposable
         RaiseMinThreads();
         _nodes = [.. Enumerable.Range(1, count).Select(number => _factory.Create(number))];
         _client = _factory.CreateClient();
+        _client.Services.GetRequiredService<TypedClient>().SendMessages =
+            (write, options, context, cancellationToken) => GetSender().SendAsync(write, options, context, cancellationToken);
         await Task.WhenAll(_nodes.Append(_client).Select(StartAsync)).ConfigureAwait(false);
         await SettleAsync("startup").ConfigureAwait(false);
     }
+
+    /// <summary>The client's node has no store, so a running node stores its durable messages.</summary>
+    private InboxSender GetSender() => Nodes is [var first, ..]
+        ? first.Services.GetRequiredService<InboxSender>()
+        : throw new InvalidOperationException("Cannot send durable messages, because no node is running. Call StartNode first.");
 
     private async Task StartAsync(MeshTestNode node)
     {

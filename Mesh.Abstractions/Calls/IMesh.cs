@@ -68,6 +68,24 @@ public interface IMesh
     IMesh WithContext<T>(T value)
         where T : class => throw new NotSupportedException($"{GetType()} does not implement WithContext.");
 
+    /// <summary>
+    /// Sends durable one-way messages and events from code outside a stateful service, such as an endpoint or a broker's consumer. The task
+    /// completes when they are stored, and does not wait for their delivery.
+    /// </summary>
+    /// <remarks>
+    /// The messages of one send are stored together, or not at all. If the method throws, they may have been stored. To retry safely, set
+    /// <see cref="SendOptions.MessageId"/>. Concurrent sends have no order.
+    /// </remarks>
+    /// <param name="write">A synchronous delegate that sends the messages and publishes the events.</param>
+    /// <param name="options">The message ID and the deadline.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is unavailable.</exception>
+    /// <exception cref="ArgumentException">A message or an option is invalid.</exception>
+    /// <exception cref="InvalidOperationException">The node has no store, or the caller is a method of a stateful service.</exception>
+    /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
+    ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
+        throw new NotSupportedException($"{GetType()} does not implement SendAsync.");
+
     /// <summary>Returns a query for the keys of a service that has stored state. Creating the query sends no request.</summary>
     /// <typeparam name="TContract">The contract of the service.</typeparam>
     /// <typeparam name="TState">The type of the service's state.</typeparam>

@@ -40,6 +40,9 @@ internal abstract class ProxyMesh : IMesh, ICallSender
         return new WithAddedContext(this, added);
     }
 
+    ValueTask IMesh.SendAsync(Action<IOutgoingMessages> write, SendOptions options, CancellationToken cancellationToken) =>
+        SendMessagesAsync(write, options, Context, cancellationToken);
+
     public MeshQuery<TState> Query<TContract, TState>()
         where TContract : class
         where TState : class
@@ -87,6 +90,12 @@ internal abstract class ProxyMesh : IMesh, ICallSender
     public abstract ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken);
 
+    /// <summary>Stores durable messages, whose request context gets the given values.</summary>
+    public virtual ValueTask SendMessagesAsync(
+        Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
+        throw new NotSupportedException(
+            "Cannot send durable messages from a client outside the cluster. Call a method of a service that sends the messages.");
+
     /// <summary>Sends a <see cref="QueryDocument"/> as JSON.</summary>
     public abstract ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken);
@@ -123,6 +132,10 @@ internal abstract class DelegatingMesh(ProxyMesh inner) : ProxyMesh
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         inner.SendAsync(service, key, payload, options, cancellationToken);
+
+    public override ValueTask SendMessagesAsync(
+        Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
+        inner.SendMessagesAsync(write, options, context, cancellationToken);
 
     public override ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>

@@ -19,6 +19,22 @@ internal sealed class AmbientContext
     /// <summary>Makes a context current. Call this from an async method, which keeps the change from its own caller.</summary>
     public static AmbientContext? Begin(RequestContext? context) => context is null ? null : Flow.Value = new(context);
 
+    /// <summary>Makes a context current while a synchronous action runs.</summary>
+    public static void Run(RequestContext? context, Action action)
+    {
+        var previous = Flow.Value;
+        var running = Begin(context);
+        try
+        {
+            action();
+        }
+        finally
+        {
+            running?.End();
+            Flow.Value = previous;
+        }
+    }
+
     /// <summary>Leaves the calling async method without a context.</summary>
     public static void Hide() => Flow.Value = null;
 

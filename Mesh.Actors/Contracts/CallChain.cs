@@ -16,6 +16,7 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
     public const int MaxLength = 16;
 
     private static readonly AsyncLocal<CallChain?> Flow = new();
+    private static readonly AsyncLocal<CallChain?> Inherited = new();
     private static long _lastId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))); // differs between nodes
 
     private long _id; // most calls send no requests, and need none
@@ -34,6 +35,9 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
         get => Flow.Value is { _hasEnded: false } call ? call : null;
         set => Flow.Value = value;
     }
+
+    /// <summary>The same as <see cref="Current"/>, but null in a stateless handler that the keyed call has called.</summary>
+    public static CallChain? Own => Current is { } call && call != Inherited.Value ? call : null;
 
     public string Service => service;
 
@@ -54,6 +58,9 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
             return (ulong)Volatile.Read(ref _id);
         }
     }
+
+    /// <summary>Makes the call that waits for a stateless handler the current call of that handler.</summary>
+    public static void Inherit(CallChain caller) => Flow.Value = Inherited.Value = caller;
 
     /// <summary>Called when the call was answered.</summary>
     public void End() => _hasEnded = true;

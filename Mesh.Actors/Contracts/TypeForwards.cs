@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
 using Mesh;
 
-// Assemblies that were compiled against release 1.2 or earlier look for these types here.
+// Assemblies that were compiled against earlier releases look for these types here.
+[assembly: TypeForwardedTo(typeof(IMailbox<>))]
 [assembly: TypeForwardedTo(typeof(IMesh))]
+[assembly: TypeForwardedTo(typeof(IMessages))]
 [assembly: TypeForwardedTo(typeof(MeshEvent<>))]
 [assembly: TypeForwardedTo(typeof(MeshException))]
 [assembly: TypeForwardedTo(typeof(MeshFormatAttribute))]

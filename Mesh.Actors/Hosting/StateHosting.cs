@@ -16,7 +16,8 @@ internal static class StateHosting
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
     internal static MeshOptions WithStore(this MeshOptions options)
     {
-        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica) // a replica needs the node table
+        // A replica needs the node table.
+        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore)
         {
             return options with { State = StateOptions.InMemory };
         }
@@ -90,6 +91,21 @@ internal static class StateHosting
                 () => runtime.State.View,
                 NotifierOf(runtime.Router, runtime.Options.Requests, () => Task.Delay(MailSweep.DelayedKeyPause, runtime.Node.RequestClock)));
         });
+        services.AddExternalMessages();
+    }
+
+    /// <summary>Registers the inbox and the outbox.</summary>
+    private static void AddExternalMessages(this IServiceCollection services)
+    {
+        services.AddSingleton(provider => new ExternalMessages(
+            provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<CallPipeline>().ContextTypes));
+        services.AddSingleton(provider => new InboxSender(
+            provider.GetRequiredService<NodeStore>(),
+            provider.GetRequiredService<ExternalMessages>(),
+            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention));
+        services.AddSingleton(provider => new MeshOutbox(
+            provider.GetRequiredService<ExternalMessages>(), provider.GetRequiredService<NodeStore>().Clock));
+        services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
     }
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>

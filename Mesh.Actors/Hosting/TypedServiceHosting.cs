@@ -20,6 +20,7 @@ internal static class TypedServiceHosting
             Listeners = provider.GetRequiredService<Listeners>(),
             TransientEvents = provider.GetRequiredService<TransientPublisher>(),
             SendQuery = provider.GetRequiredService<QueryDispatcher>().SendAsync,
+            SendMessages = provider.GetRequiredService<InboxSender>().SendAsync,
             Pipeline = provider.GetRequiredService<CallPipeline>(),
         });
         services.AddSingleton(provider => new QueryDispatcher(

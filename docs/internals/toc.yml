@@ -112,3 +112,5 @@
     href: decisions/0037-collections-and-indexes.md
   - name: 38. A workflow is a typed service that replays its history
     href: decisions/0038-workflows.md
+  - name: 41. Messages from outside a key go straight to the mailbox, behind an inbox
+    href: decisions/0041-outbox-and-inbox.md

@@ -1,7 +1,11 @@
 namespace Mesh.Storage;
 
-/// <summary>Deletes the rows of cleared collections and dropped indexes, in short transactions that let commits run between them.</summary>
-internal sealed class RowCleanup(IStateDatabase database, JobMonitor jobs, TimeProvider clock) : IAsyncDisposable
+/// <summary>Deletes rows that are no longer needed, in short transactions that let commits run between them.</summary>
+/// <param name="job">One of <see cref="StoreJobs"/>.</param>
+/// <param name="removeSome">Deletes a batch of rows, and returns whether more may remain.</param>
+/// <param name="jobs">Records the failures.</param>
+/// <param name="clock">Times the pauses.</param>
+internal sealed class RowCleanup(string job, Func<Task<bool>> removeSome, JobMonitor jobs, TimeProvider clock) : IAsyncDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
 
@@ -11,7 +15,7 @@ internal sealed class RowCleanup(IStateDatabase database, JobMonitor jobs, TimeP
     /// <summary>Starts deleting, unless the previous run is still in progress. Not thread-safe.</summary>
     public void Start()
     {
-        if (_run.IsCompleted && database.CollectionTablesError is null)
+        if (_run.IsCompleted)
         {
             _run = RunAsync();
         }
@@ -27,7 +31,7 @@ internal sealed class RowCleanup(IStateDatabase database, JobMonitor jobs, TimeP
     {
         try
         {
-            while (!_closing.IsCancellationRequested && await jobs.RunAsync(StoreJobs.RowCleanup, RemoveSomeAsync).ConfigureAwait(false))
+            while (!_closing.IsCancellationRequested && await jobs.RunAsync(job, removeSome).ConfigureAwait(false))
             {
                 await Task.Delay(Pause, clock, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
@@ -37,7 +41,4 @@ internal sealed class RowCleanup(IStateDatabase database, JobMonitor jobs, TimeP
             // The next run continues. The monitor reports a cleanup that keeps failing.
         }
     }
-
-    private async Task<bool> RemoveSomeAsync() =>
-        await database.Collections.RemoveClearedAsync().ConfigureAwait(false) || await database.Indexes.RemoveDroppedAsync().ConfigureAwait(false);
 }

@@ -12,6 +12,7 @@ namespace Mesh.Storage;
 internal sealed class StateStore : IAsyncDisposable
 {
     private const int Readers = 2, Claimers = 2, Takers = 2; // the default pool has connections for these beside those of commits
+    private const int Senders = 2;
 
     private static readonly TimeSpan ReplyRemovalInterval = TimeSpan.FromMinutes(1);
 
@@ -24,8 +25,10 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _commits;
     private readonly GroupRunner _takes;
     private readonly GroupRunner _comparisons;
+    private readonly GroupRunner _sends;
     private readonly ReadQueue _reads;
     private readonly RowCleanup _rowCleanup;
+    private readonly RowCleanup _inboxCleanup;
     private readonly ITimer _removalTimer;
     private Task _removal = Task.CompletedTask;
     private ReplyPeriod? _period;
@@ -38,7 +41,10 @@ internal sealed class StateStore : IAsyncDisposable
         Collections = new(database, options);
         Indexes = new(database, options);
         _reads = new(Readers, options);
-        _rowCleanup = new(database, Jobs, options.Clock);
+        _rowCleanup = new(StoreJobs.RowCleanup, RemoveUnusedRowsAsync, Jobs, options.Clock);
+        _inboxCleanup = new(StoreJobs.InboxCleanup, () => Inbox.RemoveExpiredAsync(DueClock.GetUtcNow()), Jobs, options.Clock);
+        _sends = new GroupRunner(
+            group => SendEntry.RunAsync(Inbox, group, DueClock), Math.Min(Senders, database.Writers), options.MaxWaiting, options.Clock);
         _claims = new GroupRunner(
             group => ClaimEntry.RunAsync(database, group), Math.Min(Claimers, database.Writers), options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(
@@ -86,8 +92,11 @@ internal sealed class StateStore : IAsyncDisposable
     public IStateArchive Archive => _database.Archive ?? throw new NotSupportedException(
         "Cannot export, import or list stored data in this kind of state store. Store the state in SQLite or PostgreSQL.");
 
-    /// <summary>Whether a claim, a commit or a read is waiting or running.</summary>
-    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _reads.IsBusy
+    /// <summary>The inbox. Its methods neither wait nor retry.</summary>
+    public IInboxTable Inbox => _database.Inbox ?? throw new NotSupportedException("This kind of state store has no inbox.");
+
+    /// <summary>Whether a claim, a commit, a send or a read is waiting or running.</summary>
+    public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
         || ApplicationTables is { IsBusy: true };
 
     private TimeProvider DueClock => _options.DueClock ?? _options.Clock;
@@ -173,6 +182,19 @@ internal sealed class StateStore : IAsyncDisposable
 
         var entry = new CommitEntry(commit, isBrief ? TaskCreationOptions.None : _options.Resumption, giveUp);
         return RunAsync(_commits, entry, entry.Result);
+    }
+
+    /// <summary>
+    /// Stores the messages of each item whose ID the inbox does not have, all or nothing. Concurrent sends share the transaction.
+    /// </summary>
+    /// <param name="items">At least one item. The IDs are distinct.</param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    public Task<SendResult> SendAsync(IReadOnlyList<InboxItem> items, CancellationToken cancellationToken)
+    {
+        InboxItem[] named =
+            [.. items.Select(item => item with { Messages = [.. item.Messages.Select(message => message with { Id = NewId() })] })];
+        var entry = new SendEntry(named, _options.Resumption, cancellationToken);
+        return RunAsync(_sends, entry, entry.Result);
     }
 
     /// <summary>
@@ -327,7 +349,8 @@ internal sealed class StateStore : IAsyncDisposable
         await _removalTimer.DisposeAsync().ConfigureAwait(false);
         await _removal.ConfigureAwait(false);
         await _rowCleanup.DisposeAsync().ConfigureAwait(false);
-        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons];
+        await _inboxCleanup.DisposeAsync().ConfigureAwait(false);
+        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _sends];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
     }
@@ -355,8 +378,21 @@ internal sealed class StateStore : IAsyncDisposable
             _removal = RemoveOldRepliesAsync();
         }
 
-        _rowCleanup.Start();
+        if (_database.CollectionTablesError is null)
+        {
+            _rowCleanup.Start();
+        }
+
+        if (_database.Inbox is not null)
+        {
+            _inboxCleanup.Start();
+        }
     }
+
+    /// <summary>Deletes some rows of cleared collections or dropped indexes.</summary>
+    private async Task<bool> RemoveUnusedRowsAsync() =>
+        await _database.Collections.RemoveClearedAsync().ConfigureAwait(false)
+        || await _database.Indexes.RemoveDroppedAsync().ConfigureAwait(false);
 
     private async Task RemoveOldRepliesAsync()
     {

@@ -13,6 +13,8 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public IStateArchive? Archive => database.Archive;
 
+    public IInboxTable? Inbox { get => field ?? database.Inbox; init; }
+
     public ICollectionTables Collections => database.Collections;
 
     public IIndexTables Indexes => database.Indexes;

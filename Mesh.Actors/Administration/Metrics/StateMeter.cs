@@ -23,6 +23,11 @@ internal static class StateMeter
             "mesh.state.commit.size",
             "By",
             "Size of a request's commit, including state, reminders, messages and the reply.", null, HistogramBuckets.Sizes);
+        meter.CreateObservableCounter(
+            "mesh.state.sends",
+            () => store.Sends.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+            "{send}",
+            "Durable sends from this node, counted for each receiving key, by outcome.");
         meter.CreateObservableUpDownCounter(
             "mesh.state.messages",
             () => backlog.Current.SelectMany(one => new[]

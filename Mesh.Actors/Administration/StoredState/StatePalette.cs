@@ -12,6 +12,7 @@ internal static class StatePalette
         StateListCommand.Definition,
         StateEntriesCommand.Definition,
         StateIndexesCommand.Definition,
+        StateInboxCommand.Definition,
         StateParkedCommand.Definition,
         StateRetryCommand.Definition,
         StateDropCommand.Definition,

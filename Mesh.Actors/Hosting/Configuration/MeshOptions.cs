@@ -89,6 +89,12 @@ public sealed record MeshOptions(
     /// <summary>Whether stored reminders wait until a start without this.</summary>
     internal bool HoldsReminders { get; init; }
 
+    /// <summary>Whether the node opens its store even if it has no stateful service, in order to send durable messages.</summary>
+    internal bool AlwaysOpensStore { get; init; }
+
+    /// <summary>How long the inbox keeps the ID of a durable send.</summary>
+    internal TimeSpan InboxRetention { get; init; }
+
     /// <summary>The upstreams that have a section, by name.</summary>
     internal ImmutableArray<UpstreamSection> Upstreams { get; init; } = [];
 

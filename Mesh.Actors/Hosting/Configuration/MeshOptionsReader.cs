@@ -93,6 +93,8 @@ public static class MeshOptionsReader
             ComparesReads = ClusterOptionsReader.HasDatabase(settings),
             FlexiblePorts = ClusterOptionsReader.GetFlexiblePorts(settings),
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
+            AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
+            InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),
             Tls = TlsOptionsReader.Read(settings),
             Serializers = [.. settings.List("mesh.remoting.serializers")],

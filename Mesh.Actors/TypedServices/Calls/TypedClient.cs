@@ -24,6 +24,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     /// <summary>Sends queries; null only in tests that have none.</summary>
     public Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>>? SendQuery { get; init; }
 
+    /// <summary>Stores durable messages; null only in tests. The test kit's client stores them through another node.</summary>
+    public Func<Action<IOutgoingMessages>, SendOptions, RequestContext?, CancellationToken, ValueTask>? SendMessages { get; set; }
+
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline { get; init; } = CallPipeline.Empty;
 
@@ -65,6 +68,10 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     public override ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
         SendQuery!(service, query, options, cancellationToken);
+
+    public override ValueTask SendMessagesAsync(
+        Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
+        SendMessages!(write, options, context, cancellationToken);
 
     /// <summary>Makes a nested call end by the deadline of the request that makes it.</summary>
     /// <param name="options">The settings of the nested call.</param>

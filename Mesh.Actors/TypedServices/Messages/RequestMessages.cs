@@ -12,8 +12,8 @@ namespace Mesh.TypedServices;
 internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<string, string?> mailboxFault, JsonSerializerOptions json)
     : IMessages
 {
-    private const int MaxMessages = 10_000;
-    private const int MaxTotalBytes = 16 * 1024 * 1024; // of all together
+    public const int MaxMessages = 10_000;
+    public const int MaxTotalBytes = 16 * 1024 * 1024; // of all together
 
     private readonly List<OutgoingMessage> _sent = []; // also the lock
     private long _bytes;
@@ -32,16 +32,17 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
 
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
-        where T : class => GetMailbox<T>(service: null, key);
+        where T : class => new Mailbox<T>(this, GetReceiver<T>(service: null, key, json));
 
     /// <inheritdoc/>
     IMailbox<T> IMessages.To<T>(MeshRef<T> reference)
     {
         ArgumentNullException.ThrowIfNull(reference);
-        return GetMailbox<T>(reference.Service, reference.Key);
+        return new Mailbox<T>(this, GetReceiver<T>(reference.Service, reference.Key, json));
     }
 
-    private Mailbox<T> GetMailbox<T>(string? service, string key)
+    /// <summary>Validates a contract and a key. Without a service's name, the receiver is the contract's default service.</summary>
+    public static DurableKey GetReceiver<T>(string? service, string key, JsonSerializerOptions json)
         where T : class
     {
         ArgumentNullException.ThrowIfNull(key);
@@ -54,7 +55,7 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
         var to = new DurableKey(service ?? contract.Name, key);
         return (RequestKey.FaultOf(key) ?? to.Fault()) is { } fault
             ? throw new ArgumentException($"Cannot send a message to this key: {fault}", nameof(key))
-            : new Mailbox<T>(this, to);
+            : to;
     }
 
     /// <summary>Returns all messages in their order. Call it after the end of the access.</summary>

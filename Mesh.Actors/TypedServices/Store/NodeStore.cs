@@ -54,6 +54,8 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     public FailingReminders FailingReminders { get; }
 
+    public SendCounts Sends { get; } = new();
+
     public UnclaimedReads UnclaimedReads { get; } = new();
 
     public ActiveIndexes ActiveIndexes { get; } = new();

@@ -21,6 +21,9 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
             + "or IReminders, and its nodes need mesh.state.postgres or mesh.state.directory.";
     }
 
+    /// <summary>Whether this node is in a cluster in which no member offers a service.</summary>
+    public bool IsMissing(string service) => getView() is { Self: not null } view && !view.Services.ContainsKey(service);
+
     /// <summary>
     /// Returns a node that offers the service and cannot use this node's local store; null if there is none. Keys that move to such a node
     /// would lose their state.

@@ -31,6 +31,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Transactions that include the application's tables; null if the database does not support them.</summary>
     IApplicationTables? ApplicationTables => null;
 
+    /// <summary>The inbox for messages from outside a key's commit; null if the database has none. Available once it is open.</summary>
+    IInboxTable? Inbox => null;
+
     /// <summary>The collections of keys. Available once the database is open.</summary>
     ICollectionTables Collections { get; }
 

@@ -71,6 +71,8 @@ internal static class StoreJobs
     public const string NodeTable = "node-table";
     public const string RowCleanup = "row-cleanup";
     public const string IndexBuild = "index-build";
+    public const string InboxCleanup = "inbox-cleanup";
 
-    public static IReadOnlyList<string> All { get; } = [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild];
+    public static IReadOnlyList<string> All { get; } =
+        [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild, InboxCleanup];
 }

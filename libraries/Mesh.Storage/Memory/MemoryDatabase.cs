@@ -43,6 +43,9 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     public IIndexTables Indexes => new MemoryIndexTables(this, _safeguards);
 
     /// <inheritdoc/>
+    public IInboxTable Inbox => new MemoryInbox(this);
+
+    /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
     /// <inheritdoc/>

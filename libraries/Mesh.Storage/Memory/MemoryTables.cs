@@ -22,6 +22,8 @@ internal sealed partial record MemoryTables
 
     public long LastIndexId { get; init; }
 
+    public ImmutableDictionary<Guid, InboxRow> Inbox { get; init; } = ImmutableDictionary<Guid, InboxRow>.Empty;
+
     /// <summary>Every key that has a row, with it.</summary>
     public IEnumerable<KeyValuePair<DurableKey, StoredRow>> AllRows => Rows;
 
@@ -72,6 +74,14 @@ internal sealed partial record MemoryTables
             ? before.WithMail(found.Key, before.MailOf(found.Key).Remove(found.Mail))
             : before);
         return commit.Sent.Aggregate(tables, (before, message) => before.Send(message)).Keep(commit.Reply, safeguards);
+    }
+
+    /// <summary>Adds a message to the mailbox of its receiver.</summary>
+    public MemoryTables Send(OutgoingMessage message)
+    {
+        var mail = new Mail(
+            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
+        return WithMail(message.To, MailOf(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
     }
 
     /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
@@ -165,13 +175,6 @@ internal sealed partial record MemoryTables
         var mailbox = MailOf(key);
         var index = mailbox.FindIndex(mail => mail.Message.Seq == seq);
         return WithMail(key, mailbox.SetItem(index, change(mailbox[index])));
-    }
-
-    private MemoryTables Send(OutgoingMessage message)
-    {
-        var mail = new Mail(
-            new StoredMessage(LastSeq + 1, message.Method, message.Body, message.Tries) { Id = message.Id }, Due: null, IsParked: false);
-        return WithMail(message.To, MailOf(message.To).Add(mail)) with { LastSeq = LastSeq + 1 };
     }
 
     /// <summary>A message in its mailbox.</summary>

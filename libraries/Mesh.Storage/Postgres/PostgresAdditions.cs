@@ -38,6 +38,7 @@ internal static class PostgresAdditions
             IsNeededAtStartup = true,
         },
         .. PostgresIndexFunctions.Additions,
+        .. PostgresInboxSchema.Additions,
         View("mesh_state_view", SelectStates, isCurrent: "true"),
         View(
             "mesh_entry_view",
@@ -52,6 +53,7 @@ internal static class PostgresAdditions
         PrimaryKey("mesh_answer", "id"),
         PrimaryKey("mesh_origin", "id"),
         PrimaryKey("mesh_node", "id"),
+        PrimaryKey("mesh_inbox", "id"),
         PrimaryKey("mesh_collection", "service, key, name"),
         PrimaryKey("mesh_entry", "collection, entry"),
         PrimaryKey("mesh_cleared", "id"),
@@ -63,6 +65,7 @@ internal static class PostgresAdditions
         Index("mesh_reply_id_idx", "mesh_reply", "(id)"),
         Index("mesh_answer_origin", "mesh_answer", "(origin, message)"),
         Index("mesh_origin_key", "mesh_origin", "(service, key)"),
+        Index("mesh_inbox_expires", "mesh_inbox", "(expires)"),
         Index("mesh_index_member", "mesh_index", "(service, member, encoding) where not dropped", kind: "unique index"),
         Index(
             "mesh_index_value",

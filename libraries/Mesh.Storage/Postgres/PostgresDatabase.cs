@@ -11,6 +11,7 @@ internal sealed class PostgresDatabase : IStateDatabase
 
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
+    private readonly PostgresInbox _inbox;
     private readonly string[][] _commits; // by group, first without the replies of older nodes
     private readonly PostgresReplies _replies;
     private readonly PostgresInspector _inspector;
@@ -25,6 +26,7 @@ internal sealed class PostgresDatabase : IStateDatabase
         _commits = [Commits(hasOlder: false), Commits(hasOlder: true)];
         _connections = new PostgresConnections(connectionString, access);
         _mailboxes = new PostgresMailboxes(_connections);
+        _inbox = new PostgresInbox(_connections);
         _replies = new PostgresReplies(_connections, Older);
         _inspector = new PostgresInspector(_connections);
         ApplicationTables = new PostgresApplicationTables(this, _connections);
@@ -56,6 +58,9 @@ internal sealed class PostgresDatabase : IStateDatabase
     public IApplicationTables ApplicationTables { get; }
 
     /// <inheritdoc/>
+    public IInboxTable Inbox => _inbox;
+
+    /// <inheritdoc/>
     public ICollectionTables Collections => new PostgresCollections(_connections);
 
     /// <inheritdoc/>
@@ -76,6 +81,7 @@ internal sealed class PostgresDatabase : IStateDatabase
         if (!MustExist)
         {
             await _inspector.PrepareAsync().ConfigureAwait(false);
+            await _inbox.OpenAsync(Id).ConfigureAwait(false);
         }
 
         await FindCollectionTablesAsync().ConfigureAwait(false);

@@ -39,6 +39,9 @@ internal sealed class SqliteDatabase : IStateDatabase
     public INodeTable Nodes => new SqliteNodes(_writer!, _reader!);
 
     /// <inheritdoc/>
+    public IInboxTable Inbox => new SqliteInbox(_writer!, _queries!, WaitsForDisk);
+
+    /// <inheritdoc/>
     public ICollectionTables Collections => new SqliteCollections(_writer!, _reader!);
 
     /// <inheritdoc/>
@@ -56,7 +59,7 @@ internal sealed class SqliteDatabase : IStateDatabase
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => _writer!.WriteAsync<IReadOnlyList<bool>>(
-        isDurable: _sync.Waits(new TimeSpan(Environment.TickCount64 * TimeSpan.TicksPerMillisecond)),
+        isDurable: WaitsForDisk(),
         session => [.. commits.Select(commit => _statements.TryCommit(session, commit))]);
 
     /// <inheritdoc/>
@@ -130,6 +133,14 @@ internal sealed class SqliteDatabase : IStateDatabase
         _writer?.Dispose();
         _lock?.Dispose();
         return ValueTask.CompletedTask;
+    }
+
+    private bool WaitsForDisk()
+    {
+        lock (_sync) // commits and sends ask concurrently
+        {
+            return _sync.Waits(new TimeSpan(Environment.TickCount64 * TimeSpan.TicksPerMillisecond));
+        }
     }
 
     private void Open()

@@ -107,6 +107,7 @@ internal static class SqliteFile
             session.ExecuteOnce($"begin immediate; {SqliteCollectionSchema.Create} commit");
         }
 
+        session.ExecuteOnce(SqliteInbox.CreateIfMissing);
         Repair(session, connection);
     }
 

@@ -6,6 +6,17 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>Messages in SQLite, and the search for keys that have something to do.</summary>
 internal static class SqliteMailboxes
 {
+    /// <summary>Adds messages to the mailboxes of their receivers, in their order.</summary>
+    public static void Add(SqliteSession session, IReadOnlyList<OutgoingMessage> messages)
+    {
+        foreach (var message in messages)
+        {
+            session.Execute(
+                "insert into mesh_message (service, key, method, body, id, tries) values ($0, $1, $2, cast($3 as text), $4, $5)",
+                message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries);
+        }
+    }
+
     /// <summary>Returns the messages that are ready in a mailbox, and counts each message as begun.</summary>
     public static List<StoredMessage> Take(SqliteSession session, DurableKey mailbox, DateTimeOffset now)
     {

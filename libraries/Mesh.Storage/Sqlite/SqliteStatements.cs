@@ -60,13 +60,7 @@ internal sealed class SqliteStatements(SqliteReplies replies)
                 $"delete from mesh_message where {MessageCondition}", message.Seq, SqliteReplies.Bytes(message.Id), key.Service, key.Key);
         }
 
-        foreach (var message in commit.Sent)
-        {
-            session.Execute(
-                "insert into mesh_message (service, key, method, body, id, tries) values ($0, $1, $2, cast($3 as text), $4, $5)",
-                message.To.Service, message.To.Key, message.Method, message.Body, SqliteReplies.Bytes(message.Id), message.Tries);
-        }
-
+        SqliteMailboxes.Add(session, commit.Sent);
         if (commit.Collections is { } writes)
         {
             SqliteCollections.Write(session, key, writes);

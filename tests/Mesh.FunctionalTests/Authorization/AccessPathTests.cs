@@ -53,6 +53,12 @@ public sealed class AccessPathTests(SecuredApp app)
         ["transient publish"] = FilteredOnly(
             "Send.Publish typing from ", user => user.Mesh.PublishAsync(user.Key, new Typing("anna")).AsTask(), "IMesh.PublishAsync"),
         ["subscribe"] = FilteredOnly("Send.Subscribe audited from vault", user => user.TriggerAsync("subscribe"), "IEvents.Subscribe"),
+        ["durable send"] = FilteredOnly(
+            "Send.Message vault from ",
+            user => user.SendDurablyAsync(messages => messages.To<IVault>(user.Key).Send(vault => vault.Write())),
+            "IMesh.SendAsync"),
+        ["durable publish"] = FilteredOnly(
+            "Send.Publish opened from ", user => user.SendDurablyAsync(messages => messages.Publish(user.Key, new Opened(1)))),
 
         ["workflow start"] = Checked("Request job/start", user => user.Job.StartAsync("x").AsTask(), "IWorkflow.StartAsync"),
         ["workflow start with [Authorize] on RunAsync"] = Checked(
@@ -253,6 +259,12 @@ public sealed class AccessPathTests(SecuredApp app)
         public async Task TriggerAsync(string how)
         {
             await Vault.Trigger(how);
+            await WaitForWriteAsync();
+        }
+
+        public async Task SendDurablyAsync(Action<IOutgoingMessages> write)
+        {
+            await Mesh.SendAsync(write);
             await WaitForWriteAsync();
         }
 

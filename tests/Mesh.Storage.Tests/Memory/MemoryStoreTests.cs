@@ -11,3 +11,5 @@ public sealed class MemoryKeptAnswerTests() : KeptAnswerContract(new MemoryTestD
 public sealed class MemoryCollectionTests() : CollectionContract(new MemoryTestDatabase());
 
 public sealed class MemoryIndexTests() : IndexContract(new MemoryTestDatabase());
+
+public sealed class MemoryInboxTests() : InboxContract(new MemoryTestDatabase());

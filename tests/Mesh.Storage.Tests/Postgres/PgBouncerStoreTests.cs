@@ -32,3 +32,6 @@ public sealed class PgBouncerCollectionTests(PgBouncer pooler) : SqlCollectionCo
 
 [Collection(PgBouncerTests.Name)]
 public sealed class PgBouncerIndexTests(PgBouncer pooler) : IndexContract(new PooledTestDatabase(pooler));
+
+[Collection(PgBouncerTests.Name)]
+public sealed class PgBouncerInboxTests(PgBouncer pooler) : InboxContract(new PooledTestDatabase(pooler));

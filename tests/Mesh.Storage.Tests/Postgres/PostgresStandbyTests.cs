@@ -45,6 +45,21 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task Send_DuplicateOfAnUnconfirmedSend_WaitsForTheStandby()
+    {
+        InboxItem[] items = [new(Guid.NewGuid(), TimeSpan.FromDays(1), [new(Key("anna"), "add", Json("1"))])];
+        await using var store = await OpenSafeAsync();
+        await Store.SendAsync(items, default); // visible, although no standby has it
+
+        var duplicate = store.SendAsync(items, default);
+        await WaitAsync("true");
+
+        Assert.False(duplicate.IsCompleted);
+        await GiveUpStandbyAsync();
+        Assert.Equal((CommitOutcome.Committed, 0), ((await duplicate).Outcome, (await duplicate).Stored.Count));
+    }
+
+    [StoreFact]
     public async Task Commit_StandbyDoesNotConfirm_IsInDoubtAtTheDeadline()
     {
         await using var store = await OpenSafeAsync();

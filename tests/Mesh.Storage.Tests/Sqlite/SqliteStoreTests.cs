@@ -21,3 +21,5 @@ public sealed class SqliteSplitCommitTests() : SplitCommitContract(new SqliteTes
 public sealed class SqliteCollectionTests() : SqlCollectionContract(new SqliteTestDatabase());
 
 public sealed class SqliteIndexTests() : IndexContract(new SqliteTestDatabase());
+
+public sealed class SqliteInboxTests() : InboxContract(new SqliteTestDatabase());

@@ -29,6 +29,8 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public IApplicationTables? ApplicationTables => inner.ApplicationTables;
 
+    public IInboxTable? Inbox => inner.Inbox;
+
     public ICollectionTables Collections => inner.Collections;
 
     public IIndexTables Indexes => inner.Indexes;

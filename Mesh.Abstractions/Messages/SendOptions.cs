@@ -1,0 +1,20 @@
+namespace Mesh;
+
+/// <summary>Optional settings of a durable send through <c>IMesh.SendAsync</c>.</summary>
+public readonly record struct SendOptions
+{
+    /// <summary>
+    /// An ID of 1 to 1,024 characters that makes the send idempotent, such as the message ID of a broker. If the value is null, each send
+    /// stores its messages.
+    /// </summary>
+    /// <remarks>
+    /// A key that has received messages under this ID within <c>mesh.state.inbox-retention</c> (seven days by default) receives no further
+    /// messages under this ID. Mesh compares only the ID and the receiver, and not the method or the arguments.
+    /// </remarks>
+    public string? MessageId { get; init; }
+
+    /// <summary>
+    /// The maximum time to wait for the store (a timeout). It must be positive, and at most 10 minutes. The default is 20 seconds.
+    /// </summary>
+    public TimeSpan? Deadline { get; init; }
+}

@@ -1,0 +1,100 @@
+using Mesh.Contracts;
+using Mesh.Primitives;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Implements <c>IMesh.SendAsync</c>: stores messages through the inbox, which drops duplicates. Thread-safe.</summary>
+/// <param name="store">The node's store.</param>
+/// <param name="external">Records the messages.</param>
+/// <param name="retention">How long the inbox keeps a message ID.</param>
+internal sealed class InboxSender(NodeStore store, ExternalMessages external, TimeSpan retention)
+{
+    private const int MaxIdLength = 1_024;
+
+    private static readonly TimeSpan DefaultDeadline = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan MaxDeadline = TimeSpan.FromMinutes(10);
+
+    /// <summary>A send without a message ID gets a random ID, which must outlast only the retries before its deadline.</summary>
+    private static readonly TimeSpan RandomIdRetention = TimeSpan.FromHours(1);
+
+    public async ValueTask SendAsync(
+        Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken)
+    {
+        Validate(options);
+        ExternalMessages.ThrowIfInStatefulMethod("IMesh.SendAsync");
+        cancellationToken.ThrowIfCancellationRequested();
+        var open = external.GetStore();
+        var messages = external.Record(write, context);
+        if (messages.Length == 0)
+        {
+            return;
+        }
+
+        var items = CreateItems(messages, options.MessageId);
+        SendResult? result = null;
+        try
+        {
+            using var deadline = new StoreDeadline(store.Clock, options.Deadline ?? DefaultDeadline, cancellationToken);
+            await external.ThrowIfMailboxFullAsync(messages).ConfigureAwait(false);
+            result = await open.SendAsync(items, deadline.OrStopped).ConfigureAwait(false);
+        }
+        finally
+        {
+            Count(items, result);
+        }
+
+        if (result.Outcome != CommitOutcome.Committed)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            throw ToException(result);
+        }
+
+        // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.
+        external.Notify(messages);
+    }
+
+    private static void Validate(SendOptions options)
+    {
+        if (options.MessageId is { } id && (string.IsNullOrWhiteSpace(id) || id.Length > MaxIdLength))
+        {
+            throw new ArgumentException(
+                $"Invalid MessageId: it is blank or too long ({id.Length} characters). It must have 1 to {MaxIdLength} characters. To send "
+                + "without deduplication, set it to null.",
+                nameof(options));
+        }
+
+        if (options.Deadline <= TimeSpan.Zero || options.Deadline > MaxDeadline)
+        {
+            throw new ArgumentOutOfRangeException(
+                nameof(options), options.Deadline, $"Invalid Deadline: it must be positive, and at most {MaxDeadline}.");
+        }
+    }
+
+    private static MeshException ToException(SendResult result) => result.Outcome == CommitOutcome.InDoubt
+        ? new(
+            EnumNames.Of(Reason.StoreUnavailable),
+            $"Failed to confirm that messages were stored: {result.Detail}. Send them again with the same MessageId.",
+            Outcome.Unknown,
+            Reason.StoreUnavailable)
+        : ExternalMessages.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
+
+    private InboxItem[] CreateItems(OutgoingMessage[] messages, string? messageId) =>
+    [
+        .. messages.GroupBy(message => message.To).Select(receiver => messageId is null
+            ? new InboxItem(Guid.NewGuid(), RandomIdRetention, [.. receiver])
+            : new InboxItem(InboxItem.CreateId(receiver.Key, messageId), retention, [.. receiver])),
+    ];
+
+    private void Count(InboxItem[] items, SendResult? result)
+    {
+        var stored = result?.Stored.Select(item => item.Id).ToHashSet();
+        foreach (var item in items)
+        {
+            var outcome = result?.Outcome != CommitOutcome.Committed ? SendOutcome.Failed
+                : stored!.Contains(item.Id) ? SendOutcome.Stored
+                : SendOutcome.Duplicate;
+            store.Sends.Add(item.Receiver.Service, outcome);
+        }
+    }
+}

@@ -1,0 +1,56 @@
+using Mesh.EntityFrameworkCore.Outbox;
+using Mesh.TypedServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh;
+
+/// <summary>Stores messages and events together with the changes of a <see cref="DbContext"/> (a transactional outbox).</summary>
+public static class MeshDbContextExtensions
+{
+    /// <summary>Enables <see cref="Messages"/> for a context. This adds nothing to the context's migrations.</summary>
+    /// <param name="options">The options of a context that uses the same PostgreSQL database as the node.</param>
+    public static DbContextOptionsBuilder UseMeshOutbox(this DbContextOptionsBuilder options)
+    {
+        ArgumentNullException.ThrowIfNull(options);
+        ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxOptionsExtension());
+        return options;
+    }
+
+    /// <inheritdoc cref="UseMeshOutbox(DbContextOptionsBuilder)"/>
+    /// <typeparam name="TContext">The type of the context.</typeparam>
+    public static DbContextOptionsBuilder<TContext> UseMeshOutbox<TContext>(this DbContextOptionsBuilder<TContext> options)
+        where TContext : DbContext => (DbContextOptionsBuilder<TContext>)((DbContextOptionsBuilder)options).UseMeshOutbox();
+
+    /// <summary>Returns an object that adds messages and events to the context. The next <c>SaveChanges</c> stores them.</summary>
+    /// <remarks>
+    /// The context tracks each message like an added row. A message stays in the context if <c>SaveChanges</c> fails, and is discarded if
+    /// you clear the change tracker or dispose of the context. Mesh delivers the message after its transaction has been committed.
+    /// </remarks>
+    /// <param name="context">A context whose options call <see cref="UseMeshOutbox(DbContextOptionsBuilder)"/>.</param>
+    /// <exception cref="InvalidOperationException">
+    /// The context is not set up for the outbox, the context or the node does not use PostgreSQL, or the caller is a method of a stateful
+    /// service.
+    /// </exception>
+    /// <exception cref="MeshException">The node has not opened its store yet.</exception>
+    public static IOutgoingMessages Messages(this DbContext context)
+    {
+        ArgumentNullException.ThrowIfNull(context);
+        ExternalMessages.ThrowIfInStatefulMethod(OutboxInterceptor.Operation);
+        var failed = $"Cannot send messages from {context.GetType().Name}";
+        var interceptor = context.GetInfrastructure().GetService<OutboxInterceptor>() ?? throw new InvalidOperationException(
+            $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
+        if (!context.Database.IsNpgsql())
+        {
+            throw new InvalidOperationException(
+                $"{failed}, because its provider is {context.Database.ProviderName}. The outbox needs Npgsql, and the node's database.");
+        }
+
+        var services = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
+        var outbox = services?.GetService<MeshOutbox>() ?? throw new InvalidOperationException(
+            $"{failed}, because it cannot find a Mesh node. Register the context in the host that calls AddMesh. If you build the "
+            + "context's options yourself, call UseApplicationServiceProvider with that host's services.");
+        return interceptor.CreateRecorder(context, outbox);
+    }
+}

@@ -1,0 +1,200 @@
+using System.Data.Common;
+using System.Transactions;
+using Mesh.Storage;
+using Mesh.Storage.Postgres;
+using Mesh.TypedServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Npgsql;
+
+namespace Mesh.EntityFrameworkCore.Outbox;
+
+/// <summary>Follows the messages of one context through <c>SaveChanges</c>, and notifies their receivers after the commit.</summary>
+/// <remarks>The change tracker decides what is stored. A missed notification only delays a message until the sweep finds it.</remarks>
+internal sealed class OutboxInterceptor : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IResettableService
+{
+    public const string Operation = "DbContext.Messages()";
+
+    private readonly List<(Dictionary<string, object> Row, OutgoingMessage Message)> _tracked = [];
+    private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
+    private MeshOutbox _outbox = null!; // these two are set before the first message is tracked
+    private OutboxAddress _address = null!;
+
+    public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
+    {
+        (_outbox, _address) = (outbox, outbox.GetAddress());
+        if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
+        {
+            throw new InvalidOperationException(
+                $"Cannot send messages from {context.GetType().Name}, because its compiled model lacks the outbox. Call UseMeshOutbox() "
+                + "in the design-time options too, and compile the model again.");
+        }
+
+        var lease = context.ContextId;
+        return outbox.Messages.CreateRecorder(context: null, message => Add(context, lease, message));
+    }
+
+    public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
+    {
+        ValidateAsync(eventData.Context!).AsTask().GetAwaiter().GetResult();
+        return result;
+    }
+
+    public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
+        DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+    {
+        await ValidateAsync(eventData.Context!).ConfigureAwait(false);
+        return result;
+    }
+
+    public override InterceptionResult<DbDataReader> ReaderExecuting(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result)
+    {
+        if (_tracked.Count > 0 && eventData.CommandSource == CommandSource.SaveChanges)
+        {
+            command.CommandText = command.CommandText.Replace(
+                OutboxModel.PlaceholderName, $"{_address.Schema}.{PostgresInboxSchema.View}", StringComparison.Ordinal);
+        }
+
+        return result;
+    }
+
+    public override ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+        DbCommand command,
+        CommandEventData eventData,
+        InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default) => new(ReaderExecuting(command, eventData, result));
+
+    public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
+    {
+        if (_tracked.Count > 0)
+        {
+            NotifyAfterCommit(eventData.Context!, TakeSaved(eventData.Context!));
+        }
+
+        return result;
+    }
+
+    public ValueTask<int> SavedChangesAsync(
+        SaveChangesCompletedEventData eventData, int result, CancellationToken cancellationToken = default) =>
+        new(SavedChanges(eventData, result));
+
+    public void SaveChangesFailed(DbContextErrorEventData eventData)
+    {
+        if (_tracked.Count > 0
+            && eventData.Exception is DbUpdateException { InnerException: PostgresException error } failure
+            && PostgresOutbox.Explain(error, _address) is { } explanation)
+        {
+            throw new DbUpdateException(explanation, error, failure.Entries);
+        }
+    }
+
+    public Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
+    {
+        SaveChangesFailed(eventData);
+        return Task.CompletedTask;
+    }
+
+    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
+    {
+        if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
+        {
+            _outbox.Messages.Notify(messages);
+        }
+
+        _uncommitted = null;
+    }
+
+    public Task TransactionCommittedAsync(
+        DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
+    {
+        TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>Called when the context returns to its pool.</summary>
+    public void ResetState()
+    {
+        _tracked.Clear();
+        _uncommitted = null;
+    }
+
+    public Task ResetStateAsync(CancellationToken cancellationToken = default)
+    {
+        ResetState();
+        return Task.CompletedTask;
+    }
+
+    private static DbSet<Dictionary<string, object>> GetRows(DbContext context) =>
+        context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
+
+    private void Add(DbContext context, DbContextId lease, OutgoingMessage message)
+    {
+        ExternalMessages.ThrowIfInStatefulMethod(Operation);
+        ObjectDisposedException.ThrowIf(context.ContextId != lease, context); // a pooled context may serve another request by now
+        message = _outbox.AddId(message);
+        var row = OutboxModel.CreateRow(message, _address);
+        GetRows(context).Add(row);
+        _tracked.Add((row, message));
+    }
+
+    private ValueTask ValidateAsync(DbContext context)
+    {
+        if (_tracked.Count == 0)
+        {
+            return default;
+        }
+
+        var rows = GetRows(context);
+        _tracked.RemoveAll(one => rows.Entry(one.Row).State == EntityState.Detached);
+        return _outbox.Messages.ThrowIfMailboxFullAsync([.. _tracked.Select(one => one.Message)]);
+    }
+
+    /// <summary>Returns the tracked messages, and stops tracking those whose changes the context has accepted.</summary>
+    private List<OutgoingMessage> TakeSaved(DbContext context)
+    {
+        var rows = GetRows(context);
+        var saved = _tracked.ConvertAll(one => one.Message);
+        _tracked.RemoveAll(one =>
+        {
+            var entry = rows.Entry(one.Row);
+            if (entry.State == EntityState.Added)
+            {
+                return false; // after SaveChanges(acceptAllChangesOnSuccess: false), a retry saves the row again
+            }
+
+            entry.State = EntityState.Detached;
+            return true;
+        });
+        return saved;
+    }
+
+    private void NotifyAfterCommit(DbContext context, List<OutgoingMessage> saved)
+    {
+        var messages = _outbox.Messages;
+        if (context.Database.CurrentTransaction is { } transaction)
+        {
+            if (_uncommitted?.TransactionId != transaction.TransactionId)
+            {
+                _uncommitted = (transaction.TransactionId, []);
+            }
+
+            _uncommitted!.Value.Messages.AddRange(saved);
+        }
+        else if ((context.Database.GetEnlistedTransaction() ?? Transaction.Current) is { } ambient)
+        {
+            ambient.TransactionCompleted += (_, completed) =>
+            {
+                if (completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed)
+                {
+                    messages.Notify(saved);
+                }
+            };
+        }
+        else
+        {
+            messages.Notify(saved);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+using System.Text;
+using Mesh.Storage;
+using Mesh.Storage.Postgres;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Metadata;
+using Microsoft.EntityFrameworkCore.Metadata.Builders;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions;
+using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage.ValueConversion;
+
+namespace Mesh.EntityFrameworkCore.Outbox;
+
+/// <summary>Maps the view <c>mesh_outbox</c> as an entity that is excluded from migrations.</summary>
+/// <remarks>
+/// The entity is added after <c>OnModelCreating</c>, so that an application's loop over all entities cannot rename it or add columns. It is
+/// a property bag, because lazy-loading proxies accept no internal class.
+/// </remarks>
+internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConvention
+{
+    public const string EntityName = "MeshOutboxMessage";
+
+    /// <summary>The view as EF Core writes it in SQL. A model is built before the node knows its schema, so this has a placeholder.</summary>
+    public const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";
+
+    private const string PlaceholderSchema = "$mesh";
+
+    public static Dictionary<string, object> CreateRow(OutgoingMessage message, OutboxAddress outbox) => new()
+    {
+        ["id"] = message.Id!.Value,
+        ["database_id"] = outbox.DatabaseId,
+        ["service"] = message.To.Service,
+        ["key"] = message.To.Key,
+        ["method"] = message.Method,
+        ["body"] = Encoding.UTF8.GetString(message.Body),
+    };
+
+    public ConventionSet ModifyConventions(ConventionSet conventionSet)
+    {
+        conventionSet.ModelFinalizingConventions.Insert(0, this); // the other conventions must see the entity
+        return conventionSet;
+    }
+
+    public void ProcessModelFinalizing(IConventionModelBuilder modelBuilder, IConventionContext<IConventionModelBuilder> context)
+    {
+        // Changes through the mutable interface count as explicit, so naming conventions do not override them.
+        var entity = ((IMutableModel)modelBuilder.Metadata).AddEntityType(EntityName, typeof(Dictionary<string, object>));
+        entity.SetTableName(PostgresInboxSchema.View);
+        entity.SetSchema(PlaceholderSchema);
+        entity.SetIsTableExcludedFromMigrations(true);
+        entity.SetChangeTrackingStrategy(ChangeTrackingStrategy.Snapshot);
+        entity.SetPrimaryKey(AddColumn(entity, "id", typeof(Guid), "uuid"));
+        AddColumn(entity, "database_id", typeof(Guid), "uuid");
+        AddColumn(entity, "service", typeof(string), "text");
+        AddColumn(entity, "key", typeof(string), "text");
+        AddColumn(entity, "method", typeof(string), "text");
+        AddColumn(entity, "body", typeof(string), "json");
+    }
+
+    private static IMutableProperty AddColumn(IMutableEntityType entity, string name, Type type, string columnType)
+    {
+        var property = entity.AddIndexerProperty(name, type);
+        property.SetColumnName(name);
+        property.SetColumnType(columnType);
+        property.IsNullable = false;
+        property.ValueGenerated = ValueGenerated.Never;
+
+        // ConfigureConventions may have set these for all properties of the type.
+        property.SetMaxLength(null);
+        property.SetValueConverter((ValueConverter?)null);
+        property.SetProviderClrType(null);
+        return property;
+    }
+}

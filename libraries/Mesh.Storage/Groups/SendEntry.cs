@@ -1,0 +1,53 @@
+namespace Mesh.Storage.Groups;
+
+/// <summary>A send through the inbox that waits for its transaction.</summary>
+/// <remarks>The entry's key is its first ID and not a receiver, so that sends to one busy receiver can share a transaction.</remarks>
+internal sealed class SendEntry(IReadOnlyList<InboxItem> items, TaskCreationOptions resumption, CancellationToken cancellationToken)
+    : GroupEntry(new("", $"{items[0].Id:N}"), items.Sum(item => item.Messages.Sum(message => message.Body.Length)), cancellationToken)
+{
+    private readonly TaskCompletionSource<SendResult> _result = new(resumption);
+    private volatile bool _isInDoubt;
+
+    public Task<SendResult> Result => _result.Task;
+
+    /// <inheritdoc/>
+    public override bool IsDone => _result.Task.IsCompleted;
+
+    private IReadOnlyList<InboxItem> Items => items;
+
+    /// <summary>Stores a group in one transaction. After a lost connection the group runs again, and the inbox drops what was stored.</summary>
+    public static async Task RunAsync(IInboxTable inbox, IReadOnlyList<GroupEntry> group, TimeProvider clock)
+    {
+        var entries = group.Cast<SendEntry>().ToList();
+        HashSet<Guid> unreported;
+        try
+        {
+            InboxItem[] distinct = [.. entries.SelectMany(entry => entry.Items).DistinctBy(item => item.Id)];
+            unreported = [.. await inbox.SendAsync(distinct, clock.GetUtcNow()).ConfigureAwait(false)];
+        }
+        catch (DatabaseException failure) when (failure.Fault == DatabaseFault.InDoubt)
+        {
+            entries.ForEach(entry => entry._isInDoubt = true);
+            throw;
+        }
+
+        foreach (var entry in entries)
+        {
+            entry._result.TrySetResult(new(CommitOutcome.Committed) { Stored = [.. entry.Items.Where(item => unreported.Remove(item.Id))] });
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Abandon(string why) => End(_isInDoubt ? CommitOutcome.InDoubt : CommitOutcome.Unavailable, why);
+
+    /// <inheritdoc/>
+    public override void Leave(string why) => End(CommitOutcome.InDoubt, why);
+
+    /// <inheritdoc/>
+    public override void Refuse(string why) => End(_isInDoubt ? CommitOutcome.InDoubt : CommitOutcome.Refused, why);
+
+    /// <inheritdoc/>
+    public override void Fail(Exception mistake) => _result.TrySetException(mistake);
+
+    private void End(CommitOutcome outcome, string why) => _result.TrySetResult(new(outcome, why));
+}

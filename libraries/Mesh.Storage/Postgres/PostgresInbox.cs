@@ -1,0 +1,132 @@
+using Npgsql;
+using NpgsqlTypes;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>The inbox in PostgreSQL. Thread-safe.</summary>
+internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTable
+{
+    /// <summary>
+    /// IDs are inserted in ascending order, so that concurrent statements cannot deadlock. <c>is true</c> makes the planner hash the new
+    /// IDs, although hash joins are off.
+    /// </summary>
+    public const string Send = """
+        with noted as (
+          insert into mesh_inbox as i (id, expires)
+          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds) from unnest($1, $2) as r(id, seconds) order by r.id
+              on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
+          returning i.id, i.repeats
+        ), sent as (
+          insert into mesh_message (service, key, method, body, id)
+          select o.service, o.key, o.method, o.body, o.id
+            from unnest($4, $5, $6, $7, $8, $9) with ordinality as o(item, service, key, method, body, id, nth)
+           where (o.item in (select id from noted where repeats = 0)) is true order by o.nth
+        )
+        select id from noted where repeats = 0
+        """;
+
+    /// <summary>All nodes run this statement, and each skips the rows that another node is deleting.</summary>
+    public const string RemoveExpired = $"""
+        {PostgresStatements.Unsynced}, removed as (
+          delete from mesh_inbox using unsynced where id = any (array(
+            select id from mesh_inbox where expires <= least($1, now()) order by expires limit $2 for update skip locked))
+          returning 1
+        )
+        select count(*) from removed
+        """;
+
+    private const string ReadAccess = $"""
+        select has_table_privilege(oid, 'select') and has_table_privilege(oid, 'insert') and has_table_privilege(oid, 'update')
+           and has_table_privilege(oid, 'delete') {PostgresInboxSchema.FromTable}
+        """;
+
+    private const string Summarize =
+        "select (select count(*) from (select from mesh_inbox order by expires limit $1) few), (select min(expires) from mesh_inbox)";
+
+    private volatile bool _isUsable;
+
+    /// <inheritdoc/>
+    public OutboxAddress? Outbox { get; private set; }
+
+    /// <summary>Finds the schema of Mesh's tables.</summary>
+    public async Task OpenAsync(DatabaseId? database)
+    {
+        var schemas = await connections.QueryAsync($"select {PostgresNodes.Schema}::regnamespace::text", [], row => row.GetString(0))
+            .ConfigureAwait(false);
+        Outbox = database is null ? null : new(database.Id, schemas[0]);
+    }
+
+    /// <inheritdoc/>
+    public async Task<IReadOnlySet<Guid>> SendAsync(IReadOnlyList<InboxItem> items, DateTimeOffset now)
+    {
+        await ThrowIfUnusableAsync().ConfigureAwait(false);
+        return await connections.RunAsync(Send, parameters => AddParameters(parameters, items, now), ReadIdsAsync).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public async Task<bool> RemoveExpiredAsync(DateTimeOffset now) =>
+        await IsUsableAsync().ConfigureAwait(false)
+        && await connections.QueryAsync(RemoveExpired, [now.UtcDateTime, (long)IInboxTable.RemovalBatch], row => row.GetInt64(0))
+            .ConfigureAwait(false) is [IInboxTable.RemovalBatch];
+
+    /// <inheritdoc/>
+    public async Task<InboxRow?> FindAsync(Guid id)
+    {
+        await ThrowIfUnusableAsync().ConfigureAwait(false);
+        var rows = await connections.QueryAsync(
+            "select expires, repeats from mesh_inbox where id = $1",
+            [id],
+            row => new InboxRow(row.GetFieldValue<DateTimeOffset>(0), row.GetInt64(1))).ConfigureAwait(false);
+        return rows.FirstOrDefault();
+    }
+
+    /// <inheritdoc/>
+    public async Task<InboxSummary> SummarizeAsync()
+    {
+        await ThrowIfUnusableAsync().ConfigureAwait(false);
+        var rows = await connections.QueryAsync(
+            Summarize,
+            [(long)IInboxTable.MaxCounted],
+            row => new InboxSummary(row.GetInt64(0), row.IsDBNull(1) ? null : row.GetFieldValue<DateTimeOffset>(1))).ConfigureAwait(false);
+        return rows[0];
+    }
+
+    private static void AddParameters(NpgsqlParameterCollection parameters, IReadOnlyList<InboxItem> items, DateTimeOffset now)
+    {
+        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, items, item => item.Id);
+        CommitArrays.Add(parameters, NpgsqlDbType.Double, items, item => item.Retention.TotalSeconds);
+        parameters.Add(new NpgsqlParameter<DateTime> { TypedValue = now.UtcDateTime, NpgsqlDbType = NpgsqlDbType.TimestampTz });
+
+        var sent = CommitArrays.Flatten(items, item => item.Messages);
+        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => items[(int)one.Place - 1].Id);
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Service);
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.To.Key);
+        CommitArrays.Add(parameters, NpgsqlDbType.Text, sent, one => one.Item.Method);
+        CommitArrays.Add(parameters, NpgsqlDbType.Json, sent, one => one.Item.Body);
+        CommitArrays.Add(parameters, NpgsqlDbType.Uuid, sent, one => one.Item.Id);
+    }
+
+    private static async Task<IReadOnlySet<Guid>> ReadIdsAsync(NpgsqlDataReader rows)
+    {
+        var ids = new HashSet<Guid>();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            ids.Add(rows.GetGuid(0));
+        }
+
+        return ids;
+    }
+
+    /// <summary>Asks again each time until the table is there, so that the schema script takes effect at once.</summary>
+    private async ValueTask<bool> IsUsableAsync() => _isUsable
+        || (_isUsable = await connections.QueryAsync(ReadAccess, [], row => row.GetBoolean(0)).ConfigureAwait(false) is [true]);
+
+    private async ValueTask ThrowIfUnusableAsync()
+    {
+        if (!await IsUsableAsync().ConfigureAwait(false))
+        {
+            throw new DatabaseException(
+                DatabaseFault.Refused, $"the table mesh_inbox is missing, or the role has no access to it. {PostgresFaults.ScriptAdvice}");
+        }
+    }
+}

@@ -1,0 +1,63 @@
+namespace Mesh.Storage.Postgres;
+
+/// <summary>The table <c>mesh_inbox</c> and the view <c>mesh_outbox</c>. They do not change the schema version.</summary>
+/// <remarks>
+/// The additions have no names, so that a node that may not create them raises no alarm. A send reports their absence with the remedy.
+/// </remarks>
+internal static class PostgresInboxSchema
+{
+    public const string Table = "mesh_inbox";
+
+    public const string View = "mesh_outbox";
+
+    /// <summary>A <c>from</c> clause that finds the table in Mesh's own schema, wherever else the search path leads.</summary>
+    public const string FromTable = $"from pg_class where relname = '{Table}' and relnamespace = {PostgresNodes.Schema}";
+
+    private const string FromView = $"from pg_class where relname = '{View}' and relnamespace = {PostgresNodes.Schema}";
+
+    private static readonly string CreateTable = $"""
+        create table {Table} (                  -- the IDs of messages that were sent from outside a key's commit
+          id      uuid primary key,
+          expires timestamptz not null,
+          repeats bigint not null default 0       -- the number of duplicates that were dropped
+        ) with (autovacuum_vacuum_scale_factor = 0.02);
+        create index mesh_inbox_expires on {Table} (expires);
+        {PostgresPrivileges.CopyOwner("table", Table)}
+        {PostgresPrivileges.CopyToTables(Table)}
+        """;
+
+    /// <summary>
+    /// The first insert fails if the row is meant for another database (a null ID), or if its transaction was already committed once (a
+    /// duplicate ID). Unlike a trigger's function, a rule needs no search path, and survives a renamed schema and a dump of single tables.
+    /// It runs with the privileges of the view's owner.
+    /// </summary>
+    private static readonly string CreateView = $"""
+        if not exists (select {FromView}) then
+          create view {View} as                 -- applications insert messages here, in their own transactions
+            select null::uuid as id, null::uuid as database_id, null::text as service, null::text as key, null::text as method,
+                   null::json as body
+             where false;
+        {PostgresPrivileges.CopyOwner("view", View)}
+        {PostgresPrivileges.RevokeWider(View)}
+        {PostgresPrivileges.GrantToHolders("insert", View, "INSERT")}
+        end if;
+        create rule mesh_outbox_insert as on insert to {View} do instead (
+          insert into {Table} (id, expires)
+          values ((select new.id from mesh_schema s where s.id = new.database_id), clock_timestamp() + interval '1 hour');
+          insert into mesh_message (service, key, method, body, id) values (new.service, new.key, new.method, new.body, new.id)
+        );
+        """;
+
+    public static IReadOnlyList<SchemaAddition> Additions { get; } =
+    [
+        new($"not exists (select {FromTable})", SchemaAddition.MayCreateAsOwner, CreateTable) { IsNeededAtStartup = true },
+        new(
+            $"exists (select {FromTable}) and not exists ("
+            + $"select from pg_rewrite where rulename = 'mesh_outbox_insert' and ev_class = (select oid {FromView}))",
+            SchemaAddition.MayCreateAsOwner,
+            CreateView)
+        {
+            IsNeededAtStartup = true,
+        },
+    ];
+}

@@ -26,7 +26,13 @@ internal sealed class OutgoingMessages(NodeStore store, ContextTypes contextType
     public void Publish<T>(string key, T value)
         where T : notnull
     {
-        var (to, json) = RequestEvents.Check(key, value, store.Json, store.MaxPayloadBytes);
+        var (to, json) = EventCheck.Serialize(key, value, store.Json, store.MaxPayloadBytes);
+        if (store.TransientEvents?.Topics.IsDeclared(to.Topic) == true)
+        {
+            throw new InvalidOperationException(
+                $"Cannot store an event of '{to.Topic}', because the topic is transient. Publish the event with IMesh.PublishAsync.");
+        }
+
         store.EventTypes?.Validate(Topic.Of<T>(store.Json), json);
         var current = RunFilters(MeshSendKind.Publish, to.Topic, to.Key, method: null);
         Add(to.ToDurable(), new(TopicMessage.Publish, new TopicMessage { Value = json }.ToJson()) { Context = current });

@@ -34,7 +34,7 @@ internal static class PostgresOutbox
 
         // The text is in the server's language, but contains the object's name.
         var namesView = error.MessageText.Contains(PostgresInboxSchema.View, StringComparison.Ordinal);
-        var namesSchema = error.MessageText.Split(' ', '"').Contains(outbox.Schema.Trim('"'));
+        var namesSchema = $"{error.MessageText.Replace('"', ' ')} ".Contains($" {outbox.Schema.Trim('"')} ", StringComparison.Ordinal);
         return error.SqlState switch
         {
             PostgresErrorCodes.UniqueViolation when error.TableName == PostgresInboxSchema.Table =>

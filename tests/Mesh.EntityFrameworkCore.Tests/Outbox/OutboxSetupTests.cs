@@ -140,7 +140,7 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
         await using var app = await ShopApp.StartAsync(Unused, store: "");
 
         AssertRefused(new DbContextOptionsBuilder().UseNpgsql(Unused), "UseMeshOutbox");
-        AssertRefused(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").UseMeshOutbox(), "Sqlite", "Npgsql");
+        AssertRefused(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").UseMeshOutbox(), "Microsoft.EntityFrameworkCore.Sqlite", "Npgsql");
         AssertRefused(new DbContextOptionsBuilder().UseNpgsql(Unused).UseMeshOutbox(), "UseApplicationServiceProvider");
         AssertRefused(
             new DbContextOptionsBuilder().UseNpgsql(Unused).UseMeshOutbox().UseApplicationServiceProvider(app.Services), "not PostgreSQL");

@@ -122,7 +122,10 @@ public sealed class DurableSendTests : IAsyncLifetime
             Write(messages);
             messages.To<IStateless>("a").Send(service => service.Ping());
         }).AsTask());
+        var transient = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => _cluster.SendAsync(messages => messages.Publish("a", new Typing("anna"))).AsTask());
 
+        Mentions.All(transient.Message, "transient", "IMesh.PublishAsync");
         Mentions.All(stateless.Message, "stateless", "does not use a store");
         Mentions.All(Assert.Throws<InvalidOperationException>(() => Write(kept!)).Message, "after its lambda has returned");
         Mentions.All(await _cluster.Get<IJournal>("a").SendFromMethod(), "IMesh.SendAsync", "journal", "IMessages");
@@ -148,7 +151,7 @@ public sealed class DurableSendTests : IAsyncLifetime
     public async Task Send_NodeWithoutStatefulServices_NeedsAlwaysOpen()
     {
         _cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), new() { Hocon = Sqlite });
-        Mentions.All((await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "1", "m1"))).Message, "always-open");
+        Mentions.All((await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "1", "m1"))).Message, "mesh.state.always-open");
         await _cluster.DisposeAsync();
 
         var options = new MeshTestOptions { Hocon = $"{Sqlite}\nmesh.state.always-open = on" };
@@ -188,7 +191,8 @@ public sealed class DurableSendTests : IAsyncLifetime
     private async Task StartAsync(string hocon = "", int nodes = 1) => _cluster = await MeshTestCluster.StartAsync(
         nodes,
         _clock,
-        mesh => mesh.AddContext<Tenant>().AddService<IJournal, JournalService>().AddService<IStateless, Stateless>(),
+        mesh => mesh.AddContext<Tenant>().AddTransientTopic<Typing>()
+            .AddService<IJournal, JournalService>().AddService<IStateless, Stateless>(),
         new() { Hocon = hocon });
 
     private Task AddAsync(string key, string line, string? id) =>
@@ -217,6 +221,8 @@ public sealed class DurableSendTests : IAsyncLifetime
     }
 
     public sealed record Noted(string Line);
+
+    public sealed record Typing(string Name);
 
     public sealed record Tenant(string Name);
 

@@ -29,4 +29,7 @@ public enum MeshCallKind
     /// with it. Filters run once for each page.
     /// </summary>
     Query,
+
+    /// <summary>An activation or deactivation hook of the key. Only <c>IMeshOperation</c> has this kind, because hooks pass no filters.</summary>
+    Hook,
 }

@@ -50,4 +50,15 @@ internal static class RequestKindExtensions
 
     /// <summary>Whether the call was recorded earlier, possibly by another version of the service. No caller waits for it.</summary>
     public static bool IsDeferred(this RequestKind kind) => kind is RequestKind.Message or RequestKind.Reminder or RequestKind.Event;
+
+    /// <summary>Returns the kind that filters and services see.</summary>
+    public static MeshCallKind ToCallKind(this RequestKind kind, bool isStream) => kind switch
+    {
+        RequestKind.Message => MeshCallKind.Message,
+        RequestKind.Reminder => MeshCallKind.Reminder,
+        RequestKind.Timer => MeshCallKind.Timer,
+        RequestKind.Event => MeshCallKind.Event,
+        RequestKind.Activation or RequestKind.Deactivation => MeshCallKind.Hook,
+        _ => isStream ? MeshCallKind.Stream : MeshCallKind.Request,
+    };
 }

@@ -4,7 +4,7 @@ namespace Mesh.Contracts;
 /// <param name="Chain">The calls of keyed actors that wait for the request; null for none.</param>
 /// <param name="Context">The request context; null for none.</param>
 /// <param name="IsExternal">Whether the request comes from an HTTP caller, or from a node that is too old to say.</param>
-internal sealed record RequestMetadata(CallChain? Chain, RequestContext? Context, bool IsExternal)
+internal record RequestMetadata(CallChain? Chain, RequestContext? Context, bool IsExternal)
 {
     private static readonly RequestMetadata OnlyExternal = new(Chain: null, Context: null, IsExternal: true);
 
@@ -19,3 +19,8 @@ internal sealed record RequestMetadata(CallChain? Chain, RequestContext? Context
         return isExternal ? OnlyExternal : null;
     }
 }
+
+/// <summary>The metadata of a reminder or a tick. It never leaves the node that runs the call.</summary>
+/// <param name="Context">The context of the request that set the reminder or started the timer; null for none.</param>
+/// <param name="DueTime">The time for which the call was due.</param>
+internal sealed record ScheduledMetadata(RequestContext? Context, DateTimeOffset DueTime) : RequestMetadata(Chain: null, Context, IsExternal: false);

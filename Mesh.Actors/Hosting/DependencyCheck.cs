@@ -55,9 +55,10 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
         return null;
     }
 
-    private static bool IsAboutRequestType(Exception exception) => exception is InvalidOperationException
-        && new[] { typeof(IState<>), typeof(IReminders<>), typeof(ITimers<>), typeof(ILocal<>) }
-            .Any(type => exception.Message.Contains(type.FullName!, StringComparison.Ordinal));
+    /// <summary>The container has no registration for a generic type, such as a state, that no service declares.</summary>
+    private bool IsAboutRequestType(Exception exception) => exception is InvalidOperationException
+        && service.Features.Bindings.Any(binding => binding is { Type.IsGenericTypeDefinition: true, BelongsToOneCall: true }
+            && exception.Message.Contains(binding.Type.FullName!, StringComparison.Ordinal));
 
     private static Type? GetImplementation(ServiceDescriptor registration) =>
         registration.ImplementationType ?? registration.ImplementationInstance?.GetType();

@@ -32,6 +32,9 @@ public sealed partial class MeshBuilder
     /// <summary>The features that other packages have added.</summary>
     internal List<IMeshExtension> Extensions { get; } = [];
 
+    /// <summary>The features that provide the constructor parameters of typed services.</summary>
+    internal KeyFeatures Features { get; private set; } = BuiltInFeatures.All;
+
     private TypedServicesRead Read => _read ??= ReadTyped();
 
     /// <summary>
@@ -59,7 +62,10 @@ public sealed partial class MeshBuilder
     public MeshBuilder AddService<TContract, TService>()
         where TContract : class
         where TService : class, TContract =>
-        Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations));
+        Add(
+            typeof(TContract),
+            typeof(TService),
+            json => ServiceClass.Read(Features, typeof(TContract), typeof(TService), json, _registrations));
 
     /// <summary>
     /// Adds an implementation of a contract under its own service name, so that one contract can have several implementations. Callers
@@ -77,7 +83,11 @@ public sealed partial class MeshBuilder
             throw new ArgumentException($"The service name \"{name}\" is invalid. It must be {NameSyntax.Description}.", nameof(name));
         }
 
-        return Add(typeof(TContract), typeof(TService), json => ServiceClass.Read(typeof(TContract), typeof(TService), json, _registrations, name), name);
+        return Add(
+            typeof(TContract),
+            typeof(TService),
+            json => ServiceClass.Read(Features, typeof(TContract), typeof(TService), json, _registrations, name),
+            name);
     }
 
     /// <summary>
@@ -101,6 +111,13 @@ public sealed partial class MeshBuilder
 
     /// <summary>Lets the analysis of service classes follow their dependencies through the container's registrations.</summary>
     internal void UseRegistrations(ServiceRegistrations registrations) => (_registrations, _read) = (registrations, null);
+
+    /// <summary>Lets all typed services take the parameters of a feature, including services that were added before.</summary>
+    internal MeshBuilder AddFeature(IKeyFeature feature)
+    {
+        (Features, _read) = (Features.With(feature), null);
+        return this;
+    }
 
     /// <summary>Adds a service that an object of a test implements.</summary>
     internal MeshBuilder AddFake(Type contract, object fake) => Add(contract, fake.GetType(), json => ServiceClass.OfFake(contract, fake, json));

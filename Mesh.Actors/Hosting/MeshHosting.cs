@@ -218,7 +218,7 @@ public static class MeshHosting
         builder.Extensions.ForEach(extension => extension.AddTo(services, deployment, options));
         services.AddServices(options);
         builder.Calls.AddTo(services, options.Json);
-        services.AddTypedServices(builder.Typed, options);
+        services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddNodeStore(builder.Postgres);
         services.AddListeners();
         services.AddTransientTopics(options);

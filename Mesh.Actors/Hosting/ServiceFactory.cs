@@ -157,7 +157,8 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
 
     private string WhyNot(ServiceDefinition service, Exception fault)
     {
-        if (fault is InvalidOperationException && MissingOf(ServiceClass.Of(service.Type!)) is { Length: > 0 } missing)
+        var features = provider.GetRequiredService<TypedServiceSet>().Find(service.Name)?.Class.Features ?? BuiltInFeatures.All;
+        if (fault is InvalidOperationException && MissingOf(ServiceClass.Of(service.Type!), features) is { Length: > 0 } missing)
         {
             return $"its constructor needs {string.Join<Type>(" and ", missing)}, which the dependency injection container does not "
                 + "provide. Register the missing services.";
@@ -170,12 +171,12 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     /// <summary>
     /// The unavailable parameters of the constructor that has the fewest; empty when the cause is a different one.
     /// </summary>
-    private Type[] MissingOf(Type type) => provider.GetService<IServiceProviderIsService>() is not { } known
+    private Type[] MissingOf(Type type, KeyFeatures features) => provider.GetService<IServiceProviderIsService>() is not { } known
         ? []
         : type.GetConstructors()
             .Select(constructor => constructor.GetParameters()
                 .Where(parameter => !parameter.HasDefaultValue
-                    && !RequestParameter.Is(parameter.ParameterType)
+                    && !features.Provides(parameter.ParameterType)
                     && !parameter.IsDefined(typeof(FromKeyedServicesAttribute), inherit: false)
                     && !known.IsService(parameter.ParameterType))
                 .Select(parameter => parameter.ParameterType)

@@ -20,7 +20,7 @@ internal static class SharedScopeCheck
     {
         var registrations = provider.GetRequiredService<ServiceRegistrations>();
         var isCreatedByApplication = registrations.Find(type) is { Lifetime: ServiceLifetime.Singleton, ImplementationType: null };
-        if (!isCreatedByApplication && FindScopedDependency(type, registrations) is { } scoped)
+        if (!isCreatedByApplication && FindScopedDependency(type, registrations, provider.GetRequiredService<KeyFeatures>()) is { } scoped)
         {
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")
                 .ScopedServiceShared(TypeNames.Of(scoped), TypeNames.Of(type), remedy);
@@ -28,7 +28,7 @@ internal static class SharedScopeCheck
     }
 
     /// <summary>Searches the constructors of a class and of its transient dependencies. What factories resolve cannot be seen.</summary>
-    private static Type? FindScopedDependency(Type type, ServiceRegistrations registrations)
+    private static Type? FindScopedDependency(Type type, ServiceRegistrations registrations, KeyFeatures features)
     {
         var visited = new HashSet<Type>();
         var pending = new Queue<Type>([type]);
@@ -37,7 +37,7 @@ internal static class SharedScopeCheck
             var dependencies = current.GetConstructors()
                 .SelectMany(constructor => constructor.GetParameters())
                 .Select(parameter => parameter.ParameterType)
-                .Where(dependency => !RequestParameter.Is(dependency) && visited.Add(dependency));
+                .Where(dependency => !features.Provides(dependency) && visited.Add(dependency));
             foreach (var dependency in dependencies)
             {
                 switch (registrations.Find(dependency))

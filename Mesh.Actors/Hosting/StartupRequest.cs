@@ -15,7 +15,7 @@ internal sealed class StartupRequest(ServiceClass service) : IRequestServices
     public bool IsPlaceholderUsed { get; private set; }
 
     /// <inheritdoc/>
-    public bool Declares(Type type) => service.RequestTypes.Contains(type);
+    public bool Declares(Type type) => service.Declares(type);
 
     /// <inheritdoc/>
     public object? Find(Type type)
@@ -25,10 +25,10 @@ internal sealed class StartupRequest(ServiceClass service) : IRequestServices
             return null;
         }
 
-        if (RequestParameter.IdentifiesKey(type))
+        if (service.Features.FindBinding(type) is { Needs: ServiceNeeds.Key })
         {
             IsPlaceholderUsed = true;
-            return service.FindKeyParameter(type, Key);
+            return CallFeature.FindKeyParameter(service.Contract, type, Key);
         }
 
         service.ThrowIfUndeclared(type);

@@ -11,7 +11,9 @@ internal static class TypedServiceHosting
     /// <param name="services">The collection of the host.</param>
     /// <param name="classes">The services that this node offers.</param>
     /// <param name="options">The node's name, deadlines and sizes, and how JSON has the types of contracts.</param>
-    internal static void AddTypedServices(this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options)
+    /// <param name="features">The features that services can use.</param>
+    internal static void AddTypedServices(
+        this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options, KeyFeatures features)
     {
         var (limits, json) = (options.Requests, options.Json);
         services.AddSingleton(provider => new TypedClient(
@@ -26,7 +28,8 @@ internal static class TypedServiceHosting
         services.AddSingleton(provider => new QueryDispatcher(
             provider.GetRequiredService<MeshClient>(), provider.GetRequiredService<MeshRuntime>().Node.RequestClock, limits.MaxPayloadBytes));
         services.AddSingleton(new ServiceRegistrations(services));
-        services.AddRequestServices(classes, options);
+        services.AddSingleton(features);
+        services.AddRequestServices(classes, options, features);
         services.AddSingleton(provider => new TypedServiceSet(classes.Select(service => new TypedService(
             service,
             new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>())
@@ -52,7 +55,8 @@ internal static class TypedServiceHosting
     }
 
     /// <summary>Lets the dependencies of a service resolve what belongs to its request.</summary>
-    private static void AddRequestServices(this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options)
+    private static void AddRequestServices(
+        this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options, KeyFeatures features)
     {
         services.AddScoped<RequestScope>();
         services.AddScoped(provider => (MeshKey)provider.GetRequiredService<RequestScope>().Resolve(typeof(MeshKey)));
@@ -61,11 +65,14 @@ internal static class TypedServiceHosting
         services.AddSingleton<MeshResolver>();
         services.AddTransient(provider => provider.GetRequiredService<MeshResolver>().Resolve(provider));
 
+        // Types that a service does not declare are registered too, so that a dependency which asks for one gets an error with a remedy.
         var states = options.Services.Select(DurableServices.StateOf).OfType<Type>().Select(state => typeof(IState<>).MakeGenericType(state));
-        Type[] perContract = [typeof(IReminders<>), typeof(ITimers<>), typeof(MeshRef<>)];
-        var ofContracts = classes.SelectMany(service => perContract.Select(type => type.MakeGenericType(service.Contract.Type)));
-        var locals = classes.SelectMany(service => service.RequestTypes.Where(type => RequestParameter.IsLocal(type) || CollectionParameter.IsCollection(type)));
-        foreach (var type in states.Concat(ofContracts).Concat(locals).Concat([typeof(IMessages), typeof(IEvents), typeof(IKeyActivation)]))
+        var declared = classes.SelectMany(service => service.RequestTypes);
+        var closed = features.Bindings.Select(binding => binding.Type).Where(type => !type.IsGenericTypeDefinition);
+        var ofContracts = features.Bindings
+            .Where(binding => binding.NamesOwnContract)
+            .SelectMany(binding => classes.Select(service => binding.Type.MakeGenericType(service.Contract.Type)));
+        foreach (var type in states.Concat(declared).Concat(closed).Concat(ofContracts))
         {
             services.TryAddScoped(type, provider => ResolveRequestType(provider, type)!);
         }

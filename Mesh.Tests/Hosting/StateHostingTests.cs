@@ -45,7 +45,7 @@ public sealed class StateHostingTests : IDisposable
     [Fact]
     public void AKeyRemindsOnlyItself() => Assert.Contains(
         "Stranger takes IReminders<IAccount>, but a service can take that type only for itself. Use IReminders<ICounter>",
-        Assert.Single(ServiceClass.Read(typeof(ICounter), typeof(Stranger)).Faults),
+        Assert.Single(ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Stranger)).Faults),
         StringComparison.Ordinal);
 
     internal sealed class Stranger(IReminders<IAccount> reminders)

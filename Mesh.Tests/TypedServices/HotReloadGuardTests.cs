@@ -19,7 +19,7 @@ public sealed class HotReloadGuardTests
     {
         _guard = new(_ => HotReloadGuard.DescribeMembers(_currentCart));
         _guard.Track(typeof(Before.Cart));
-        var service = ServiceClass.Read(typeof(ICart), typeof(CartService)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICart), typeof(CartService)).Class!;
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
         var instances = new ServiceInstances(service, new ServiceCollection().BuildServiceProvider(), client, TimeProvider.System);
         _service = new(service, instances, 1_000, TimeProvider.System, "a") { HotReload = _guard };

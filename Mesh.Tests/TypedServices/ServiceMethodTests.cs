@@ -41,7 +41,7 @@ public sealed class ServiceMethodTests
     }
 
     private static ServiceMethod CreateMethod(string name) =>
-        ServiceMethod.Create(ServiceClass.Read(typeof(ICounter), typeof(Counter)).Class!.Contract.Find(name)!);
+        ServiceMethod.Create(ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter)).Class!.Contract.Find(name)!);
 
     [MeshService("counter")]
     public interface ICounter

@@ -40,7 +40,7 @@ public sealed class ServiceRunTests
     [InlineData("addAll")]
     public async Task AReaderThatChangesAListInItsStateFails(string method)
     {
-        var service = ServiceClass.Read(typeof(INotes), typeof(Notes)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(INotes), typeof(Notes)).Class!;
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
         var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
         var notes = new TypedService(service, instances, 1_000, TimeProvider.System, "a");
@@ -56,7 +56,7 @@ public sealed class ServiceRunTests
 
     private TypedService ServiceOf<T>()
     {
-        var service = ServiceClass.Read(typeof(ICounter), typeof(T)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(T)).Class!;
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // these services call no others
         var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
         return new(service, instances, 1_000, TimeProvider.System, "a");

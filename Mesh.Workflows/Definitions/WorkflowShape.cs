@@ -68,7 +68,7 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
             {
                 yield return $"{name} takes IWorkflowContext in its constructor. Use the parameter of RunAsync instead.";
             }
-            else if (RequestParameter.Is(type) && type != typeof(MeshKey) && type != typeof(IMesh))
+            else if (BuiltInFeatures.All.Provides(type) && type != typeof(MeshKey) && type != typeof(IMesh))
             {
                 yield return $"{name} takes {TypeNames.Of(type)}, which a workflow cannot use. Keep data in local variables, and use the "
                     + "methods of IWorkflowContext to wait, to send and to publish.";

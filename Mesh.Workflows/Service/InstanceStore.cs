@@ -9,8 +9,7 @@ internal sealed class InstanceStore(
     string key,
     IState<WorkflowState> state,
     IStateMap<long, RawJson> history,
-    RequestMessages messages,
-    RequestReminders reminders,
+    WorkflowCommit commit,
     ILocal<Execution> cache)
 {
     private const string Reminder = "wake";
@@ -28,11 +27,11 @@ internal sealed class InstanceStore(
         : throw new PostponedException($"{engine.Definition.Service}/{key} was stored by a newer version of Mesh. Upgrade this node.");
 
     /// <inheritdoc cref="RequestMessages.IsOneWay"/>
-    public bool IsOneWay => messages.IsOneWay;
+    public bool IsOneWay => commit.Messages.IsOneWay;
 
     private WorkflowSettings Settings => engine.Definition.Settings;
 
-    private DateTimeOffset? WakeAt => reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
+    private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
 
     /// <summary>Stores a new instance with the first entry of its history, and runs its method.</summary>
     public async ValueTask StartAsync(Instance instance, HistoryEntry start)
@@ -91,11 +90,11 @@ internal sealed class InstanceStore(
     }
 
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
-    public void AfterCommit(Action action) => messages.AfterCommit += action;
+    public void AfterCommit(Action action) => commit.OnCommitted(action);
 
     public void Delete() => state.DeleteKey();
 
-    public void Send(Storage.OutgoingMessage message) => messages.Add(message, "Messages cannot be sent");
+    public void Send(Storage.OutgoingMessage message) => commit.Messages.Add(message, "Messages cannot be sent");
 
     private async ValueTask<List<HistoryRow>> ReadHistoryAsync()
     {
@@ -112,7 +111,7 @@ internal sealed class InstanceStore(
     private InstanceTurn CreateTurn(Instance instance)
     {
         var steps = engine.Steps;
-        var facts = new TurnFacts(Now, steps.Capacity, steps.IsDraining, steps.Has, engine.CreateId, messages.ValidateReceiver);
+        var facts = new TurnFacts(Now, steps.Capacity, steps.IsDraining, steps.Has, engine.CreateId, commit.Messages.ValidateReceiver);
         return new(engine.Definition, key, instance, facts);
     }
 
@@ -166,10 +165,10 @@ internal sealed class InstanceStore(
 
         state.Value = WorkflowState.From(after.IsActive ? after : after with { Parents = [] });
         SetWake(WakeTime.Choose(result, WakeAt, Settings, Now));
-        messages.AfterCommit += () => OnCommitted(before, result);
+        commit.OnCommitted(() => OnCommitted(before, result));
         if (Settings.Applies(WorkflowRule.StepsBeginAfterCommit))
         {
-            messages.AfterCommit += () => BeginSteps(result);
+            commit.OnCommitted(() => BeginSteps(result));
         }
         else
         {
@@ -183,7 +182,7 @@ internal sealed class InstanceStore(
     {
         if (due != WakeAt)
         {
-            reminders.Set(Reminder, due, SystemCalls.Wake);
+            commit.Reminders.Set(Reminder, due, SystemCalls.Wake);
         }
     }
 

@@ -16,19 +16,16 @@ internal class WorkflowService<TContract, TInput, TResult> : IWorkflow<TInput, T
     private readonly InstanceStore _store;
     private readonly InstanceRequests _requests;
 
-    [SuppressMessage("Style", "IDE0060", Justification = "Taking IEvents makes the node offer topics, which workflows publish to.")]
     public WorkflowService(
         MeshKey key,
         IState<WorkflowState> state,
         [MeshCollection(HistoryEntry.Collection)] IStateMap<long, RawJson> history,
-        IMessages messages,
-        IReminders<TContract> reminders,
-        IEvents events,
+        WorkflowCommit commit,
         ILocal<Execution> execution,
         WorkflowEngine<TContract> engine)
     {
         _engine = engine.Value;
-        _store = new(_engine, key.Value, state, history, (RequestMessages)messages, (RequestReminders)reminders, execution);
+        _store = new(_engine, key.Value, state, history, commit, execution);
         _requests = new(_engine, key.Value, _store);
     }
 

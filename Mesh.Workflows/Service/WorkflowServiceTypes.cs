@@ -21,7 +21,8 @@ internal static class WorkflowServiceTypes
             return (null, invalid);
         }
 
-        var (service, errors) = ServiceClass.Read(shape.Contract, Known.GetOrAdd(shape, static shape => new(() => Create(shape))).Value, json);
+        var type = Known.GetOrAdd(shape, static shape => new(() => Create(shape))).Value;
+        var (service, errors) = ServiceClass.Read(WorkflowCommit.Features, shape.Contract, type, json);
         var system = ServiceContract.Of(typeof(IWorkflowSystem), json);
         var bodies = ImmutableDictionary<string, MethodInfo>.Empty.Add("start", shape.FindRunMethod());
         return service is null || system.Contract is null

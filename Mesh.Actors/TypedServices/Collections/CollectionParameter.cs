@@ -5,28 +5,19 @@ using Mesh.Contracts;
 namespace Mesh.TypedServices;
 
 /// <summary>A constructor parameter of the type <see cref="IStateMap{TKey, TValue}"/>.</summary>
-internal sealed class CollectionParameter
+internal sealed class CollectionParameter(ParameterInfo info)
 {
     private const string DefaultName = "default";
 
-    private readonly Lazy<Func<RequestCollections, object>> _create;
+    public ParameterInfo Info => info;
 
-    public CollectionParameter(ParameterInfo parameter, JsonSerializerOptions json)
-    {
-        (Info, Name) = (parameter, parameter.GetCustomAttribute<MeshCollectionAttribute>()?.Name ?? DefaultName);
-        _create = new(() => (Func<RequestCollections, object>)typeof(CollectionParameter)
-            .GetMethod(nameof(CreateFactory), BindingFlags.NonPublic | BindingFlags.Static)!
-            .MakeGenericMethod(Type.GenericTypeArguments)
-            .Invoke(null, [Name, json])!);
-    }
+    public string Name { get; } = info.GetCustomAttribute<MeshCollectionAttribute>()?.Name ?? DefaultName;
 
-    public ParameterInfo Info { get; }
+    public Type Type => info.ParameterType;
 
-    public string Name { get; }
-
-    public Type Type => Info.ParameterType;
-
-    public static bool IsCollection(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IStateMap<,>);
+    /// <summary>Returns the collections that a service and its dependencies take.</summary>
+    public static IReadOnlyList<CollectionParameter> FindAll(ServiceParameters service) =>
+        [.. service.All.Where(parameter => IsCollection(parameter.ParameterType)).Select(parameter => new CollectionParameter(parameter))];
 
     /// <summary>Returns an error for each problem with the collections of a service and its dependencies.</summary>
     public static IEnumerable<string> Validate(Type service, IReadOnlyList<CollectionParameter> parameters, JsonSerializerOptions json)
@@ -39,16 +30,7 @@ internal sealed class CollectionParameter
         return errors.Concat(conflicts).Select(error => $"{TypeNames.Of(service)}: {error}");
     }
 
-    /// <summary>Returns the collection for one request.</summary>
-    public object Create(RequestCollections collections) => _create.Value(collections);
-
-    private static Func<RequestCollections, object> CreateFactory<TKey, TValue>(string name, JsonSerializerOptions options)
-        where TKey : notnull
-        where TValue : notnull
-    {
-        var json = new ValueJson<TValue>(options);
-        return collections => new StateMap<TKey, TValue>(collections, name, json);
-    }
+    private static bool IsCollection(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IStateMap<,>);
 
     private IEnumerable<string> Validate(JsonTypeCheck check)
     {

@@ -35,7 +35,7 @@ internal sealed class ActorRequests(ActorKey actor, int maxReplyBytes) : IKeyReq
             if (reply.Reason == Reason.None && reply.Payload.Length <= maxReplyBytes)
             {
                 cancellation.ThrowIfCancellationRequested(); // the actor may have ignored it, but its caller got no reply
-                changes.Commit();
+                changes.Accept();
             }
 
             return reply;

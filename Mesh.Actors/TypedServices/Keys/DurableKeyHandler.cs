@@ -47,9 +47,10 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
     {
         _context.IsRunningMethod = false; // still set if the previous method threw
-        return request.Kind == RequestKind.MailboxTurn
+        var turn = request.Kind == RequestKind.MailboxTurn
             ? _mailbox.RunTurnAsync(request, cancellation)
             : _requests.WriteAsync(request, cancellation);
+        return _context.Participants is { } participants ? participants.AbandonAfterAsync(turn) : turn;
     }
 
     /// <inheritdoc/>

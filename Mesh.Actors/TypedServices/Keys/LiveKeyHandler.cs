@@ -38,7 +38,7 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
             return inner.HandleAsync(request, cancellation);
         }
 
-        return key.Timers.TakeDue() is { Setting: var tick }
+        return key.Timers.TakeDue() is { } tick
             ? inner.HandleAsync(request with { Kind = RequestKind.Timer, Payload = tick.Payload, Metadata = tick.Metadata }, cancellation)
             : new(Reply.Empty);
     }

@@ -80,6 +80,11 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     ? await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false)
                         ?? await ExpireAsync(loaded, deadline).ConfigureAwait(false)
                     : await messages.ProcessBatchAsync(loaded, turn, deadline).ConfigureAwait(false);
+                if (context.Participants is { } participants)
+                {
+                    await participants.AbandonAsync().ConfigureAwait(false);
+                }
+
                 if (result is null)
                 {
                     idleSteps++;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Services;
 
@@ -6,27 +5,34 @@ namespace Mesh.TypedServices;
 
 /// <summary>Runs the requests of one key whose state is in memory.</summary>
 /// <param name="service">Runs the key's methods.</param>
-/// <param name="json">JSON options for the state.</param>
-internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, JsonSerializerOptions json) : IKeyHandler
+/// <param name="state">The key's state.</param>
+/// <param name="outbox">Adds events to <paramref name="state"/>; null if the key publishes none.</param>
+internal sealed class MemoryKeyHandler<TState>(IKeyRequests service, StateInMemory<TState> state, MemoryOutbox? outbox) : IKeyHandler
     where TState : class, new()
 {
-    private readonly StateInMemory<TState> _state = new(json);
+    /// <inheritdoc/>
+    public bool IsEmpty => state.IsEmpty || service.MayForget;
 
     /// <inheritdoc/>
-    public bool IsEmpty => _state.IsEmpty;
-
-    /// <inheritdoc/>
-    public void Prefetch() => _state.Prefetch();
+    public void Prefetch() => state.Prefetch();
 
     /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) => service.Classify(payload);
 
     /// <inheritdoc/>
-    public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => HandleAsync(request, cancellation);
+    public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) =>
+        service.HandleAsync(request, outbox ?? (KeyState)state, cancellation);
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation) =>
-        service.HandleAsync(request, _state, cancellation);
+    public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
+    {
+        if (outbox is null)
+        {
+            return service.HandleAsync(request, state, cancellation);
+        }
+
+        return outbox.RejectIfFull(request) is { } rejection ? new(rejection) : service.HandleAsync(request, outbox, cancellation);
+    }
 
     /// <inheritdoc/>
     public Task StopAsync(Deactivate order) => service.StopAsync(order);

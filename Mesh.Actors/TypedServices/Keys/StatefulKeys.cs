@@ -46,12 +46,11 @@ internal static class StatefulKeys
             return new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work);
         }
 
-        if (requests is TopicRequests or { Class.TakesEvents: true })
-        {
-            return new MemoryOutboxHandler<TState>(requests, store, new(served.Service, activation.Key));
-        }
-
-        return new MemoryKeyHandler<TState>(requests, store.Json);
+        var state = new StateInMemory<TState>(store.Json);
+        var outbox = requests is TopicRequests or { Class.TakesEvents: true }
+            ? new MemoryOutbox(state, new(served.Service, activation.Key), store.Topics, store.Outbox)
+            : null;
+        return new MemoryKeyHandler<TState>(requests, state, outbox);
     }
 
     private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyHandlerFactory

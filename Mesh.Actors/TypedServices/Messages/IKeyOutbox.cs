@@ -1,10 +1,14 @@
+using System.Text.Json;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
-/// <summary>Takes what leaves with the changes of a key, once a request has succeeded.</summary>
+/// <summary>A <see cref="KeyState"/> that takes the messages and events of calls that have succeeded.</summary>
 internal interface IKeyOutbox
 {
+    OutboxSettings Settings { get; }
+
     /// <summary>The key's recorded subscriptions.</summary>
     KeySubscriptions Subscriptions { get; set; }
 
@@ -13,7 +17,17 @@ internal interface IKeyOutbox
 
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
-
-    /// <summary>Runs something brief when the changes are known to hold; never if they don't, or nobody knows.</summary>
-    void AfterCommit(Action action);
 }
+
+/// <summary>What the outboxes of a node share.</summary>
+/// <param name="MaxPayloadBytes">The maximum size of a message.</param>
+/// <param name="ValidateReceiver">Returns why a service cannot receive messages; null if it can.</param>
+/// <param name="Json">How arguments are stored.</param>
+/// <param name="GetSendFilters">Returns the node's send filters; null only in tests.</param>
+/// <param name="Log">The node's log.</param>
+internal sealed record OutboxSettings(
+    int MaxPayloadBytes,
+    Func<string, string?> ValidateReceiver,
+    JsonSerializerOptions Json,
+    Func<IMeshSendFilter[]>? GetSendFilters,
+    ThrottledLog Log);

@@ -18,9 +18,6 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
     private readonly List<OutgoingMessage> _sent = []; // also the lock
     private long _bytes;
 
-    /// <summary>Runs when the request's changes are known to be stored, and never otherwise. It must be brief.</summary>
-    public Action? AfterCommit { get; set; }
-
     /// <summary>The send filters for the request's key.</summary>
     public SendCheck Filters { get; init; }
 

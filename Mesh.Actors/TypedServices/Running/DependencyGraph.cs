@@ -16,7 +16,9 @@ internal static class DependencyGraph
     /// <summary>Returns the parameters of types such as <see cref="IState{T}"/> that the direct and indirect dependencies have.</summary>
     /// <param name="constructor">The service's constructor.</param>
     /// <param name="registrations">The container's registrations so far; null for none.</param>
-    public static IReadOnlyList<ParameterInfo> FindRequestParameters(ConstructorInfo constructor, ServiceRegistrations? registrations)
+    /// <param name="features">The features that provide such parameters.</param>
+    public static IReadOnlyList<ParameterInfo> FindRequestParameters(
+        ConstructorInfo constructor, ServiceRegistrations? registrations, KeyFeatures features)
     {
         var found = new List<ParameterInfo>();
         var visited = new HashSet<Type>();
@@ -27,7 +29,7 @@ internal static class DependencyGraph
             foreach (var parameter in required)
             {
                 var type = parameter.ParameterType;
-                if (RequestParameter.Is(type))
+                if (features.Provides(type))
                 {
                     found.Add(parameter);
                 }

@@ -15,7 +15,7 @@ internal sealed class IncomingCall : MeshCall
     /// <param name="instances">Creates the service object.</param>
     /// <param name="method">The method.</param>
     /// <param name="request">The request.</param>
-    /// <param name="call">The arguments and the state.</param>
+    /// <param name="call">The arguments.</param>
     /// <param name="methodToken">The method's token. A stream has its own, because it outlives the request.</param>
     /// <param name="cancellationToken">The request's token.</param>
     public IncomingCall(
@@ -23,17 +23,17 @@ internal sealed class IncomingCall : MeshCall
         CancellationToken methodToken, CancellationToken cancellationToken)
         : base(call.Method, method.Attributes, call.Arguments)
     {
-        (Filters, _instances, _method, _request, State, _methodToken) = (filters, instances, method, request, call.State, methodToken);
+        (Filters, _instances, _method, _request, _methodToken) = (filters, instances, method, request, methodToken);
         (Service, Key, IsExternal, CancellationToken) = (request.Service, request.Key ?? "", request.IsExternal, cancellationToken);
-        (Kind, IsWorkflowCall) = (GetKind(request, call.Method), request.AwaitsAnswer);
+        (Kind, IsWorkflowCall) = (request.Kind.ToCallKind(call.Method.IsStream), request.AwaitsAnswer);
         IsOperator = OperatorContext.IsIn(request.Context); // the request's context is not current yet
     }
 
-    /// <summary>The key's state, if the call has no view of it yet. A call that the filters refuse does not touch it.</summary>
-    public KeyState? KeyState { get; init; }
+    /// <summary>The key, unless the call already has <see cref="Changes"/>. A call that the filters refuse does not touch the key.</summary>
+    public CallTarget Target { get; init; }
 
-    /// <summary>The call's view of its key's state; null without state, or if the filters have not continued the call.</summary>
-    public RequestState? State { get; private set; }
+    /// <summary>Null without state, or if the filters have not continued the call.</summary>
+    public CallChanges? Changes { get; set; }
 
     /// <summary>Whether the method has returned. Otherwise its changes must be discarded, even if a filter has supplied a result.</summary>
     public bool HasSucceeded { get; private set; }
@@ -52,29 +52,12 @@ internal sealed class IncomingCall : MeshCall
         }
 
         _wasInvoked = true;
-        if (KeyState is { } key)
-        {
-            if (key.Activate is { } activate)
-            {
-                await activate().ConfigureAwait(false);
-            }
-
-            State = key.Begin(_method.IsReadOnly);
-        }
-
-        Instance = await _instances.CreateAsync(_request, State, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
+        await Target.ActivateAsync(_request, _methodToken).ConfigureAwait(false);
+        Changes ??= _instances.BeginChanges(_request, Target, _method.IsReadOnly);
+        Instance = await _instances.CreateAsync(_request, Changes, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
         Result = _method.Stream is { } stream
             ? stream.Invoke(Instance.Service, ArgumentsByPosition, _methodToken)
             : await _method.Call!.InvokeAsync(Instance.Service, ArgumentsByPosition, _methodToken).ConfigureAwait(false);
         HasSucceeded = true;
     }
-
-    private static MeshCallKind GetKind(in Request request, ContractMethod method) => request.Kind switch
-    {
-        RequestKind.Message => MeshCallKind.Message,
-        RequestKind.Reminder => MeshCallKind.Reminder,
-        RequestKind.Timer => MeshCallKind.Timer,
-        RequestKind.Event => MeshCallKind.Event,
-        _ => method.IsStream ? MeshCallKind.Stream : MeshCallKind.Request,
-    };
 }

@@ -4,5 +4,4 @@ namespace Mesh.TypedServices;
 /// <param name="Method">The method.</param>
 /// <param name="Arguments">The arguments by position. The element at the token's position is ignored.</param>
 /// <param name="Format">The format in which the caller expects the result; null for JSON.</param>
-/// <param name="State">The request's view of its key's state; null for a service without state.</param>
-internal readonly record struct MethodCall(ContractMethod Method, object?[] Arguments, MeshFormatAttribute? Format, RequestState? State);
+internal readonly record struct MethodCall(ContractMethod Method, object?[] Arguments, MeshFormatAttribute? Format);

@@ -11,33 +11,31 @@ namespace Mesh.TypedServices;
 /// <param name="maxReplyBytes">The maximum size of a result.</param>
 internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes)
 {
-    /// <summary>Runs a call. Most calls have no filters and complete synchronously, and then no state machine is needed.</summary>
-    /// <param name="request">The request.</param>
-    /// <param name="method">The method.</param>
-    /// <param name="call">The call, without a view of the state.</param>
-    /// <param name="state">The state of its key; null for a service without state.</param>
-    /// <param name="cancellationToken">The method's token.</param>
-    public ValueTask<Reply> RunAsync(in Request request, PreparedMethod method, MethodCall call, KeyState? state, CancellationToken cancellationToken)
+    /// <summary>Runs a call on the shortest path that the call allows.</summary>
+    public ValueTask<Reply> RunAsync(
+        in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
         if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
         {
-            var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { KeyState = state };
+            var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { Target = target };
             return RunFilteredAsync(incoming, request.Context, method, call);
         }
 
-        return state?.Activate is null
-            ? Begin(request, method, call, state, cancellationToken)
-            : ActivateAndBeginAsync(request, method, call, state, cancellationToken);
+        return instances.NeedDisposal || request.Context is not null || instances.NeedsUnitOfWork(target.State)
+            ? RunUnfilteredAsync(request, method, call, target, cancellationToken)
+            : RunDirectly(request, method, call, target.State?.Begin(method.IsReadOnly), cancellationToken);
     }
 
     /// <summary>Runs an activation or deactivation hook. Hooks have no caller, so they have neither filters nor a context.</summary>
-    public async ValueTask RunHookAsync(Request request, RequestState state, string name, Func<IKeyLifecycle, ValueTask> hook)
+    public async ValueTask RunHookAsync(
+        Request request, CallTarget target, string name, Func<IKeyLifecycle, ValueTask> hook, CancellationToken cancellationToken)
     {
         using var logScope = instances.BeginLogScope(name, request.Key);
         AmbientContext.Hide();
+        var changes = instances.BeginChanges(request, target, isReadOnly: false)!;
         try
         {
-            var instance = await instances.CreateAsync(request with { AttemptsId = null, Metadata = null }, state).ConfigureAwait(false);
+            var instance = await instances.CreateAsync(request with { AttemptsId = null, Metadata = null }, changes).ConfigureAwait(false);
             try
             {
                 await hook((IKeyLifecycle)instance.Service).ConfigureAwait(false);
@@ -47,42 +45,29 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
                 await instance.DisposeAsync().ConfigureAwait(false);
             }
 
-            state.Commit();
+            await changes.PrepareAsync(cancellationToken).ConfigureAwait(false);
+            changes.Accept();
         }
         finally
         {
-            state.End();
+            await changes.EndAsync().ConfigureAwait(false);
         }
     }
 
-    private async ValueTask<Reply> ActivateAndBeginAsync(
-        Request request, PreparedMethod method, MethodCall call, KeyState state, CancellationToken cancellationToken)
-    {
-        await state.Activate!().ConfigureAwait(false);
-        return await Begin(request, method, call, state, cancellationToken).ConfigureAwait(false);
-    }
-
-    private ValueTask<Reply> Begin(in Request request, PreparedMethod method, MethodCall call, KeyState? state, CancellationToken cancellationToken)
-    {
-        call = call with { State = state?.Begin(method.IsReadOnly) };
-        return request.Context is null
-            ? RunUnfiltered(request, method, call, cancellationToken)
-            : RunInContextAsync(request, method, call, cancellationToken);
-    }
-
-    private ValueTask<Reply> RunUnfiltered(in Request request, PreparedMethod method, in MethodCall call, CancellationToken cancellationToken)
+    /// <summary>The direct path, for a call that has at most state. If the method completes synchronously, no state machine runs.</summary>
+    private ValueTask<Reply> RunDirectly(
+        in Request request, PreparedMethod method, in MethodCall call, RequestState? state, CancellationToken cancellationToken)
     {
         ValueTask<ReadOnlyMemory<byte>> result;
         try
         {
-            result = instances.NeedDisposal
-                ? InvokeAndDisposeAsync(request, method, call, cancellationToken)
-                : method.Call!.InvokeAndSerializeAsync(instances.Create(request, call.State), call.Arguments, call.Format, cancellationToken);
+            result = method.Call!.InvokeAndSerializeAsync(instances.Create(request, state), call.Arguments, call.Format, cancellationToken);
             if (result.IsCompletedSuccessfully)
             {
-                var reply = AcceptChanges(call, result.Result, cancellationToken);
-                call.State?.End();
-                return new(reply);
+                var bytes = result.Result;
+                Accept(method, state, bytes, cancellationToken);
+                state?.End();
+                return new(Reply.With(bytes));
             }
         }
         catch (Exception exception) // callers expect the exception from the task
@@ -90,19 +75,61 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             result = ValueTask.FromException<ReadOnlyMemory<byte>>(exception);
         }
 
-        return CompleteAsync(method, call, result, cancellationToken);
+        return CompleteDirectCallAsync(method, state, result, cancellationToken);
     }
 
-    private async ValueTask<Reply> RunInContextAsync(Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
+    private async ValueTask<Reply> CompleteDirectCallAsync(
+        PreparedMethod method, RequestState? state, ValueTask<ReadOnlyMemory<byte>> result, CancellationToken cancellationToken)
     {
-        var context = AmbientContext.Begin(request.Context);
         try
         {
-            return await RunUnfiltered(request, method, call, cancellationToken).ConfigureAwait(false);
+            var bytes = await result.ConfigureAwait(false);
+            Accept(method, state, bytes, cancellationToken);
+            return Reply.With(bytes);
+        }
+        catch (Exception exception) when (method.IsAnswer(exception))
+        {
+            return method.ToReply(exception);
         }
         finally
         {
-            context?.End();
+            state?.End();
+        }
+    }
+
+    private async ValueTask<Reply> RunUnfilteredAsync(
+        Request request, PreparedMethod method, MethodCall call, CallTarget target, CancellationToken cancellationToken)
+    {
+        await target.ActivateAsync(request, cancellationToken).ConfigureAwait(false);
+        var changes = instances.BeginChanges(request, target, method.IsReadOnly);
+        using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
+        var context = AmbientContext.Begin(request.Context);
+        try
+        {
+            ReadOnlyMemory<byte> result;
+            var instance = await instances.CreateAsync(request, changes).ConfigureAwait(false);
+            try
+            {
+                // The result is serialized before the scoped services that it may refer to are disposed of.
+                result = await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
+                    .ConfigureAwait(false);
+            }
+            finally
+            {
+                await instance.DisposeAsync().ConfigureAwait(false);
+            }
+
+            await PrepareAsync(changes, result, cancellationToken).ConfigureAwait(false);
+            Accept(method, changes, result, cancellationToken);
+            return Reply.With(result);
+        }
+        catch (Exception exception) when (method.IsAnswer(exception))
+        {
+            return method.ToReply(exception);
+        }
+        finally
+        {
+            await EndAsync(changes, context).ConfigureAwait(false);
         }
     }
 
@@ -126,66 +153,50 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
                 await incoming.Instance.DisposeAsync().ConfigureAwait(false);
             }
 
-            return incoming.HasSucceeded ? AcceptChanges(call with { State = incoming.State }, result, incoming.CancellationToken) : Reply.With(result);
-        }
-        catch (Exception exception) when (method.IsAnswer(exception))
-        {
-            return method.ToReply(exception);
-        }
-        finally
-        {
-            incoming.State?.End();
-            context?.End();
-        }
-    }
-
-    /// <summary>The result is serialized before the scoped services that it may refer to are disposed of.</summary>
-    private async ValueTask<ReadOnlyMemory<byte>> InvokeAndDisposeAsync(
-        Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
-    {
-        using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
-        var instance = await instances.CreateAsync(request, call.State).ConfigureAwait(false);
-        try
-        {
-            return await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
-                .ConfigureAwait(false);
-        }
-        finally
-        {
-            await instance.DisposeAsync().ConfigureAwait(false);
-        }
-    }
-
-    private async ValueTask<Reply> CompleteAsync(
-        PreparedMethod method, MethodCall call, ValueTask<ReadOnlyMemory<byte>> result, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return AcceptChanges(call, await result.ConfigureAwait(false), cancellationToken);
-        }
-        catch (Exception exception) when (method.IsAnswer(exception))
-        {
-            return method.ToReply(exception);
-        }
-        finally
-        {
-            call.State?.End();
-        }
-    }
-
-    /// <summary>Hands the changes of a method that has returned to its key, and returns the reply.</summary>
-    private Reply AcceptChanges(in MethodCall call, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
-    {
-        if (call.State is { } state && result.Length <= maxReplyBytes) // an oversized result fails the request, so its changes are discarded
-        {
-            if (!call.Method.IsReadOnly)
+            if (incoming.HasSucceeded)
             {
-                cancellationToken.ThrowIfCancellationRequested(); // the method may have ignored the token, but its caller gets no result
+                await PrepareAsync(incoming.Changes, result, incoming.CancellationToken).ConfigureAwait(false);
+                Accept(method, incoming.Changes, result, incoming.CancellationToken);
             }
 
-            state.Commit(); // throws if a read-only method has changed something
+            return Reply.With(result);
+        }
+        catch (Exception exception) when (method.IsAnswer(exception))
+        {
+            return method.ToReply(exception);
+        }
+        finally
+        {
+            await EndAsync(incoming.Changes, context).ConfigureAwait(false);
+        }
+    }
+
+    private static ValueTask EndAsync(CallChanges? changes, AmbientContext? context)
+    {
+        var ending = changes?.EndAsync() ?? default;
+        context?.End();
+        return ending;
+    }
+
+    /// <summary>An oversized result fails the request, so its changes are discarded.</summary>
+    private bool Fits(ReadOnlyMemory<byte> result) => result.Length <= maxReplyBytes;
+
+    private ValueTask PrepareAsync(CallChanges? changes, ReadOnlyMemory<byte> result, CancellationToken cancellationToken) =>
+        changes is not null && Fits(result) ? changes.PrepareAsync(cancellationToken) : default;
+
+    /// <summary>Hands the changes of a method that has returned to its key.</summary>
+    private void Accept(PreparedMethod method, CallChanges? changes, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
+    {
+        if (changes is null || !Fits(result))
+        {
+            return;
         }
 
-        return Reply.With(result);
+        if (!method.IsReadOnly)
+        {
+            cancellationToken.ThrowIfCancellationRequested(); // the method may have ignored the token, but its caller gets no result
+        }
+
+        changes.Accept(); // throws if a read-only method has changed something
     }
 }

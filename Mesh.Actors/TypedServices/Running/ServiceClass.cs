@@ -9,39 +9,50 @@ namespace Mesh.TypedServices;
 /// <param name="Contract">What it implements.</param>
 /// <param name="Type">The class.</param>
 /// <param name="Constructor">Creates it for each request.</param>
-/// <param name="StateType">The T of its <see cref="IState{T}"/>; null without state.</param>
-/// <param name="RequestTypes">What the class and its dependencies take from the request: see <see cref="RequestParameter"/>.</param>
+/// <param name="Features">The features that it can use.</param>
+/// <param name="Parameters">The parameters of the class and its dependencies that those features provide.</param>
 internal sealed record ServiceClass(
-    ServiceContract Contract, Type Type, ConstructorInfo Constructor, Type? StateType, ImmutableArray<Type> RequestTypes)
+    ServiceContract Contract, Type Type, ConstructorInfo Constructor, KeyFeatures Features, ServiceParameters Parameters)
 {
-    private readonly Type _referenceType = typeof(MeshRef<>).MakeGenericType(Contract.Type);
-    private volatile bool _makesCalls = RequestTypes.Contains(typeof(IMesh));
+    private volatile bool _assumesCalls;
+
+    /// <summary>The types of <see cref="Parameters"/>, each once.</summary>
+    public ImmutableArray<Type> RequestTypes { get; } = [.. Parameters.All.Select(parameter => parameter.ParameterType).Distinct()];
+
+    /// <summary>The bindings of <see cref="RequestTypes"/>.</summary>
+    public IEnumerable<ParameterBinding> Bindings => RequestTypes.Select(type => Features.FindBinding(type)!);
+
+    /// <summary>What its parameters, its hooks and its contract need.</summary>
+    public ServiceNeeds Needs { get; } = Parameters.All
+        .Select(parameter => Features.FindBinding(parameter.ParameterType)!.Needs)
+        .Append(Type.IsAssignableTo(typeof(IKeyLifecycle)) ? ServiceNeeds.LiveKey : ServiceNeeds.None)
+        .Append(Contract.TakesEvents ? ServiceNeeds.KeyQueue : ServiceNeeds.None)
+        .Aggregate((all, needs) => all | needs);
+
+    /// <summary>The T of its <see cref="IState{T}"/>; null without state.</summary>
+    public Type? StateType { get; } =
+        Parameters.All.Select(parameter => parameter.ParameterType).FirstOrDefault(StateParameters.IsState)?.GenericTypeArguments[0];
 
     /// <summary>The class that hosts it: if it keeps something for each key, one that lets one request at a time write.</summary>
-    public Type HostType { get; } =
-        !RequestTypes.Any(RequestParameter.NeedsKeyedHost) && !Contract.TakesEvents && !Type.IsAssignableTo(typeof(IKeyLifecycle))
-        ? typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type)
-        : typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState));
+    public Type HostType => Has(ServiceNeeds.KeyQueue)
+        ? typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState))
+        : typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type);
 
-    /// <summary>Whether it takes a collection, <see cref="IMessages"/>, <see cref="IReminders{T}"/> or <see cref="IKeyActivation"/>.</summary>
-    public bool NeedsStore { get; } = RequestTypes.Any(RequestParameter.NeedsStore);
+    public bool NeedsStore => Has(ServiceNeeds.Store);
 
-    /// <summary>The collections that its constructor takes, in their order, followed by those that its dependencies take.</summary>
-    public ImmutableArray<CollectionParameter> Collections { get; private init; } = [];
-
-    public bool HasCollections => !Collections.IsEmpty;
+    public bool HasCollections => Has(ServiceNeeds.Collections);
 
     /// <summary>Whether it has activation or deactivation hooks.</summary>
     public bool HasHooks { get; } = Type.IsAssignableTo(typeof(IKeyLifecycle));
 
     /// <summary>Whether its keys have live objects, timers or hooks.</summary>
-    public bool IsLive => HasHooks || RequestTypes.Any(RequestParameter.IsLive);
+    public bool IsLive => Has(ServiceNeeds.LiveKey);
 
     /// <summary>Whether its keys can ask to be kept active.</summary>
-    public bool CanKeepActive { get; } = RequestTypes.Contains(typeof(IKeyActivation));
+    public bool CanKeepActive => Has(ServiceNeeds.KeepActive);
 
-    /// <summary>Whether it takes <see cref="IEvents"/>.</summary>
-    public bool TakesEvents { get; } = RequestTypes.Contains(typeof(IEvents));
+    /// <summary>Whether it can publish events and change its subscriptions.</summary>
+    public bool TakesEvents => Has(ServiceNeeds.Topics);
 
     /// <summary>Whether it may publish events, or has a method that takes some.</summary>
     public bool UsesEvents => TakesEvents || Contract.TakesEvents;
@@ -50,10 +61,7 @@ internal sealed record ServiceClass(
     public bool Sends => NeedsStore || TakesEvents;
 
     /// <summary>Whether it or one of its dependencies may call other services through the request's <see cref="IMesh"/>.</summary>
-    public bool MakesCalls => _makesCalls;
-
-    /// <summary>Makes the reminders of its requests; null if it takes none.</summary>
-    public RequestReminders? Reminders { get; } = RequestTypes.Any(RequestParameter.IsReminders) ? RequestReminders.Of(Contract) : null;
+    public bool MakesCalls => _assumesCalls || Has(ServiceNeeds.Calls);
 
     /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
     public string DeclarationRemedy =>
@@ -69,21 +77,27 @@ internal sealed record ServiceClass(
     public ImmutableDictionary<string, MethodInfo> MethodBodies { get; init; } = ImmutableDictionary<string, MethodInfo>.Empty;
 
     /// <summary>The parameters that come from the request, not from the service provider.</summary>
-    public ImmutableArray<Type> RequestParameters { get; } =
-        [.. Constructor.GetParameters().Select(parameter => parameter.ParameterType).Where(RequestParameter.Is)];
+    public ImmutableArray<ParameterInfo> RequestParameters { get; } =
+        [.. Constructor.GetParameters().Where(parameter => Features.Provides(parameter.ParameterType))];
 
     /// <summary>The parameters that come from the service provider.</summary>
     public ImmutableArray<ParameterInfo> ProvidedParameters { get; } =
-        [.. Constructor.GetParameters().Where(parameter => !RequestParameter.Is(parameter.ParameterType))];
+        [.. Constructor.GetParameters().Where(parameter => !Features.Provides(parameter.ParameterType))];
 
     /// <summary>Reads a class; returns every fault of it and its contract instead if there is any.</summary>
+    /// <param name="features">The features that the class can use.</param>
     /// <param name="contract">The contract.</param>
     /// <param name="type">The class.</param>
     /// <param name="json">JSON options for its types; null for the default.</param>
     /// <param name="registrations">The container's registrations so far; null for none.</param>
     /// <param name="name">The service's name; null for the name in the contract.</param>
     public static (ServiceClass? Class, ImmutableArray<string> Faults) Read(
-        Type contract, Type type, JsonSerializerOptions? json = null, ServiceRegistrations? registrations = null, string? name = null)
+        KeyFeatures features,
+        Type contract,
+        Type type,
+        JsonSerializerOptions? json = null,
+        ServiceRegistrations? registrations = null,
+        string? name = null)
     {
         var (read, faults) = ServiceContract.Of(contract, json);
         read = name is null ? read : read?.WithName(name);
@@ -100,20 +114,17 @@ internal sealed record ServiceClass(
             return (null, [.. found]);
         }
 
-        var own = chosen.GetParameters().Where(parameter => RequestParameter.Is(parameter.ParameterType)).ToArray();
-        var ofDependencies = DependencyGraph.FindRequestParameters(chosen, registrations).Where(parameter => parameter.Member != chosen).ToArray();
+        var own = chosen.GetParameters().Where(parameter => features.Provides(parameter.ParameterType)).ToArray();
+        var ofDependencies = DependencyGraph.FindRequestParameters(chosen, registrations, features)
+            .Where(parameter => parameter.Member != chosen)
+            .ToArray();
         var ownTypes = own.Select(parameter => parameter.ParameterType).ToArray();
         ImmutableArray<Type> requestTypes = [.. ownTypes, .. ofDependencies.Select(parameter => parameter.ParameterType).Except(ownTypes)];
-        ImmutableArray<CollectionParameter> collections =
-        [
-            .. own.Concat(ofDependencies)
-                .Where(parameter => CollectionParameter.IsCollection(parameter.ParameterType))
-                .Select(parameter => new CollectionParameter(parameter, json ?? ContractJson.Options)),
-        ];
-        found.AddRange(CollectionParameter.Validate(type, collections, json ?? ContractJson.Options));
+        var parameters = new ServiceParameters(type, [.. own, .. ofDependencies], json ?? ContractJson.Options);
+        found.AddRange(features.All.SelectMany(feature => feature.Validate(parameters)));
         var states = requestTypes.Where(StateParameters.IsState).Select(state => state.GenericTypeArguments[0]).ToImmutableArray();
         found.AddRange(requestTypes
-            .Where(parameter => RequestParameter.NamesOwnContract(parameter) && parameter.GenericTypeArguments[0] != contract)
+            .Where(parameter => features.FindBinding(parameter)!.NamesOwnContract && parameter.GenericTypeArguments[0] != contract)
             .Select(parameter =>
                 $"{TypeNames.Of(type)} takes {TypeNames.Of(parameter)}, but a service can take that type only for itself. Use "
                 + $"{TypeNames.Of(parameter.GetGenericTypeDefinition().MakeGenericType(contract))}."));
@@ -127,8 +138,8 @@ internal sealed record ServiceClass(
             .Select(method =>
                 $"{TypeNames.Of(type)}.{method.Name} has [On], which has no effect on a class. Move the attribute to the method of "
                 + $"{TypeNames.Of(contract)}."));
-        found.AddRange(StateParameters.FaultsOf(type, states, json ?? ContractJson.Options));
-        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, states.FirstOrDefault(), requestTypes) { Collections = collections }, []);
+        found.AddRange(StateParameters.FaultsOf(type, states, parameters.Json));
+        return found.Count > 0 ? (null, [.. found]) : (new(read!, type, chosen, features, parameters), []);
     }
 
     /// <summary>
@@ -139,7 +150,7 @@ internal sealed record ServiceClass(
         var (read, faults) = ServiceContract.Of(contract, json);
         return read is null
             ? (null, faults)
-            : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], StateType: null, RequestTypes: []) { Fake = fake }, []);
+            : (new(read, fake.GetType(), typeof(object).GetConstructors()[0], new([]), new(fake.GetType(), [], json)) { Fake = fake }, []);
     }
 
     /// <summary>The class to show to users: the service that a typed host runs, otherwise the host itself.</summary>
@@ -173,32 +184,25 @@ internal sealed record ServiceClass(
         return index < 0 ? method.Info : map.TargetMethods[index];
     }
 
-    /// <summary>Returns a key as a <see cref="MeshKey"/> or as a reference to the service; null for any other type of parameter.</summary>
-    public object? FindKeyParameter(Type type, string key)
-    {
-        if (type == typeof(MeshKey))
-        {
-            return new MeshKey(key);
-        }
+    public bool Has(ServiceNeeds needs) => (Needs & needs) == needs;
 
-        return type == _referenceType ? Activator.CreateInstance(type, Contract.Name, key) : null;
-    }
+    /// <summary>Prepares the factory for a type that a feature provides.</summary>
+    /// <param name="type">The type.</param>
+    /// <param name="parameter">The parameter of the constructor; null if the container asks for the type.</param>
+    /// <param name="services">The node's root provider.</param>
+    public ParameterFactory Bind(Type type, ParameterInfo? parameter, IServiceProvider services) =>
+        Features.FindBinding(type)!.Bind(new(type, parameter, Contract, Parameters, services));
 
-    /// <summary>Returns the collection that the container supplies for a type. The container does not say which parameter asks for it.</summary>
-    /// <exception cref="InvalidOperationException">Several collections have that type.</exception>
-    public CollectionParameter GetCollection(Type type) => Collections.Where(one => one.Type == type).DistinctBy(one => one.Name).ToArray() is [var only]
-        ? only
-        : throw new InvalidOperationException(
-            $"Cannot resolve {TypeNames.Of(type)} from the container, because '{Contract.Name}' has several collections of that type. Give "
-            + $"them different value types, or take them only in the constructor of {TypeNames.Of(Type)} and do not register that class.");
+    /// <summary>Whether every request of the service has a value of a type.</summary>
+    public bool Declares(Type type) => RequestTypes.Contains(type) || Features.FindBinding(type) is { Needs: ServiceNeeds.None };
 
     /// <summary>Records at startup that a dependency can resolve the request's <see cref="IMesh"/>, which constructors may not show.</summary>
-    public void AssumeCalls() => _makesCalls = true;
+    public void AssumeCalls() => _assumesCalls = true;
 
     /// <exception cref="InvalidOperationException">The service was not set up for this state, or for messages, reminders or events.</exception>
     public void ThrowIfUndeclared(Type requestType)
     {
-        if (!RequestTypes.Contains(requestType))
+        if (!Declares(requestType) && Features.FindBinding(requestType) is not { BelongsToOneCall: false })
         {
             throw new InvalidOperationException(
                 $"Cannot resolve {TypeNames.Of(requestType)} for a dependency of '{Contract.Name}'. {DeclarationRemedy}");

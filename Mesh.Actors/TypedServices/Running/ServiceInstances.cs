@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.Primitives;
@@ -16,7 +17,13 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 {
     private readonly ObjectFactory _create = service.Fake is { } fake
         ? (_, _) => fake
-        : ActivatorUtilities.CreateFactory(service.Type, [.. service.RequestParameters]);
+        : ActivatorUtilities.CreateFactory(service.Type, [.. service.RequestParameters.Select(parameter => parameter.ParameterType)]);
+
+    private readonly ParameterFactory[] _parameters =
+        [.. service.RequestParameters.Select(parameter => service.Bind(parameter.ParameterType, parameter, provider))];
+
+    private readonly ConcurrentDictionary<Type, ParameterFactory> _containerFactories = new();
+    private readonly bool _needsUnitOfWork = service.Has(ServiceNeeds.UnitOfWork);
 
     private readonly bool _isDisposable =
         service.Fake is null && (service.Type.IsAssignableTo(typeof(IDisposable)) || service.Type.IsAssignableTo(typeof(IAsyncDisposable)));
@@ -25,8 +32,10 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     private IServiceScopeFactory? _scopes = service.ProvidedParameters.IsEmpty ? null : provider.GetRequiredService<IServiceScopeFactory>();
     private Type? _registeredType;
 
+    public ServiceClass Class => service;
+
     /// <summary>Whether a request without a key can't be handled.</summary>
-    public bool NeedsKey { get; } = service.RequestTypes.Any(RequestParameter.IdentifiesKey);
+    public bool NeedsKey { get; } = service.Has(ServiceNeeds.Key);
 
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline => client.Pipeline;
@@ -52,35 +61,52 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     public IDisposable? BeginLogScope(string method, string? key) =>
         _scopes is null ? null : Log?.BeginScope(new RequestLogScope(service.Contract.Name, key, method));
 
+    /// <summary>Whether a call can change more than the state of its key.</summary>
+    public bool NeedsUnitOfWork(KeyState? state) => state is not null && (_needsUnitOfWork || state.HasMoreThanState);
+
+    /// <summary>Returns the object that collects the changes of a call; null for a service without state.</summary>
+    public CallChanges? BeginChanges(in Request request, CallTarget target, bool isReadOnly) => NeedsUnitOfWork(target.State)
+        ? new UnitOfWork(service.Features, service.Contract, request, target, isReadOnly)
+        : target.State?.Begin(isReadOnly);
+
+    /// <summary>Returns the factory for a type that a dependency resolves from the request's scope.</summary>
+    /// <exception cref="InvalidOperationException">The service was not set up for that type.</exception>
+    public ParameterFactory GetContainerFactory(Type type)
+    {
+        if (!_containerFactories.TryGetValue(type, out var factory))
+        {
+            service.ThrowIfUndeclared(type);
+            _containerFactories[type] = factory = service.Bind(type, parameter: null, provider);
+        }
+
+        return factory;
+    }
+
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
-    public object Create(in Request request, RequestState? state) =>
-        _create(provider, CreateArguments(request.Key, state, service.MakesCalls ? CreateMesh(request) : null));
+    public object Create(in Request request, CallChanges? changes) =>
+        _create(provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request) : client, isStream: false)));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>
-    /// <param name="state">The state of its key; null for a service without state.</param>
-    /// <param name="outlivesRequest">Whether the object goes on after the request's deadline.</param>
-    public ValueTask<ServiceInstance> CreateAsync(in Request request, RequestState? state, bool outlivesRequest = false)
+    /// <param name="changes">The result of <see cref="BeginChanges"/>.</param>
+    /// <param name="outlivesRequest">Whether the object is for a stream, which continues after the request's deadline.</param>
+    public ValueTask<ServiceInstance> CreateAsync(in Request request, CallChanges? changes, bool outlivesRequest = false)
     {
-        var mesh = outlivesRequest ? null : CreateMesh(request);
-        if (outlivesRequest && service.HasCollections)
-        {
-            GetCollections(state).Committed.FollowCommits();
-        }
-
+        var mesh = outlivesRequest || (_scopes is null && !service.MakesCalls) ? null : CreateMesh(request);
+        var call = new MethodContext(request, changes, mesh ?? (IMesh)client, isStream: outlivesRequest);
         if (_scopes is null)
         {
-            return new(new ServiceInstance(_create(provider, CreateArguments(request.Key, state, mesh)), _isDisposable, Scope: null));
+            return new(new ServiceInstance(_create(provider, CreateArguments(call)), _isDisposable, Scope: null));
         }
 
         var scope = _scopes.CreateAsyncScope();
-        var scoped = new ScopedRequest(service, request.Key, state, mesh);
+        var scoped = new ScopedRequest(this, call, mesh);
         try
         {
             var services = scope.ServiceProvider;
             services.GetRequiredService<RequestScope>().Request = scoped;
             var instance = _registeredType is null
-                ? new ServiceInstance(_create(services, CreateArguments(request.Key, state, mesh)), _isDisposable, scope)
+                ? new ServiceInstance(_create(services, CreateArguments(call)), _isDisposable, scope)
                 : new ServiceInstance(services.GetRequiredService(_registeredType), IsDisposable: false, scope); // the container owns it
             return new(instance with { Request = scoped });
         }
@@ -91,22 +117,13 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         }
     }
 
-    private static RequestCollections GetCollections(RequestState? state) => (RequestCollections)state!.Of(typeof(RequestCollections));
-
     /// <summary>What the constructor takes from the request.</summary>
-    private object?[] CreateArguments(string? key, RequestState? state, IMesh? mesh)
+    private object?[] CreateArguments(in MethodContext call)
     {
-        var arguments = service.RequestParameters.IsEmpty ? [] : new object?[service.RequestParameters.Length];
-        for (int i = 0, collection = 0; i < arguments.Length; i++)
+        var arguments = _parameters.Length == 0 ? [] : new object?[_parameters.Length];
+        for (var i = 0; i < arguments.Length; i++)
         {
-            var type = service.RequestParameters[i];
-            if (collection < service.Collections.Length && service.Collections[collection].Type == type)
-            {
-                arguments[i] = service.Collections[collection++].Create(GetCollections(state));
-                continue;
-            }
-
-            arguments[i] = type == typeof(IMesh) ? mesh ?? client : service.FindKeyParameter(type, key!) ?? state!.Of(type);
+            arguments[i] = _parameters[i](call);
         }
 
         return arguments;

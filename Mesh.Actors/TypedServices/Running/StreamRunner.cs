@@ -14,7 +14,8 @@ internal sealed class StreamRunner(
     private readonly OpenStreams _openStreams = new(node, clock);
 
     /// <summary>Starts a stream, and returns its first page.</summary>
-    public async ValueTask<Reply> OpenAsync(Request request, PreparedMethod method, MethodCall call, CancellationToken cancellationToken)
+    public async ValueTask<Reply> OpenAsync(
+        Request request, PreparedMethod method, MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
         if (_openStreams.IsFullFor(request.CallerIdentity))
         {
@@ -25,6 +26,8 @@ internal sealed class StreamRunner(
         using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
         var context = AmbientContext.Begin(request.Context);
         var end = new CancellationTokenSource(); // has no timer, so there is nothing to dispose of
+        var changes = instances.BeginChanges(request, target, method.IsReadOnly);
+        target.State?.FollowCommits();
         var instance = default(ServiceInstance);
         OpenStream stream;
         try
@@ -43,7 +46,7 @@ internal sealed class StreamRunner(
         }
 
         stream.MaxReplyBytes = maxReplyBytes;
-        stream.AtEnd = call.State is null ? null : call.State.Commit; // throws if the stream has changed the state
+        stream.AtEnd = changes is null ? null : changes.Accept; // throws if the stream has changed the state
         var origin = new StreamOrigin(method, request.Key, request.CallerIdentity, context);
         return await _openStreams.BeginAsync(stream, origin, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
 
@@ -51,11 +54,11 @@ internal sealed class StreamRunner(
         {
             if (instances.Pipeline.Incoming is not { } filters)
             {
-                instance = await instances.CreateAsync(request, call.State, outlivesRequest: true).ConfigureAwait(false);
+                instance = await instances.CreateAsync(request, changes, outlivesRequest: true).ConfigureAwait(false);
                 return method.Stream!.Invoke(instance.Service, call.Arguments, end.Token);
             }
 
-            var incoming = new IncomingCall(filters, instances, method, request, call, end.Token, cancellationToken);
+            var incoming = new IncomingCall(filters, instances, method, request, call, end.Token, cancellationToken) { Changes = changes };
             try
             {
                 await incoming.RunAsync().ConfigureAwait(false);
@@ -67,11 +70,15 @@ internal sealed class StreamRunner(
             }
         }
 
-        ValueTask ReleaseAsync()
+        async ValueTask ReleaseAsync()
         {
-            call.State?.End();
+            if (changes is not null)
+            {
+                await changes.EndAsync().ConfigureAwait(false);
+            }
+
             context?.End();
-            return instance.DisposeAsync();
+            await instance.DisposeAsync().ConfigureAwait(false);
         }
     }
 

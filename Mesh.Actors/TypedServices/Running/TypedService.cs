@@ -57,7 +57,11 @@ internal sealed class TypedService(
     public void UseRegistration(Type registeredType) => instances.UseRegistration(registeredType);
 
     /// <inheritdoc/>
-    public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation)
+    public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation) =>
+        HandleAsync(request, new CallTarget(state), cancellation);
+
+    /// <summary>Handles a request for a key that may have live objects, timers or hooks.</summary>
+    public ValueTask<Reply> HandleAsync(in Request request, CallTarget target, CancellationToken cancellation)
     {
         if (!TypedCall.TryRead(request.Payload.Span, out var name, out var formatName, out var argumentBytes))
         {
@@ -69,7 +73,7 @@ internal sealed class TypedService(
         {
             if (!request.IsExternal && EventMethod.TopicOf(name) is { } topic && Contract.FindOn(topic) is { } eventMethod)
             {
-                return HandleEventAsync(request, topic, eventMethod, request.Payload[^argumentBytes.Length..], state, cancellation);
+                return HandleEventAsync(request, topic, eventMethod, request.Payload[^argumentBytes.Length..], target, cancellation);
             }
 
             return new(RejectUnknownMethod(request, Encoding.UTF8.GetString(name)));
@@ -129,11 +133,11 @@ internal sealed class TypedService(
             return new(Reply.Malformed(ErrorText.Join("bad-arguments", error!)));
         }
 
-        var call = new MethodCall(method, arguments, format, State: null);
+        var call = new MethodCall(method, arguments, format);
         var prepared = _methods[method.Index];
         return method.IsStream
-            ? _streams.OpenAsync(request, prepared, call with { State = state?.Begin(method.IsReadOnly) }, cancellation)
-            : Runner.RunAsync(request, prepared, call, state, cancellation);
+            ? _streams.OpenAsync(request, prepared, call, target, cancellation)
+            : Runner.RunAsync(request, prepared, call, target, cancellation);
     }
 
     private static bool IsHidden(ContractMethod method, in Request request) => method.IsInternal && request.IsExternal;
@@ -148,7 +152,7 @@ internal sealed class TypedService(
 
     /// <summary>Converts the delivery of an event into a call of the method that handles its topic.</summary>
     private ValueTask<Reply> HandleEventAsync(
-        in Request request, string topic, ContractMethod method, ReadOnlyMemory<byte> delivery, KeyState? state,
+        in Request request, string topic, ContractMethod method, ReadOnlyMemory<byte> delivery, CallTarget target,
         CancellationToken cancellation)
     {
         var arguments = method.On!.ArgumentsOf(method.Parameters[0], delivery);
@@ -159,7 +163,7 @@ internal sealed class TypedService(
         }
 
         var payload = TypedCall.ToPayload(method.Name, arguments);
-        return HandleAsync(request with { Kind = RequestKind.Event, Payload = payload }, state, cancellation);
+        return HandleAsync(request with { Kind = RequestKind.Event, Payload = payload }, target, cancellation);
     }
 
     /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>

@@ -30,7 +30,7 @@ internal sealed partial class StateInMemory<T> : KeyState
 
     public override bool IsEmpty => _kept is null;
 
-    public override RequestState Begin(bool isReadOnly) => new Access(this, isReadOnly);
+    public override RequestState Begin(bool isReadOnly, UnitOfWork? work = null) => new Access(this, isReadOnly, work);
 
     /// <summary>Reads the first bytes of the state, which brings it into the processor's cache.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)] // or the read is dropped, since nobody uses its result
@@ -57,7 +57,7 @@ internal sealed partial class StateInMemory<T> : KeyState
         (_kept, _whole) = (state, whole);
     }
 
-    private sealed class Access(StateInMemory<T> key, bool isReadOnly) : RequestState, IState<T>
+    private sealed class Access(StateInMemory<T> key, bool isReadOnly, UnitOfWork? work) : RequestState, IState<T>
     {
         private T? _value;
         private byte[]? _given; // the JSON of the object that the service got, if it may change that; null once another one is assigned
@@ -85,16 +85,16 @@ internal sealed partial class StateInMemory<T> : KeyState
         {
             ThrowIfReadOnly();
             (_value, _given, _change, _isCleared) = (null, null, Change.Cleared, true);
-            Wrapper?.OnStateCleared();
+            work?.OnStateCleared();
         }
 
         public void DeleteKey()
         {
             Clear();
-            Wrapper?.OnKeyDeleted();
+            work?.OnKeyDeleted();
         }
 
-        public override void Commit()
+        public override void Accept()
         {
             if (isReadOnly)
             {
@@ -102,7 +102,7 @@ internal sealed partial class StateInMemory<T> : KeyState
             }
             else if (_value is not null && !IsImmutable)
             {
-                CommitJson(key._json.Write(_value));
+                AcceptJson(key._json.Write(_value));
             }
             else if (_change != Change.None)
             {
@@ -127,7 +127,7 @@ internal sealed partial class StateInMemory<T> : KeyState
         /// <summary>
         /// Keeps what the service assigned, or changed in the object that it got. If it only read, nothing is kept in memory.
         /// </summary>
-        private void CommitJson(byte[] json)
+        private void AcceptJson(byte[] json)
         {
             if (_given is null || !json.AsSpan().SequenceEqual(_given))
             {

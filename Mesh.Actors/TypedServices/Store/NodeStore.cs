@@ -13,6 +13,7 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     private readonly Func<MeshView> _getView;
     private NodeTopics? _topics;
     private Suspects? _suspects;
+    private OutboxSettings? _outbox;
 
     /// <param name="connection">The store. This object disposes it.</param>
     /// <param name="node">The node's name, clock and log.</param>
@@ -78,6 +79,8 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="NodeTopics.Transient"/>
     public TransientPublisher? TransientEvents { get; init; }
+
+    public OutboxSettings Outbox => _outbox ??= new(MaxPayloadBytes, Peers.ValidateReceiver, Json, GetSendFilters, Log);
 
     /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }

@@ -34,7 +34,7 @@ public sealed class IneffectiveSettingsTests
     private static string Find(string hocon, params string[] services)
     {
         hocon = $"mesh {{ {hocon} }}";
-        var stateful = ServiceClass.Read(typeof(IAccount), typeof(AccountService)).Class!.HostType;
+        var stateful = ServiceClass.Read(BuiltInFeatures.All, typeof(IAccount), typeof(AccountService)).Class!.HostType;
         var options = TestOptions.Of(hocon).WithServices(services.ToDictionary(name => name, name => name == "handler" ? typeof(object) : stateful));
         var settings = new SettingsReader(ConfigurationFactory.ParseString(hocon), MeshConfig.Reference(static _ => null));
         var found = IneffectiveSettings.Find(options.Services.Select(service => service with { IsDurable = service.Name == "stored" }), settings);

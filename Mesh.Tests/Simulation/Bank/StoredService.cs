@@ -32,7 +32,7 @@ internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Act
     public static StoredService Of<TContract, TService, TState>()
         where TState : class, new()
     {
-        var service = ServiceClass.Read(typeof(TContract), typeof(TService)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(TContract), typeof(TService)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().BuildServiceProvider();
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
         var instances = new ServiceInstances(service, provider, client, TimeProvider.System);

@@ -33,7 +33,7 @@ public sealed class EventContractTests
     [Fact]
     public void TheAttributeBelongsToTheContract() => Assert.Contains(
         "Move the attribute to the method of IRight",
-        Assert.Single(ServiceClass.Read(typeof(IRight), typeof(Misplaced)).Faults),
+        Assert.Single(ServiceClass.Read(BuiltInFeatures.All, typeof(IRight), typeof(Misplaced)).Faults),
         StringComparison.Ordinal);
 
     public sealed record HTTPCallEnded(int Status);

@@ -78,7 +78,7 @@ internal sealed class DurableRig : IAsyncDisposable
     private TypedService ServiceOf<T>()
         where T : class, ICounted, new()
     {
-        var service = ServiceClass.Read(typeof(ICounter), typeof(Counter<T>)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter<T>)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // this service calls no other
         return new(service, new ServiceInstances(service, provider, client, TimeProvider.System), 1_000, TimeProvider.System, "a");

@@ -32,7 +32,7 @@ internal sealed class MailRig : IAsyncDisposable
             Notices = new(key => OnNotice(key)),
             HoldsReminders = holdsReminders,
         };
-        var service = ServiceClass.Read(typeof(IAccount), typeof(AccountService)).Class!;
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(IAccount), typeof(AccountService)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), Clock); // this service makes no calls
         _service = new(service, new ServiceInstances(service, provider, client, Clock), 1_000, Clock, "a");

@@ -65,7 +65,7 @@ public sealed class LoadedStateTests
         var changes = loaded.BeginChanges(null, null!);
         var request = changes.State.Begin(isReadOnly: false);
         change((IState<T>)request);
-        request.Commit();
+        request.Accept();
         return (loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null, loaded.Apply(changes));
     }
 

@@ -28,7 +28,7 @@ public sealed class StateInMemoryTests
         running.Value.Names.Add("b");
 
         Assert.Equal(["a"], Begin<Mutable>(key, isReadOnly: true).Value.Names);
-        ((RequestState)running).Commit();
+        ((RequestState)running).Accept();
         Assert.Equal(["a", "b"], Begin<Mutable>(key, isReadOnly: true).Value.Names);
     }
 
@@ -40,7 +40,7 @@ public sealed class StateInMemoryTests
         var reader = Begin<Mutable>(key, isReadOnly: true);
         reader.Value.Names.Add("b");
 
-        Assert.Throws<InvalidOperationException>(((RequestState)reader).Commit);
+        Assert.Throws<InvalidOperationException>(((RequestState)reader).Accept);
         Assert.Throws<InvalidOperationException>(() => reader.Value = new Mutable());
         Assert.Throws<InvalidOperationException>(reader.Clear);
         Assert.Equal(["a"], Begin<Mutable>(key, isReadOnly: true).Value.Names);
@@ -64,7 +64,7 @@ public sealed class StateInMemoryTests
         {
             var reader = Begin<Restless>(key, isReadOnly: true);
             Assert.True(reader.Value.Looks < reader.Value.Looks);
-            ((RequestState)reader).Commit();
+            ((RequestState)reader).Accept();
         }
     }
 
@@ -145,7 +145,7 @@ public sealed class StateInMemoryTests
     {
         var state = Begin<T>(key, isReadOnly: false);
         change(state);
-        ((RequestState)state).Commit();
+        ((RequestState)state).Accept();
         ((RequestState)state).End();
     }
 

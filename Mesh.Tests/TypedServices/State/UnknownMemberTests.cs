@@ -185,7 +185,7 @@ public sealed class UnknownMemberTests
         var request = changes.Begin(isReadOnly: false);
         var state = (IState<T>)request;
         state.Value = change(state.Value);
-        request.Commit();
+        request.Accept();
         return loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
     }
 

@@ -58,7 +58,7 @@ public sealed class UnreadableStateTests
         var loaded = Load(Stored);
         var (changes, request) = Begin(loaded);
         change(request);
-        ((RequestState)request).Commit();
+        ((RequestState)request).Accept();
         return loaded.CreateCommit(changes, null).State is { } json ? Encoding.UTF8.GetString(json) : null;
     }
 

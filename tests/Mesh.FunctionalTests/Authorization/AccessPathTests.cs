@@ -21,7 +21,7 @@ public sealed class AccessPathTests(SecuredApp app)
     private static readonly string[] WithoutAccess =
     [
         "IMesh.WithContext", "IEvents.Unsubscribe", "IWorkflowContext.SleepAsync", "IWorkflowContext.SleepUntilAsync",
-        "IWorkflowContext.ReceiveAsync", "IWorkflowContext.IsChanged", "IWorkflowContext.LoopAsync",
+        "IWorkflowContext.ReceiveAsync", "IWorkflowContext.IsChanged", "IWorkflowContext.LoopAsync", nameof(MeshCallKind.Hook),
     ];
 
     private static readonly Dictionary<string, AccessPath> Paths = new()

@@ -1,3 +1,4 @@
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -5,6 +6,7 @@ using Xunit.Abstractions;
 namespace Mesh.TestKit.Tests.Work;
 
 /// <summary>Each feature of a key against each way in which a method can end, with a store and in memory.</summary>
+[Slow]
 public sealed class FeatureTableTests(ITestOutputHelper output)
 {
     private static readonly Feature[] MemoryFeatures =

@@ -94,12 +94,12 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             }
 
             Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
-            access.Commit();
+            access.Accept();
             _hasSubscribers = after.HasSubscribers();
             outbox.Send(MessageTrace.AddCurrent([.. sent]));
             if (after.Number > before.Number)
             {
-                outbox.AfterCommit(() => Announce(key, after, message.Value));
+                state.AfterCommit(() => Announce(key, after, message.Value));
             }
 
             return new(Reply.Empty);

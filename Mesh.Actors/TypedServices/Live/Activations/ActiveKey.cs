@@ -12,7 +12,7 @@ namespace Mesh.TypedServices;
 /// The activation hook runs on the working copy of the key's first call, so one commit stores the changes of both. Live objects and the
 /// hook depend on a working copy until that copy is committed. If a later turn has another copy, the earlier one was not stored.
 /// </remarks>
-internal sealed class ActiveKey : IKeyRequests
+internal sealed class ActiveKey : IKeyRequests, IActiveKey
 {
     private readonly TypedService _service;
     private readonly string _key;
@@ -43,7 +43,7 @@ internal sealed class ActiveKey : IKeyRequests
     /// <inheritdoc cref="Primitives.Safeguards.LiveObjects"/>
     public bool GuardsLiveObjects { get; init; } = true;
 
-    /// <summary>Whether the activation hook has run for the state that was loaded last, and its changes are stored.</summary>
+    /// <inheritdoc/>
     public bool IsActivated => _isActivated;
 
     /// <summary>Whether the key is activated, and has asked to be kept active. Thread-safe.</summary>
@@ -68,7 +68,7 @@ internal sealed class ActiveKey : IKeyRequests
     {
         if (request.Kind == RequestKind.ReadOnlyCall)
         {
-            return _service.HandleAsync(request, new View(this, state!), cancellation);
+            return _service.HandleAsync(request, new CallTarget(state, this), cancellation);
         }
 
         var isReloaded = DiscardWhatIsStale(state!);
@@ -79,12 +79,23 @@ internal sealed class ActiveKey : IKeyRequests
 
         if (isReloaded && request.Kind == RequestKind.Timer)
         {
-            return HandleWithHooksAsync(request with { Kind = RequestKind.Activation }, state!, cancellation); // its timer has ended
+            return HandleHookAsync(request with { Kind = RequestKind.Activation }, state!, cancellation); // its timer has ended
         }
 
-        return _isActivated && request.Kind is not (RequestKind.Activation or RequestKind.Deactivation)
-            ? _service.HandleAsync(request, new View(this, state!), cancellation)
-            : HandleWithHooksAsync(request, state!, cancellation);
+        return request.Kind is RequestKind.Activation or RequestKind.Deactivation
+            ? HandleHookAsync(request, state!, cancellation)
+            : _service.HandleAsync(request, new CallTarget(state, this), cancellation);
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask ActivateAsync(Request request, KeyState state, CancellationToken cancellationToken)
+    {
+        if (!_isActivated && _uncommittedActivation != state)
+        {
+            await RunHookAsync(request with { Kind = RequestKind.Activation }, state, cancellationToken).ConfigureAwait(false);
+            _uncommittedActivation = state;
+            state.AfterCommit(() => (_isActivated, _uncommittedActivation, IsKept) = (true, null, state.KeepsActive));
+        }
     }
 
     /// <inheritdoc/>
@@ -170,47 +181,32 @@ internal sealed class ActiveKey : IKeyRequests
         (_isActivated, IsKept) = (false, false);
     }
 
-    private async ValueTask<Reply> HandleWithHooksAsync(Request request, KeyState state, CancellationToken cancellationToken)
+    private async ValueTask<Reply> HandleHookAsync(Request request, KeyState state, CancellationToken cancellationToken)
     {
-        if (request.Kind == RequestKind.Deactivation)
-        {
-            await RunHookAsync(request, state, nameof(IKeyLifecycle.OnDeactivatingAsync), hooks => hooks.OnDeactivatingAsync(StopReason, cancellationToken))
-                .ConfigureAwait(false);
-            return Reply.Empty;
-        }
-
-        if (request.Kind == RequestKind.Activation)
-        {
-            await ActivateAsync(request, state, cancellationToken).ConfigureAwait(false);
-            return Reply.Empty;
-        }
-
-        // A call that is invalid, or that a filter refuses, must not activate the key.
-        var view = new View(this, state) { Activate = () => ActivateAsync(request, state, cancellationToken) };
-        return await _service.HandleAsync(request, view, cancellationToken).ConfigureAwait(false);
+        var running = request.Kind == RequestKind.Activation
+            ? ActivateAsync(request, state, cancellationToken)
+            : RunHookAsync(request, state, cancellationToken);
+        await running.ConfigureAwait(false);
+        return Reply.Empty;
     }
 
-    private async ValueTask ActivateAsync(Request request, KeyState state, CancellationToken cancellationToken)
+    /// <summary>Runs the hook for the request's kind, if the service has hooks.</summary>
+    private ValueTask RunHookAsync(Request request, KeyState state, CancellationToken cancellationToken)
     {
-        if (!_isActivated && _uncommittedActivation != state)
+        if (!Class.HasHooks)
         {
-            await RunHookAsync(request, state, nameof(IKeyLifecycle.OnActivatedAsync), hooks => hooks.OnActivatedAsync(cancellationToken))
-                .ConfigureAwait(false);
-            _uncommittedActivation = state;
-            state.AfterCommit(() => (_isActivated, _uncommittedActivation, IsKept) = (true, null, state.KeepsActive));
+            return default;
         }
-    }
 
-    private ValueTask RunHookAsync(Request request, KeyState state, string name, Func<IKeyLifecycle, ValueTask> hook) =>
-        Class.HasHooks ? _service.Runner.RunHookAsync(request, new LiveRequest(this, state, isReadOnly: false), name, hook) : default;
+        var isActivation = request.Kind == RequestKind.Activation;
+        return _service.Runner.RunHookAsync(
+            request,
+            new CallTarget(state, this),
+            isActivation ? nameof(IKeyLifecycle.OnActivatedAsync) : nameof(IKeyLifecycle.OnDeactivatingAsync),
+            hooks => isActivation ? hooks.OnActivatedAsync(cancellationToken) : hooks.OnDeactivatingAsync(StopReason, cancellationToken),
+            cancellationToken);
+    }
 
     /// <summary>If the key returns to this node, its hook must start the timers again.</summary>
     private void OnTimersAbandoned() => (_isActivated, IsKept) = (false, false);
-
-    private sealed class View(ActiveKey key, KeyState state) : KeyState
-    {
-        public override bool IsEmpty => state.IsEmpty;
-
-        public override RequestState Begin(bool isReadOnly) => new LiveRequest(key, state, isReadOnly);
-    }
 }

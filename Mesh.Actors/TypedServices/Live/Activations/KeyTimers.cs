@@ -55,13 +55,14 @@ internal sealed class KeyTimers(TypedService service, string key, ServedKey serv
         }
     }
 
-    /// <summary>Returns the tick for the timer turn that is running; null if its timer has been stopped or postponed meanwhile.</summary>
-    public TimerTick? TakeDue()
+    /// <summary>Returns the call for the timer turn that is running; null if its timer has been stopped or postponed meanwhile.</summary>
+    public (byte[] Payload, ScheduledMetadata Metadata)? TakeDue()
     {
         lock (_lock)
         {
             var before = _table.Count;
-            var tick = _table.TakeDue(Now);
+            var (now, due) = (Now, _table.NextDue);
+            var tick = _table.TakeDue(now);
             (_hasTurnRun, _ticking) = (true, tick?.Name);
             if (tick is { Skipped: > 0 and var skipped })
             {
@@ -73,7 +74,13 @@ internal sealed class KeyTimers(TypedService service, string key, ServedKey serv
                 service.Live.AddTimers(-1);
             }
 
-            return tick;
+            if (tick?.Setting is not { } setting)
+            {
+                return null;
+            }
+
+            var lateness = now - due.GetValueOrDefault();
+            return (setting.Payload, new ScheduledMetadata(setting.Metadata?.Context, service.Clock.GetUtcNow() - lateness));
         }
     }
 

@@ -97,11 +97,11 @@ internal sealed class LiveObjects(TypedService service, string key, ThrottledLog
     bool IRequestServices.Declares(Type type) => false;
 
     /// <summary>A live object outlives requests, so it can take only what identifies its key.</summary>
-    object? IRequestServices.Find(Type type) => RequestParameter.NeedsKeyedHost(type)
+    object? IRequestServices.Find(Type type) => service.Class.Features.FindBinding(type) is { BelongsToOneCall: true }
         ? throw new InvalidOperationException(
             $"A live object cannot take {TypeNames.Of(type)}, which belongs to one request. Create the object with GetOrCreate, and pass it "
             + "the values that it needs.")
-        : service.Class.FindKeyParameter(type, key);
+        : CallFeature.FindKeyParameter(service.Contract, type, key);
 
     private async Task DisposeAsync(Type type, ServiceInstance instance)
     {

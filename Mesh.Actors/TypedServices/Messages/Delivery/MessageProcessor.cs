@@ -155,7 +155,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 await _mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
-            if (step == MailStep.RunAlone || message.Seq <= _commitSeparatelyUpTo || (failure is not null && _mailbox.HasStrictOrder))
+            if (step == MailStep.RunAlone || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
+                || (failure is not null && _mailbox.HasStrictOrder))
             {
                 break;
             }

@@ -59,7 +59,9 @@ internal sealed class RunningTurn(
                 Kind = call.Kind,
                 AttemptsId = call.Id,
                 Payload = TypedCall.ToPayload(call.Stored.Method, call.Stored.Arguments),
-                Metadata = RequestMetadata.Create(context: call.Stored.Context),
+                Metadata = call.DueTime is { } due
+                    ? new ScheduledMetadata(call.Stored.Context, due)
+                    : RequestMetadata.Create(context: call.Stored.Context),
                 TimeLeft = timeout,
                 MayHaveRun = true,
                 IsStored = true,
@@ -111,4 +113,5 @@ internal sealed class RunningTurn(
 /// <param name="Kind"><see cref="RequestKind.Message"/> or <see cref="RequestKind.Reminder"/>.</param>
 /// <param name="Id">The request id, from <see cref="BackgroundCallIds"/>.</param>
 /// <param name="Stored">The method, its arguments and its context.</param>
-internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored);
+/// <param name="DueTime">The time for which a reminder was due; null for a message.</param>
+internal readonly record struct BackgroundCall(RequestKind Kind, string Id, StoredCall Stored, DateTimeOffset? DueTime = null);

@@ -148,8 +148,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         context.IsRunningMethod = true;
-        var failure = await turn.CallAsync(context.Service, changes, new(RequestKind.Reminder, requestId, call), Store.MaxPayloadBytes)
-            .ConfigureAwait(false);
+        var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due);
+        var failure = await turn.CallAsync(context.Service, changes, occurrence, Store.MaxPayloadBytes).ConfigureAwait(false);
         context.IsRunningMethod = false;
         return failure;
     }

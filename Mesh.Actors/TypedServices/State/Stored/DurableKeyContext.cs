@@ -25,6 +25,7 @@ internal sealed class DurableKeyContext<TState>
         Stopping = stopping;
         StoredKey = new(store, key, served);
         CommitGate = service.Class is { HasCollections: true } ? new(store.Store.Resumption, store.Clock) : null;
+        Participants = service.Class?.Has(ServiceNeeds.CommitParticipants) == true ? new() : null;
     }
 
     public IKeyRequests Service { get; }
@@ -42,6 +43,9 @@ internal sealed class DurableKeyContext<TState>
 
     /// <summary>Null if the service has no collections.</summary>
     public CommitGate? CommitGate { get; }
+
+    /// <summary>Null unless a feature of the service takes part in commits.</summary>
+    public CommitParticipants? Participants { get; }
 
     public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
 
@@ -64,6 +68,7 @@ internal sealed class DurableKeyContext<TState>
     {
         var changes = loaded.BeginChanges(Service.Class, Store);
         changes.Entries = CommitGate is null ? null : new(Store, loaded.Version, deadline?.TimeLeft);
+        changes.Participants = Participants;
         if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
         {
             changes.KeepsActive = false; // another version has set it, and this version would not watch the key's reminders
@@ -124,7 +129,9 @@ internal sealed class DurableKeyContext<TState>
         CommitResult result;
         try
         {
-            result = await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
+            result = changes.HasParticipants
+                ? await CommitWithParticipantsAsync(before, changes, commit, cancellationToken).ConfigureAwait(false)
+                : await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -198,4 +205,10 @@ internal sealed class DurableKeyContext<TState>
         Store.Health.OnNotReached(Key.Service, exception.Message);
         return StoreReplies.Unavailable(exception.Message);
     }
+
+    /// <summary>The commit is not brief, because participants may run the application's code when it has ended.</summary>
+    private Task<CommitResult> CommitWithParticipantsAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, CancellationToken cancellationToken) =>
+        Participants!.CommitAsync(
+            changes, commit, joined => StoredKey.CommitAsync(before, changes, joined, isBrief: false, cancellationToken), cancellationToken);
 }

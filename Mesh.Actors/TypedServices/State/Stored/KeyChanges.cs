@@ -14,7 +14,7 @@ namespace Mesh.TypedServices;
 /// <param name="loadNumber">See <see cref="KeyState.LoadNumber"/>.</param>
 internal sealed class KeyChanges<T>(
     ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders, int loadNumber = 0)
-    : KeyState, IKeyOutbox
+    : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections
     where T : class, new()
 {
     private static readonly bool HasIndexes = StateIndexes.AreDeclaredBy(typeof(T));
@@ -30,10 +30,22 @@ internal sealed class KeyChanges<T>(
     public ReminderSet Reminders { get; set; } = reminders;
 
     /// <summary>The changes to the key's collections.</summary>
-    public CollectionChanges Collections { get; private set; } = CollectionChanges.None;
+    public CollectionChanges Collections { get; set; } = CollectionChanges.None;
 
     /// <summary>Reads the committed entries; null if the service has no collections.</summary>
     public StoredEntries? Entries { get; set; }
+
+    /// <inheritdoc/>
+    public bool HasCollections => Entries is not null;
+
+    /// <summary>The participants of the key's commits; null if the service has none.</summary>
+    public CommitParticipants? Participants { get; set; }
+
+    /// <summary>Whether a participant waits for the commit of this copy.</summary>
+    public bool HasParticipants => Participants is not null && Participants.Has(this);
+
+    /// <inheritdoc/>
+    public OutboxSettings Settings => store.Outbox;
 
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
@@ -53,6 +65,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty && !KeepsActive
         && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
+
+    /// <inheritdoc/>
+    public override bool HasMoreThanState => Reminders.All.Count > 0 || !Subscriptions.IsEmpty;
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;
@@ -88,7 +103,8 @@ internal sealed class KeyChanges<T>(
     /// <summary>Whether there is anything to commit.</summary>
     /// <param name="before">The last committed state.</param>
     public bool DiffersFrom(LoadedState<T> before) =>
-        !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null || !Collections.IsEmpty;
+        !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null || !Collections.IsEmpty
+        || HasParticipants;
 
     /// <summary>Returns the values of the state's indexed members.</summary>
     /// <param name="json">The state as the commit stores it; null for no state.</param>
@@ -122,7 +138,7 @@ internal sealed class KeyChanges<T>(
     {
         var access = state.Begin(isReadOnly: false);
         ((IState<T>)access).Clear();
-        access.Commit();
+        access.Accept();
         Send(Subscriptions.GetTopicKeys()
             .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
         Reminders = ReminderSet.Empty;
@@ -130,67 +146,23 @@ internal sealed class KeyChanges<T>(
     }
 
     /// <inheritdoc/>
-    public override RequestState Begin(bool isReadOnly)
+    public override RequestState Begin(bool isReadOnly, UnitOfWork? work = null)
     {
         IsUsed = true;
-        return service is not null && (service.Sends || HasRemindersOrSubscriptions)
-            ? new StoredKeyRequest(this, isReadOnly)
-            : state.Begin(isReadOnly);
+        return state.Begin(isReadOnly, work);
     }
 
-    private sealed class StoredKeyRequest : SendingRequest
-    {
-        private readonly KeyChanges<T> _key;
-        private readonly RequestCollections? _collections;
-        private ReminderSet _before;
-        private RequestReminders? _reminders;
+    /// <inheritdoc/>
+    public RequestReminders BeginReminders(RequestReminders prototype, RequestAccess access, ReminderSet before) =>
+        prototype.Begin(access, before, version.Version, store.Clock, store.MaxPayloadBytes, store.Store.NewId);
 
-        public StoredKeyRequest(KeyChanges<T> key, bool isReadOnly)
-            : base(key.State.Begin(isReadOnly), isReadOnly, key, key.Store, key.Service.Contract, key.Version.Key.Key)
-        {
-            (_key, _before) = (key, key.Reminders);
-            _collections = key.Entries is null
-                ? null
-                : new(Access, key.Entries, key.Collections) { Key = key.Version.Key, Check = key.Store.StoredValues };
-        }
+    /// <inheritdoc/>
+    public RequestCollections BeginCollections(RequestAccess access) =>
+        new(access, Entries!, Collections) { Key = version.Key, Check = store.StoredValues };
 
-        public override object Of(Type parameter)
-        {
-            if (parameter == typeof(RequestCollections))
-            {
-                return _collections!;
-            }
+    /// <inheritdoc/>
+    public override void FollowCommits() => Entries?.FollowCommits();
 
-            return RequestParameter.IsReminders(parameter)
-                ? _reminders ??= _key.Service.Reminders!.Begin(
-                    Access, _before, _key.Version.Version, _key.Store.Clock, _key.Store.MaxPayloadBytes, _key.Store.Store.NewId)
-                : base.Of(parameter);
-        }
-
-        public override void OnStateCleared() => _collections?.ClearAll();
-
-        public override void OnKeyDeleted()
-        {
-            base.OnKeyDeleted();
-            _before = _before.RemoveAll();
-            _reminders?.CancelAll();
-        }
-
-        public override void Commit()
-        {
-            _collections?.Committed.ThrowIfFailed();
-            base.Commit();
-            _key.Reminders = (_reminders?.Current ?? _before).With(_key.Reminders.Metadata);
-            _key.Collections = _collections?.Changes ?? _key.Collections;
-        }
-    }
-
-    /// <summary>Can be true for a service that sends nothing, because an earlier version of the service may have set them.</summary>
-    private bool HasRemindersOrSubscriptions => Reminders.All.Count > 0 || !Subscriptions.IsEmpty;
-
-    private ServiceClass Service => service!;
-
-    private NodeStore Store => store;
-
-    private KeyVersion Version => version;
+    /// <inheritdoc/>
+    public override void Enlist(ICommitParticipant participant) => Participants!.Add(this, participant);
 }

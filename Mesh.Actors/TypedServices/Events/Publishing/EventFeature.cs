@@ -1,0 +1,52 @@
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Provides <see cref="IEvents"/>. Events and changes of subscriptions leave as messages, in the <see cref="MessagePart"/>.</summary>
+internal sealed class EventFeature : IKeyFeature
+{
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IEvents), ServiceNeeds.Topics, Bind) { ActsOnlyThroughCommit = true }];
+
+    public void OnKeyDeleted(UnitOfWork work)
+    {
+        if (work.Target is IKeyOutbox)
+        {
+            SubscriptionPart.Get(work).Subscriptions.UnsubscribeAll();
+        }
+    }
+
+    private static ParameterFactory Bind(ParameterSite site)
+    {
+        var types = site.Services.GetService<EventTypeCheck>();
+        return (in call) =>
+        {
+            var work = call.Work;
+            var sent = MessagePart.Get(work);
+            var subscriptions = SubscriptionPart.Get(work).Subscriptions;
+            return new RequestEvents(sent.Messages, subscriptions, work.Contract, work.Key, sent.Outbox.Settings.MaxPayloadBytes)
+            {
+                Types = types,
+            };
+        };
+    }
+
+    /// <summary>Updates the key's own record of its subscriptions.</summary>
+    private sealed class SubscriptionPart(UnitOfWork work, MessagePart sent) : WorkPart
+    {
+        public RequestSubscriptions Subscriptions { get; } = new(sent.Messages, new(work.Contract.Name, work.Key), sent.Outbox.Subscriptions);
+
+        public static SubscriptionPart Get(UnitOfWork work) => work.GetPart(static work => new SubscriptionPart(work, MessagePart.Get(work)));
+
+        public override void Apply()
+        {
+            var (recorded, exceedsLimit) = Subscriptions.Result;
+            sent.Outbox.Subscriptions = recorded;
+            if (exceedsLimit)
+            {
+                var service = work.Contract.Name;
+                sent.Outbox.Settings.Log.Of(service)
+                    .SubscriptionNotRecorded(service, work.Key, KeySubscriptions.MaxCount, KeySubscriptions.MaxBytes);
+            }
+        }
+    }
+}

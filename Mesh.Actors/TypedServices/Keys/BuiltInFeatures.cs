@@ -1,0 +1,16 @@
+namespace Mesh.TypedServices;
+
+/// <summary>The features that every node has. Other packages add theirs to the node's builder.</summary>
+internal static class BuiltInFeatures
+{
+    public static KeyFeatures All { get; } = new(
+    [
+        new CallFeature(),
+        new StateFeature(),
+        new CollectionFeature(),
+        new MessageFeature(),
+        new EventFeature(),
+        new ReminderFeature(),
+        new LiveFeature(),
+    ]);
+}

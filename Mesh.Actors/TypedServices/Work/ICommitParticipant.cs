@@ -1,0 +1,14 @@
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Takes part in the commit of a stored key. A <see cref="WorkPart"/> adds it with <see cref="KeyState.Enlist"/>.</summary>
+internal interface ICommitParticipant
+{
+    /// <summary>Returns the commit to store. If this method throws, nothing is sent to the store, and the commit counts as refused.</summary>
+    ValueTask<KeyCommit> JoinAsync(KeyCommit commit, CancellationToken cancellationToken);
+
+    /// <summary>Called exactly once, before the caller gets its reply and before the key's next turn. Must not throw.</summary>
+    /// <param name="outcome">The outcome of the commit; null if the working copy was discarded without a commit.</param>
+    ValueTask CompleteAsync(CommitOutcome? outcome);
+}

@@ -1,0 +1,32 @@
+using System.Collections.Immutable;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The features that a node's services can use. Immutable.</summary>
+internal sealed class KeyFeatures
+{
+    private readonly ImmutableDictionary<Type, ParameterBinding> _bindings;
+
+    /// <exception cref="ArgumentException">Two features bind the same type.</exception>
+    public KeyFeatures(ImmutableArray<IKeyFeature> features)
+    {
+        All = features;
+        Bindings = [.. features.SelectMany(feature => feature.Bindings)];
+        _bindings = Bindings.ToImmutableDictionary(binding => binding.Type);
+    }
+
+    public ImmutableArray<IKeyFeature> All { get; }
+
+    public ImmutableArray<ParameterBinding> Bindings { get; }
+
+    public KeyFeatures With(IKeyFeature feature) => new(All.Add(feature));
+
+    public T? Find<T>()
+        where T : class, IKeyFeature => All.OfType<T>().FirstOrDefault();
+
+    /// <summary>Returns the binding for a type of parameter; null if such a parameter comes from the container.</summary>
+    public ParameterBinding? FindBinding(Type type) => _bindings.GetValueOrDefault(type)
+        ?? (type.IsConstructedGenericType ? _bindings.GetValueOrDefault(type.GetGenericTypeDefinition()) : null);
+
+    public bool Provides(Type type) => FindBinding(type) is not null;
+}

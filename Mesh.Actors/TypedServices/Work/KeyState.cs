@@ -1,0 +1,40 @@
+namespace Mesh.TypedServices;
+
+/// <summary>The data of one key between its method calls: the key in memory, or a working copy of a stored key.</summary>
+internal abstract class KeyState
+{
+    /// <summary>Whether there is no state.</summary>
+    public abstract bool IsEmpty { get; }
+
+    /// <summary>Changes whenever the state has been loaded from the store again. Always 0 for state in memory.</summary>
+    public virtual int LoadNumber => 0;
+
+    /// <summary>Whether each owner of the key activates it without a call. Only a stored key can ask for that.</summary>
+    public virtual bool KeepsActive
+    {
+        get => false;
+        set => throw new NotSupportedException("Only a stored key can be kept active.");
+    }
+
+    /// <summary>
+    /// Whether deleting the key must remove more than its state. That can be true for a service that takes only state, because an earlier
+    /// version of the service may have set reminders or subscribed.
+    /// </summary>
+    public virtual bool HasMoreThanState => false;
+
+    /// <summary>Returns the state for one method call.</summary>
+    /// <param name="isReadOnly">Whether the method is read-only.</param>
+    /// <param name="work">The call's unit of work; null if the call can change only the state.</param>
+    public abstract RequestState Begin(bool isReadOnly, UnitOfWork? work = null);
+
+    /// <summary>Runs something brief when the accepted changes are known to hold. For state in memory, that is at once.</summary>
+    public virtual void AfterCommit(Action action) => action();
+
+    /// <summary>Adds a participant to the commit of this working copy. Requires <see cref="ServiceNeeds.CommitParticipants"/>.</summary>
+    public virtual void Enlist(ICommitParticipant participant) => throw new NotSupportedException("Only a stored key has commits.");
+
+    /// <summary>Lets reads from the store see newer commits, and continue after the request's deadline. Called for a stream.</summary>
+    public virtual void FollowCommits()
+    {
+    }
+}

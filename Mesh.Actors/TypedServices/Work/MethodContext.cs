@@ -1,0 +1,33 @@
+using Mesh.Contracts;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The method call for which a <see cref="ParameterFactory"/> creates a value.</summary>
+/// <param name="request">The request.</param>
+/// <param name="changes">The call's changes; null for a service without state.</param>
+/// <param name="mesh">Sends the calls that the method makes.</param>
+/// <param name="isStream">Whether the method returns a stream.</param>
+internal readonly struct MethodContext(in Request request, CallChanges? changes, IMesh mesh, bool isStream)
+{
+    private readonly RequestMetadata? _metadata = request.Metadata;
+    private readonly RequestKind _kind = request.Kind;
+
+    /// <summary>Null for a request without a key.</summary>
+    public string? Key { get; } = request.Key;
+
+    /// <inheritdoc cref="Request.AttemptsId"/>
+    public string? AttemptsId { get; } = request.AttemptsId;
+
+    public MeshCallKind Kind => _kind.ToCallKind(isStream);
+
+    /// <summary>The time for which a reminder or a tick was due; otherwise null.</summary>
+    public DateTimeOffset? DueTime => (_metadata as ScheduledMetadata)?.DueTime;
+
+    public IMesh Mesh => mesh;
+
+    /// <summary>Requires <see cref="ServiceNeeds.KeyQueue"/>.</summary>
+    public RequestState State => changes!.State;
+
+    /// <summary>Requires <see cref="ServiceNeeds.UnitOfWork"/>.</summary>
+    public UnitOfWork Work => (UnitOfWork)changes!;
+}

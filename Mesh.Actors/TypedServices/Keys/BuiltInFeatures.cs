@@ -6,6 +6,7 @@ internal static class BuiltInFeatures
     public static KeyFeatures All { get; } = new(
     [
         new CallFeature(),
+        new OperationFeature(),
         new StateFeature(),
         new CollectionFeature(),
         new MessageFeature(),

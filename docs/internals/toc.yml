@@ -112,5 +112,7 @@
     href: decisions/0037-collections-and-indexes.md
   - name: 38. A workflow is a typed service that replays its history
     href: decisions/0038-workflows.md
+  - name: 39. Each method call has one unit of work
+    href: decisions/0039-unit-of-work.md
   - name: 41. Messages from outside a key go straight to the mailbox, behind an inbox
     href: decisions/0041-outbox-and-inbox.md

@@ -62,10 +62,22 @@ internal abstract class ServiceMethod
 
         public override ReadOnlyMemory<byte> SerializeResult(object? result, MeshFormatAttribute? format) => default;
 
-        public override async ValueTask<ReadOnlyMemory<byte>> InvokeAndSerializeAsync(
+        public override ValueTask<ReadOnlyMemory<byte>> InvokeAndSerializeAsync(
             object service, object?[] arguments, MeshFormatAttribute? format, CancellationToken cancellationToken)
         {
-            await _invoke(service, arguments, cancellationToken).ConfigureAwait(false);
+            var running = _invoke(service, arguments, cancellationToken);
+            if (!running.IsCompletedSuccessfully)
+            {
+                return CompleteAsync(running);
+            }
+
+            running.GetAwaiter().GetResult(); // releases a pooled task
+            return default;
+        }
+
+        private static async ValueTask<ReadOnlyMemory<byte>> CompleteAsync(ValueTask running)
+        {
+            await running.ConfigureAwait(false);
             return default;
         }
     }

@@ -100,6 +100,7 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
     {
         await cluster.Settle();
         await cluster.Get<IFeatures>("publisher").PublishToSubscription();
+        await cluster.Settle(); // a jump of the clock would make a running delivery time out
         _clock.Advance(MemoryFeatureService.Delay * 2);
         await cluster.Settle();
         var effects = new List<Feature>();

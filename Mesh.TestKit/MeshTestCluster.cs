@@ -179,7 +179,8 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <param name="write">A synchronous delegate that sends the messages and publishes the events.</param>
     /// <param name="options">The message ID and the deadline.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
-    public ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
+    public ValueTask SendAsync(
+        Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
         ClientNode.Services.GetRequiredService<IMesh>().SendAsync(write, options, cancellationToken);
 
     /// <summary>Listens to the events of a topic key, starting with the oldest event that the key's node still has in memory.</summary>

@@ -20,7 +20,7 @@ public sealed class MeshSend(MeshSendKind kind, string service, string key)
     /// <summary>The name of the method that a message calls; null for an event or a subscription.</summary>
     public string? Method { get; init; }
 
-    /// <summary>The name of the service or workflow that sends, publishes or subscribes; empty for <c>IMesh</c> and for an outbox.</summary>
+    /// <summary>The service or workflow that sends, publishes or subscribes; empty for <c>IMesh</c> and for an outbox.</summary>
     public string SenderService { get; init; } = "";
 
     /// <summary>The key that sends, publishes or subscribes; empty for <c>IMesh</c> and for an outbox.</summary>

@@ -19,7 +19,7 @@ public interface IOutgoingMessages : IMessages
     void Publish<T>(string key, T value)
         where T : notnull;
 
-    /// <summary>Returns an object that adds to the same messages, and puts a value into the request context of those that it adds.</summary>
+    /// <summary>Returns an object that adds to the same messages, with a further value in their request context.</summary>
     /// <typeparam name="T">A type that is registered with <c>AddContext</c>.</typeparam>
     /// <param name="value">The value. It replaces an existing value of the same type.</param>
     /// <exception cref="InvalidOperationException">The type is not registered.</exception>

@@ -19,7 +19,7 @@ internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConven
 {
     public const string EntityName = "MeshOutboxMessage";
 
-    /// <summary>The view as EF Core writes it in SQL. A model is built before the node knows its schema, so this has a placeholder.</summary>
+    /// <summary>The view as EF Core writes it. The schema is a placeholder, because a model can be built before a node starts.</summary>
     public const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";
 
     private const string PlaceholderSchema = "$mesh";

@@ -9,7 +9,7 @@ public abstract class InboxContract : StoreTest
 {
     private static readonly TimeSpan Week = TimeSpan.FromDays(7);
 
-    /// <summary>A database server keeps an ID until its own clock has passed the expiry, so expired IDs need a negative retention.</summary>
+    /// <summary>A database server keeps an ID until its own clock has passed the expiry, so this retention is negative.</summary>
     private static readonly TimeSpan Expired = TimeSpan.FromDays(-1);
 
     private protected InboxContract(TestDatabase database)

@@ -25,7 +25,8 @@ internal static class StateMeter
             "Size of a request's commit, including state, reminders, messages and the reply.", null, HistogramBuckets.Sizes);
         meter.CreateObservableCounter(
             "mesh.state.sends",
-            () => store.Sends.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+            () => store.Sends.All.Select(
+                one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{send}",
             "Durable sends from this node, counted for each receiving key, by outcome.");
         meter.CreateObservableUpDownCounter(

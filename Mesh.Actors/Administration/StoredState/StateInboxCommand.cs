@@ -28,7 +28,7 @@ internal static class StateInboxCommand
 
         if (key is null || id is null)
         {
-            throw new CommandFailedException("Cannot look up a message ID without its receiver. Give SERVICE, KEY and ID, or no arguments.");
+            throw new CommandFailedException("Cannot look up an ID without its receiver. Give SERVICE, KEY and ID, or no arguments.");
         }
 
         var receiver = new DurableKey(service, key);

@@ -88,7 +88,8 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
     public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages)
     {
         using var deadline = new StoreDeadline(store.Clock, CountTimeout, CancellationToken.None);
-        if (await store.Mailboxes.ValidateAsync(GetStore(), messages, MailRules.MailboxLimit, deadline.Token).ConfigureAwait(false) is { } full)
+        var full = await store.Mailboxes.ValidateAsync(GetStore(), messages, MailRules.MailboxLimit, deadline.Token).ConfigureAwait(false);
+        if (full is not null)
         {
             throw Rejected(Reason.Overloaded, full);
         }
@@ -110,7 +111,7 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
             if (HasEnded)
             {
                 throw new InvalidOperationException(
-                    "Cannot send a message after its lambda has returned. Do not keep the lambda's argument, or pass it to background work.");
+                    "Cannot send a message after its lambda has returned. Do not keep the lambda's argument for later use.");
             }
 
             _bytes += message.Body.Length;

@@ -64,7 +64,7 @@ internal sealed class OutgoingMessages(NodeStore store, ContextTypes contextType
 
     private void Add(DurableKey to, StoredCall call)
     {
-        if (store.Peers.ValidateReceiver(to.Service) is { } error)
+        if ((store.Peers.ValidateReceiver(to.Service) ?? store.Peers.ValidateSharedStore(to.Service)) is { } error)
         {
             throw new InvalidOperationException(error);
         }

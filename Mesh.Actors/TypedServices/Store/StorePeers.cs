@@ -21,6 +21,15 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
             + "or IReminders, and its nodes need mesh.state.postgres or mesh.state.directory.";
     }
 
+    /// <summary>
+    /// Returns an error if a service is offered only by members with another store; otherwise null. They would never see a message.
+    /// </summary>
+    public string? ValidateSharedStore(string service) =>
+        getView().Services.TryGetValue(service, out var offered) && offered.Members.All(member => member.Store != connection.Id)
+            ? $"Cannot send a message to '{service}', because its nodes use another store than this node. Give all nodes the same "
+                + "mesh.state.postgres, or the same mesh.state.directory if they run on one machine."
+            : null;
+
     /// <summary>Whether this node is in a cluster in which no member offers a service.</summary>
     public bool IsMissing(string service) => getView() is { Self: not null } view && !view.Services.ContainsKey(service);
 

@@ -15,7 +15,7 @@ internal sealed class SendEntry(IReadOnlyList<InboxItem> items, TaskCreationOpti
 
     private IReadOnlyList<InboxItem> Items => items;
 
-    /// <summary>Stores a group in one transaction. After a lost connection the group runs again, and the inbox drops what was stored.</summary>
+    /// <summary>Stores a group in one transaction. The IDs make it safe to run the group again after a lost connection.</summary>
     public static async Task RunAsync(IInboxTable inbox, IReadOnlyList<GroupEntry> group, TimeProvider clock)
     {
         var entries = group.Cast<SendEntry>().ToList();
@@ -33,7 +33,8 @@ internal sealed class SendEntry(IReadOnlyList<InboxItem> items, TaskCreationOpti
 
         foreach (var entry in entries)
         {
-            entry._result.TrySetResult(new(CommitOutcome.Committed) { Stored = [.. entry.Items.Where(item => unreported.Remove(item.Id))] });
+            InboxItem[] stored = [.. entry.Items.Where(item => unreported.Remove(item.Id))];
+            entry._result.TrySetResult(new(CommitOutcome.Committed) { Stored = stored });
         }
     }
 

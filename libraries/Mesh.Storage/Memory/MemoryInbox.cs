@@ -39,6 +39,6 @@ internal sealed class MemoryInbox(MemoryDatabase database) : IInboxTable
     public Task<InboxRow?> FindAsync(Guid id) => database.ReadAsync(tables => tables.Inbox.TryGetValue(id, out var row) ? row : null);
 
     /// <inheritdoc/>
-    public Task<InboxSummary> SummarizeAsync() => database.ReadAsync(tables =>
-        new InboxSummary(Math.Min(tables.Inbox.Count, IInboxTable.MaxCounted), tables.Inbox.Values.Min(row => (DateTimeOffset?)row.Expires)));
+    public Task<InboxSummary> SummarizeAsync() => database.ReadAsync(tables => new InboxSummary(
+        Math.Min(tables.Inbox.Count, IInboxTable.MaxCounted), tables.Inbox.Values.Min(row => (DateTimeOffset?)row.Expires)));
 }

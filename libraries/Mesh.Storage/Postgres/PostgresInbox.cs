@@ -13,7 +13,8 @@ internal sealed class PostgresInbox(PostgresConnections connections) : IInboxTab
     public const string Send = """
         with noted as (
           insert into mesh_inbox as i (id, expires)
-          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds) from unnest($1, $2) as r(id, seconds) order by r.id
+          select r.id, greatest($3, clock_timestamp()) + make_interval(secs => r.seconds)
+            from unnest($1, $2) as r(id, seconds) order by r.id
               on conflict (id) do update set expires = greatest(i.expires, excluded.expires), repeats = i.repeats + 1
           returning i.id, i.repeats
         ), sent as (

@@ -8,7 +8,8 @@ internal sealed class SqliteInbox(SqliteSession writer, SqliteSession reader, Fu
 {
     /// <summary>Takes no write lock if nothing is missing. <c>expires</c> is in milliseconds since 1970.</summary>
     public const string CreateIfMissing = """
-        create table if not exists mesh_inbox (id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
+        create table if not exists mesh_inbox (
+          id blob primary key, expires integer not null, repeats integer not null default 0) without rowid;
         create index if not exists mesh_inbox_expires on mesh_inbox (expires);
         """;
 

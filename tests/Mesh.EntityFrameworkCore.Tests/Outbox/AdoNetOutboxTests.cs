@@ -67,7 +67,8 @@ public sealed class AdoNetOutboxTests(SharedPostgres postgres) : IClassFixture<S
         var provider = await Assert.ThrowsAsync<ArgumentException>(() => app.Outbox.WriteAsync(ofSqlite, Write).AsTask());
         var database = await Assert.ThrowsAsync<InvalidOperationException>(() => app.Outbox.WriteAsync(foreign, Write).AsTask());
 
-        Mentions.Each([missing.Message, provider.Message, database.Message], ["IMesh.SendAsync"], ["SqliteTransaction"], ["another Mesh cluster"]);
+        Mentions.Each(
+            [missing.Message, provider.Message, database.Message], ["IMesh.SendAsync"], ["SqliteTransaction"], ["another Mesh cluster"]);
     }
 
     internal static async Task WriteAndExpectAsync(ShopApp app)

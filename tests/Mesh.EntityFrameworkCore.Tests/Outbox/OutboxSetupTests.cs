@@ -74,6 +74,16 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
     }
 
     [PostgresFact]
+    public async Task LazyLoadingProxiesAndNoTracking_Save_Delivers()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        await using var app = await ShopApp.StartWithTablesAsync(connection, services => services.AddDbContext<ShopDb>(options => options
+            .UseLazyLoadingProxies().UseQueryTrackingBehavior(QueryTrackingBehavior.NoTracking).UseMeshOutbox().UseNpgsql(connection)));
+
+        await SaveAndExpectAsync(app, app.CreateContext());
+    }
+
+    [PostgresFact]
     public async Task OtherSchemaAndRole_WithOnlyTheDocumentedGrants_Delivers()
     {
         var connection = await postgres.CreateDatabaseAsync();
@@ -140,7 +150,8 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
         await using var app = await ShopApp.StartAsync(Unused, store: "");
 
         AssertRefused(new DbContextOptionsBuilder().UseNpgsql(Unused), "UseMeshOutbox");
-        AssertRefused(new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").UseMeshOutbox(), "Microsoft.EntityFrameworkCore.Sqlite", "Npgsql");
+        AssertRefused(
+            new DbContextOptionsBuilder().UseSqlite("Data Source=:memory:").UseMeshOutbox(), "Microsoft.EntityFrameworkCore.Sqlite", "Npgsql");
         AssertRefused(new DbContextOptionsBuilder().UseNpgsql(Unused).UseMeshOutbox(), "UseApplicationServiceProvider");
         AssertRefused(
             new DbContextOptionsBuilder().UseNpgsql(Unused).UseMeshOutbox().UseApplicationServiceProvider(app.Services), "not PostgreSQL");

@@ -234,7 +234,8 @@ public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<Sh
     {
         await using var app = await StartAsync();
         await app.QueryAsync("""
-            insert into mesh_message (service, key, method, body, parked) select 'journal', 'a', 'add', '{}', true from generate_series(1, 10000)
+            insert into mesh_message (service, key, method, body, parked)
+            select 'journal', 'a', 'add', '{}', true from generate_series(1, 10000)
             """);
         var db = app.CreateContext();
         db.Orders.Add(new());
@@ -288,7 +289,10 @@ public sealed class SaveChangesTests(SharedPostgres postgres) : IClassFixture<Sh
         public Func<Task>? AfterCommit { get; set; }
 
         public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
-            DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default)
+            DbTransaction transaction,
+            TransactionEventData eventData,
+            InterceptionResult result,
+            CancellationToken cancellationToken = default)
         {
             if (BeforeCommit is { } action)
             {

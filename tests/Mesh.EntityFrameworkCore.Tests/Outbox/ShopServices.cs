@@ -5,7 +5,8 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
 
-public sealed class Order
+/// <summary>Not sealed, because lazy loading derives a proxy from it.</summary>
+public class Order
 {
     public int Id { get; set; }
 

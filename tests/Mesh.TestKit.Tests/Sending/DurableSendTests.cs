@@ -151,7 +151,8 @@ public sealed class DurableSendTests : IAsyncLifetime
     public async Task Send_NodeWithoutStatefulServices_NeedsAlwaysOpen()
     {
         _cluster = await MeshTestCluster.StartAsync(1, _clock, mesh => mesh.AddService<IStateless, Stateless>(), new() { Hocon = Sqlite });
-        Mentions.All((await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "1", "m1"))).Message, "mesh.state.always-open");
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "1", "m1"));
+        Mentions.All(error.Message, "mesh.state.always-open");
         await _cluster.DisposeAsync();
 
         var options = new MeshTestOptions { Hocon = $"{Sqlite}\nmesh.state.always-open = on" };
@@ -162,6 +163,32 @@ public sealed class DurableSendTests : IAsyncLifetime
         await StartAsync(Sqlite);
         await AddAsync("a", "duplicate", "m1");
         Assert.Equal("1", await ShowAsync("a"));
+    }
+
+    [Fact]
+    public async Task Send_ReceiverUsesAnotherStore_IsRefused()
+    {
+        var isSender = false;
+        void Configure(MeshBuilder mesh)
+        {
+            if (isSender)
+            {
+                mesh.Set("mesh.state.directory", Path.Combine(_directory.FullName, "other")).Set("mesh.state.always-open", "on");
+            }
+            else
+            {
+                mesh.Set("mesh.state.directory", _directory.FullName).AddService<IJournal, JournalService>().AddContext<Tenant>();
+            }
+        }
+
+        _cluster = await MeshTestCluster.StartAsync(1, _clock, Configure, new() { Hocon = "mesh.state.store = sqlite" });
+        isSender = true;
+        var sender = (await _cluster.StartNode()).Services.GetRequiredService<IMesh>();
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => sender.SendAsync(messages => messages.To<IJournal>("a").Send(journal => journal.Add("1"))).AsTask());
+
+        Mentions.All(error.Message, "journal", "another store");
     }
 
     [Fact]

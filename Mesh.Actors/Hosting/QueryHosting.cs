@@ -19,7 +19,8 @@ internal static class QueryHosting
             var queries = CreateQueries(runtime, service, serviceClass, store);
             queries?.Builder.Start(stopping);
             object[] attributes = [.. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [], .. ServiceClass.Of(service.Type!).GetCustomAttributes(inherit: true)];
-            handlers.Add(new(service.Name, queries, [.. attributes], provider.GetRequiredService<CallPipeline>(), store));
+            var pipeline = provider.GetRequiredService<CallPipeline>();
+            handlers.Add(new(service.Name, queries, [.. attributes], pipeline, runtime.Node, store.Json));
         }
 
         var dispatcher = provider.GetRequiredService<QueryDispatcher>();

@@ -115,8 +115,12 @@ internal sealed class ServiceStartup(
         var typed = provider.GetRequiredService<TypedServiceSet>();
         var sweeps = runtime.Services.All.OfType<KeyedHost>()
             .Where(host => host.Definition is { IsDurable: true, Name: not TopicKey.Service })
-            .Select(host => new KeptKeySweep(host, typed.Find(host.Definition.Name), store, () => runtime.State.View));
-        KeptKeySweep.StartAll([.. sweeps], store, lifetime.ApplicationStopping);
+            .Select(host => new KeptKeySweep(
+                host, typed.Find(host.Definition.Name), store.Connection, runtime.Node, () => runtime.State.View)
+            {
+                HoldsReminders = store.HoldsReminders,
+            });
+        KeptKeySweep.StartAll([.. sweeps], store.Connection, store.Clock, lifetime.ApplicationStopping);
     }
 
     private async Task OpenStoreAsync(Action onAwaited, CancellationToken cancellation)

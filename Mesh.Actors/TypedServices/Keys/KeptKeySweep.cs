@@ -3,6 +3,7 @@ using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -14,9 +15,11 @@ namespace Mesh.TypedServices;
 /// </remarks>
 /// <param name="host">The service's keys on this node.</param>
 /// <param name="service">The service; null for a service without a contract.</param>
-/// <param name="store">The node's store.</param>
+/// <param name="connection">The node's store.</param>
+/// <param name="node">The node's clock and log.</param>
 /// <param name="getView">Returns the members of the cluster.</param>
-internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeStore store, Func<MeshView> getView)
+internal sealed class KeptKeySweep(
+    KeyedHost host, TypedService? service, StoreConnection connection, NodeContext node, Func<MeshView> getView)
 {
     private const int MaxActivationsInFlight = 64;
 
@@ -29,12 +32,16 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
     private TimeSpan _nextSearchAt;
     private int _isSearching; // 1 during a search, which either of two loops can start
 
+    /// <summary>Whether background work is held back after a restore.</summary>
+    public bool HoldsReminders { get; init; }
+
     private string Name => host.Definition.Name;
 
-    private bool MaySearch => !store.HoldsReminders && store.Connection.Sharing.RunsMail(Name);
+    private bool MaySearch => !HoldsReminders && connection.Sharing.RunsMail(Name);
 
     /// <summary>Starts the sweeps of a node's services.</summary>
-    public static void StartAll(IReadOnlyList<KeptKeySweep> sweeps, NodeStore store, CancellationToken stopping)
+    public static void StartAll(
+        IReadOnlyList<KeptKeySweep> sweeps, StoreConnection connection, TimeProvider clock, CancellationToken stopping)
     {
         foreach (var sweep in sweeps.Where(sweep => sweep._canKeepActive))
         {
@@ -43,15 +50,16 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
 
         if (sweeps.Count > 0)
         {
-            WorkPool.Queue(all => _ = CheckAllAsync(all, store, stopping), sweeps, preferLocal: false);
+            WorkPool.Queue(all => _ = CheckAllAsync(all, connection, clock, stopping), sweeps, preferLocal: false);
         }
     }
 
-    private static async Task CheckAllAsync(IReadOnlyList<KeptKeySweep> sweeps, NodeStore store, CancellationToken stopping)
+    private static async Task CheckAllAsync(
+        IReadOnlyList<KeptKeySweep> sweeps, StoreConnection connection, TimeProvider clock, CancellationToken stopping)
     {
         while (true)
         {
-            await Task.Delay(MaxSearchPause, store.Clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(MaxSearchPause, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stopping.IsCancellationRequested)
             {
                 return;
@@ -60,7 +68,9 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
             string[] names = [.. sweeps.Where(sweep => sweep.MaySearch).Select(sweep => sweep.Name)];
             try
             {
-                var found = names.Length == 0 ? [] : await store.Store.FindServicesWithKeptKeysAsync(names, stopping).ConfigureAwait(false);
+                var found = names.Length == 0
+                    ? []
+                    : await connection.Store.FindServicesWithKeptKeysAsync(names, stopping).ConfigureAwait(false);
                 foreach (var sweep in sweeps.Where(sweep => found.Contains(sweep.Name)))
                 {
                     WorkPool.Queue(due => _ = due.SearchAsync(stopping), sweep, preferLocal: false);
@@ -80,7 +90,7 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
     {
         while (true)
         {
-            await Task.Delay(Interval, store.Clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, node.RequestClock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stopping.IsCancellationRequested)
             {
                 return;
@@ -97,7 +107,7 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
     /// <summary>Once the pause has grown to the longest interval, only <see cref="CheckAllAsync"/> starts searches.</summary>
     private bool IsSearchDue(bool needsActivation)
     {
-        var (now, view) = (store.Clock.Monotonic(), getView());
+        var (now, view) = (node.RequestClock.Monotonic(), getView());
         if (!ReferenceEquals(view, _view) || needsActivation)
         {
             (_view, _searchPause, _nextSearchAt) = (view, Interval, now);
@@ -145,7 +155,7 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
             DuePlace? next = null;
             do
             {
-                var found = await store.Store.FindKeptActiveAsync(Name, next, stopping).ConfigureAwait(false);
+                var found = await connection.Store.FindKeptActiveAsync(Name, next, stopping).ConfigureAwait(false);
                 foreach (var batch in found.Keys.Select(key => key.Key).Where(NeedsActivation).Chunk(MaxActivationsInFlight))
                 {
                     await Task.WhenAll(batch.Select(ActivateAsync)).ConfigureAwait(false);
@@ -176,7 +186,7 @@ internal sealed class KeptKeySweep(KeyedHost host, TypedService? service, NodeSt
         var answer = await sink.Answer.ConfigureAwait(false);
         if (answer.Outcome != Outcome.Replied && answer.Reason is not (Reason.Moved or Reason.NoLease))
         {
-            store.Log.Of($"{Name} kept").KeptKeyNotActivated(key, Name, answer.Detail ?? $"{answer.Reason}");
+            node.ThrottledLog.Of($"{Name} kept").KeptKeyNotActivated(key, Name, answer.Detail ?? $"{answer.Reason}");
         }
     }
 

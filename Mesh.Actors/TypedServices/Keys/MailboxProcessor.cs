@@ -155,13 +155,13 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
     private MailboxTurns CreateTurns()
     {
-        var created = new MailboxTurns(context.Key, context.Served, Store);
+        var created = new MailboxTurns(context.Key, context.Served, Store.Clock, Store.Log);
         return Interlocked.CompareExchange(ref _turns, created, null) ?? created;
     }
 
     private Processors CreateProcessors()
     {
-        var suspectGate = new SuspectGate(Store, Turns, context.Stopping);
+        var suspectGate = new SuspectGate(Store.Suspects, Turns, context.Stopping);
         return new(new(context, suspectGate), new(context, suspectGate));
     }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -10,7 +11,8 @@ namespace Mesh.TypedServices;
 /// the stored state stays readable. An enum has few values, so the check visits each distinct value in the index, and computes it again
 /// from the state of a few keys. Changes that leave the stored values valid, such as a new member, therefore cause no rebuild.
 /// </remarks>
-internal sealed class EnumIndexCheck(string service, StateIndexes indexes, NodeStore store)
+internal sealed class EnumIndexCheck(
+    string service, StateIndexes indexes, ActiveIndexes activeIndexes, TimeProvider clock, ThrottledLog log)
 {
     private const int MaxValues = 500;
     private const int SampleKeys = 3;
@@ -35,7 +37,7 @@ internal sealed class EnumIndexCheck(string service, StateIndexes indexes, NodeS
         }
 
         // Only one of several concurrent queries repeats a check that has expired.
-        var now = store.Clock.Monotonic();
+        var now = clock.Monotonic();
         if (_passedAt.TryGetValue(index.Id, out var passedAt)
             && (now - passedAt < Interval || !_passedAt.TryUpdate(index.Id, now, passedAt)))
         {
@@ -74,9 +76,9 @@ internal sealed class EnumIndexCheck(string service, StateIndexes indexes, NodeS
 
             if (page.Keys.FirstOrDefault(key => IsOutdated(member, key)) is { } outdated)
             {
-                if (store.ActiveIndexes.Replace(service, member))
+                if (activeIndexes.Replace(service, member))
                 {
-                    store.Log.Of($"{service} {index.Id} outdated").IndexOutdated(member.Name, service, outdated.Position.Key);
+                    log.Of($"{service} {index.Id} outdated").IndexOutdated(member.Name, service, outdated.Position.Key);
                 }
 
                 return false;

@@ -1,5 +1,6 @@
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -8,7 +9,8 @@ namespace Mesh.TypedServices;
 /// Every node that offers the service has a builder, and any number of them can work at the same time without harm. A builder that finds
 /// that another one has moved the scan position backs off, so one node does most of the work.
 /// </remarks>
-internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeStore store)
+internal sealed class IndexBuilder(
+    string service, StateIndexes indexes, ActiveIndexes activeIndexes, StoreConnection connection, TimeProvider clock, ThrottledLog log)
 {
     private const int BatchSize = 500;
     private const int MaxLockedAttempts = 50;
@@ -44,14 +46,14 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
     /// <summary>The status of the service's indexes when this node last checked.</summary>
     public IReadOnlyList<IndexStatus> Statuses => _statuses;
 
-    public EnumIndexCheck EnumCheck { get; } = new(service, indexes, store);
+    public EnumIndexCheck EnumCheck { get; } = new(service, indexes, activeIndexes, clock, log);
 
-    private IIndexTables Tables => store.Store.Indexes.Tables;
+    private IIndexTables Tables => connection.Store.Indexes.Tables;
 
     /// <summary>Starts working in the background. Also needed for a service without indexes, whose former indexes must be dropped.</summary>
     public void Start(CancellationToken stopping)
     {
-        _timer = store.Clock.CreateTimer(state => _ = StepAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer = clock.CreateTimer(state => _ = StepAsync(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         stopping.UnsafeRegister(_ => Interlocked.Exchange(ref _timer, null)?.Dispose(), null);
         _timer?.Change(indexes.Members.IsEmpty ? RegistrationInterval : ShortestPause, Timeout.InfiniteTimeSpan);
     }
@@ -78,10 +80,10 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
 
     private async Task<Progress> RunStepAsync()
     {
-        var (startedAt, progress) = (store.Clock.Monotonic(), Progress.Blocked);
+        var (startedAt, progress) = (clock.Monotonic(), Progress.Blocked);
         try
         {
-            progress = await store.Store.Jobs.RunAsync(StoreJobs.IndexBuild, BuildAsync, service).ConfigureAwait(false);
+            progress = await connection.Store.Jobs.RunAsync(StoreJobs.IndexBuild, BuildAsync, service).ConfigureAwait(false);
         }
         catch (Exception)
         {
@@ -91,7 +93,7 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
         // Pausing for as long as the step took leaves at least half of one connection's time to requests.
         var pause = progress switch
         {
-            Progress.Advanced => store.Clock.Monotonic() - startedAt + ShortestPause,
+            Progress.Advanced => clock.Monotonic() - startedAt + ShortestPause,
             Progress.Blocked => BlockedPause,
             _ => indexes.Members.IsEmpty ? RegistrationInterval : IdlePause,
         };
@@ -101,17 +103,17 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
 
     private async Task<Progress> BuildAsync()
     {
-        if (store.Store.CollectionTablesError is not null)
+        if (connection.Store.CollectionTablesError is not null)
         {
             return Progress.Complete; // only a service without indexes starts on such a store
         }
 
         var statuses = await ListAsync().ConfigureAwait(false);
-        if (statuses.Count < indexes.Members.Length || _registeredAt is null || store.Clock.Monotonic() - _registeredAt >= RegistrationInterval)
+        if (statuses.Count < indexes.Members.Length || _registeredAt is null || clock.Monotonic() - _registeredAt >= RegistrationInterval)
         {
-            var definitions = indexes.Members.Select(member => store.ActiveIndexes.Get(service, member)).ToArray();
-            await Tables.RegisterAsync(service, definitions, store.Clock.GetUtcNow()).ConfigureAwait(false);
-            _registeredAt = store.Clock.Monotonic();
+            var definitions = indexes.Members.Select(member => activeIndexes.Get(service, member)).ToArray();
+            await Tables.RegisterAsync(service, definitions, clock.GetUtcNow()).ConfigureAwait(false);
+            _registeredAt = clock.Monotonic();
             statuses = await ListAsync().ConfigureAwait(false);
         }
 
@@ -145,11 +147,11 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
         var all = await Tables.ListAsync(service).ConfigureAwait(false);
         foreach (var member in indexes.Members.Where(member => all.Any(index => index.Definition == member.Replacement)))
         {
-            store.ActiveIndexes.Replace(service, member); // another node of this version has found the shared index outdated
+            activeIndexes.Replace(service, member); // another node of this version has found the shared index outdated
         }
 
         return _statuses =
-            [.. all.Where(index => indexes.Members.Any(member => store.ActiveIndexes.Get(service, member) == index.Definition))];
+            [.. all.Where(index => indexes.Members.Any(member => activeIndexes.Get(service, member) == index.Definition))];
     }
 
     private async Task<bool> ScanAsync(IndexStatus index)
@@ -163,11 +165,11 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
 
         if (index.ScanPosition!.Length == 0 && sources.Count > 0)
         {
-            store.Log.Of($"{service} {index.Id} started").IndexBuildStarted(index.Definition.Member, service);
+            log.Of($"{service} {index.Id} started").IndexBuildStarted(index.Definition.Member, service);
         }
         else if (index.ScanPosition.Length > 0 && sources.Count == 0)
         {
-            store.Log.Of($"{service} {index.Id} scanned").IndexScanned(service, index.Definition.Member);
+            log.Of($"{service} {index.Id} scanned").IndexScanned(service, index.Definition.Member);
         }
 
         return true;
@@ -199,7 +201,7 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
         {
             if (attempt > 0)
             {
-                await Task.Delay(LockedPause, store.Clock).ConfigureAwait(false);
+                await Task.Delay(LockedPause, clock).ConfigureAwait(false);
             }
 
             var locked = await Tables.WriteAsync(index, results).ConfigureAwait(false);
@@ -223,7 +225,7 @@ internal sealed class IndexBuilder(string service, StateIndexes indexes, NodeSto
             }
             catch (Exception exception) // constructors and computed properties may throw anything
             {
-                store.Log.Of($"{service} {index.Id} unreadable").KeyNotIndexed(source.Key, service, member.Name, exception.Message);
+                log.Of($"{service} {index.Id} unreadable").KeyNotIndexed(source.Key, service, member.Name, exception.Message);
                 return null;
             }
         }

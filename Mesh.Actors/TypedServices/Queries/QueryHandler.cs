@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -10,8 +11,15 @@ namespace Mesh.TypedServices;
 /// <param name="queries">Runs the queries; null if the service has no stored state.</param>
 /// <param name="attributes">The attributes of the contract and of the class.</param>
 /// <param name="pipeline">The node's filters.</param>
-/// <param name="store">The node's store.</param>
-internal sealed class QueryHandler(string service, ServiceQueries? queries, ImmutableArray<object> attributes, CallPipeline pipeline, NodeStore store)
+/// <param name="node">The node's name, clock and log.</param>
+/// <param name="json">JSON options for the details of refusals.</param>
+internal sealed class QueryHandler(
+    string service,
+    ServiceQueries? queries,
+    ImmutableArray<object> attributes,
+    CallPipeline pipeline,
+    NodeContext node,
+    JsonSerializerOptions json)
 {
     private readonly bool _allowsHttp = attributes.OfType<AllowHttpQueriesAttribute>().Any();
     private long _answered;
@@ -34,11 +42,11 @@ internal sealed class QueryHandler(string service, ServiceQueries? queries, Immu
         return reply;
     }
 
-    private static QueryDocument Parse(ReadOnlyMemory<byte> json)
+    private static QueryDocument Parse(ReadOnlyMemory<byte> document)
     {
         try
         {
-            return QueryDocument.Parse(json.Span);
+            return QueryDocument.Parse(document.Span);
         }
         catch (JsonException exception)
         {
@@ -53,10 +61,10 @@ internal sealed class QueryHandler(string service, ServiceQueries? queries, Immu
         if (query.Context is not null && pipeline.ContextTypes.FindUnknownIdentity(query.Context) is { } unknown)
         {
             return AttemptReply.Rejected(
-                Reason.ContextUnsupported, $"the query has '{unknown}' in its request context, but the node {store.NodeName} does not register that type.");
+                Reason.ContextUnsupported, $"the query has '{unknown}' in its request context, but the node {node.Name} does not register that type.");
         }
 
-        using var deadline = new StoreDeadline(store.Clock, query.TimeLeft, cancellationToken);
+        using var deadline = new StoreDeadline(node.RequestClock, query.TimeLeft, cancellationToken);
         var context = AmbientContext.Begin(query.Context);
         try
         {
@@ -65,7 +73,7 @@ internal sealed class QueryHandler(string service, ServiceQueries? queries, Immu
         catch (MeshException refusal) when (refusal.IsRefusal)
         {
             var reason = refusal.Reason == Reason.Malformed ? Reason.Malformed : refusal.RefusalReason;
-            return new(Outcome.Refused, reason, refusal.SerializeDetails(store.Json), ErrorText.Join(refusal.Code, refusal.Message));
+            return new(Outcome.Refused, reason, refusal.SerializeDetails(json), ErrorText.Join(refusal.Code, refusal.Message));
         }
         catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
         {
@@ -73,7 +81,7 @@ internal sealed class QueryHandler(string service, ServiceQueries? queries, Immu
         }
         catch (Exception exception) // from a filter
         {
-            store.Log.Of($"{service} query").QueryFailed(exception, service);
+            node.ThrottledLog.Of($"{service} query").QueryFailed(exception, service);
             return Services.ServiceHost.AnswerOf(exception);
         }
         finally

@@ -22,7 +22,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
 
     public StateIndexes Indexes => indexes;
 
-    public IndexBuilder Builder { get; } = new(service, indexes, store);
+    public IndexBuilder Builder { get; } = new(service, indexes, store.ActiveIndexes, store.Connection, store.Clock, store.Log);
 
     /// <summary>Returns a page or a count as JSON.</summary>
     /// <exception cref="MeshException">The query is refused.</exception>

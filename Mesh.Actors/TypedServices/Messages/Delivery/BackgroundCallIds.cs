@@ -14,11 +14,11 @@ namespace Mesh.TypedServices;
 internal static class BackgroundCallIds
 {
     /// <summary>Returns the request id of a message. A parked reminder keeps the name that it had as a reminder.</summary>
-    public static string CreateForMessage(NodeStore store, StoredMessage message)
+    public static string CreateForMessage(StateStore store, StoredMessage message)
     {
         var name = ParkedReminder.FindCallName(message.Body)
             ?? (message.Id is { } id ? $"message {id:N}" : string.Create(CultureInfo.InvariantCulture, $"message {message.Seq}"));
-        var origin = store.Store.Older.AreThere ? null : new CallOrigin(message.Seq, message.Id).ToString();
+        var origin = store.Older.AreThere ? null : new CallOrigin(message.Seq, message.Id).ToString();
         return ParsedRequestId.FormatBackgroundCall(name, origin);
     }
 
@@ -28,18 +28,18 @@ internal static class BackgroundCallIds
     /// </summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     public static async Task<string> CreateForReminderAsync(
-        NodeStore store, DurableKey key, string name, StoredReminder reminder, bool makesCalls)
+        StateStore store, TimeProvider clock, DurableKey key, string name, StoredReminder reminder, bool makesCalls)
     {
         var callName = GetCallName(name, reminder);
-        if (!makesCalls || store.Store.Older.AreThere)
+        if (!makesCalls || store.Older.AreThere)
         {
             return ParsedRequestId.FormatBackgroundCall(callName, origin: null);
         }
 
         var originId = GetOriginId(key, callName, reminder);
         var marker = reminder.Id?.ToString() ?? JsonSerializer.Serialize(reminder.Due, ContractJson.Options);
-        using var deadline = new StoreDeadline(store.Clock, MailRules.LoadTime, default);
-        await store.Store.NoteReminderAsync(originId, key, marker, deadline.Token).ConfigureAwait(false);
+        using var deadline = new StoreDeadline(clock, MailRules.LoadTime, default);
+        await store.NoteReminderAsync(originId, key, marker, deadline.Token).ConfigureAwait(false);
         return ParsedRequestId.FormatBackgroundCall(callName, new CallOrigin(null, originId).ToString());
     }
 

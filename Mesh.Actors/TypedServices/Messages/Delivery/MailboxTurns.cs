@@ -2,6 +2,7 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -10,7 +11,7 @@ namespace Mesh.TypedServices;
 /// turn starts share that turn. Thread-safe.
 /// </summary>
 /// <remarks>A turn needs one of the service's <see cref="BackgroundSlots"/>. A key holds or waits for one slot at a time.</remarks>
-internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore store)
+internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvider clock, ThrottledLog log)
 {
     /// <summary>A turn that has run for this long is not expected to end soon.</summary>
     private static readonly TimeSpan SlowTurn = TimeSpan.FromSeconds(1);
@@ -22,7 +23,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
     /// <summary>Whether the next turn waits for a slot, or behind a slow turn. A notifier should not wait for such a turn.</summary>
     public bool IsDelayed => Volatile.Read(ref _current) is { IsDelayed: true };
 
-    private TimeSpan Now => store.Clock.Monotonic();
+    private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
 
@@ -77,7 +78,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, NodeStore s
         }
 
         turn.OnQueued();
-        store.Log.Of(key.Service).BackgroundLimitReached(key.Service, served.Background.Limit);
+        log.Of(key.Service).BackgroundLimitReached(key.Service, served.Background.Limit);
         if (entry == Entry.Full)
         {
             OnEnded(turn, AttemptReply.Replied(KeyCalls.Delayed));

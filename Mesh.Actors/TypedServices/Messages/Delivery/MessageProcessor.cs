@@ -11,7 +11,8 @@ namespace Mesh.TypedServices;
 internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate)
     where TState : class, new()
 {
-    private readonly StoredMailbox _mailbox = new(context.Store, context.Key, context.Served, context.Stopping);
+    private readonly StoredMailbox _mailbox =
+        new(context.Store.Connection, context.Key, context.Served, context.Store.Clock, context.Store.Log, context.Stopping);
 
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
@@ -227,7 +228,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         span?.SetTag(Labels.Topic, Key.Service == TopicKey.Service ? TopicKey.Parse(Key.Key)?.Topic : topic);
         context.IsRunningMethod = true;
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
-        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store, message), stored);
+        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store.Store, message), stored);
         var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
         changes.IsRunningOneWayMessage = false;
         context.IsRunningMethod = false;

@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -9,8 +10,11 @@ namespace Mesh.TypedServices;
 /// <param name="store">The node's store.</param>
 /// <param name="key">The key.</param>
 /// <param name="served">Provides the settings of the key's service.</param>
+/// <param name="clock">The clock of the deadlines.</param>
+/// <param name="log">The node's log.</param>
 /// <param name="stopping">Cancelled when the key must move to another node.</param>
-internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
+internal sealed class StoredMailbox(
+    StoreConnection store, DurableKey key, ServedKey served, TimeProvider clock, ThrottledLog log, CancellationToken stopping)
 {
     private readonly TakenMessages _taken = new();
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
@@ -49,22 +53,22 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
             return ParkForbiddenAsync(message, failure.Detail);
         }
 
-        var now = store.Clock.GetUtcNow();
+        var now = clock.GetUtcNow();
         var (failures, retryAt) = failure == DeliveryFailure.CrashedProcesses || failure == DeliveryFailure.NoAttemptsLeft
             ? (before.All, null)
             : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, now, GetRetries(message));
         var method = StoredCall.GetMethod(message.Method);
-        var log = store.Log.Of($"{key.Service} {method}");
+        var methodLog = log.Of($"{key.Service} {method}");
         if (retryAt is null)
         {
-            log.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);
+            methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);
         }
         else
         {
-            log.MessageFailed(failure.Exception, key.Service, method, key.Key, retryAt.Value - now, failure.Detail);
+            methodLog.MessageFailed(failure.Exception, key.Service, method, key.Key, retryAt.Value - now, failure.Detail);
             if (failures >= MailRetries.PersistentFailures)
             {
-                store.Log.Of($"{key.Service} {method} keeps failing")
+                log.Of($"{key.Service} {method} keeps failing")
                     .MessageKeepsFailing(key.Service, method, key.Key, failures, failure.Detail);
             }
         }
@@ -85,13 +89,13 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
     {
         var started = before with { UnknownEnds = before.UnknownEnds + 1 };
         _taken.OnTriesStored(message, started);
-        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(store.Clock.GetUtcNow()), isUrgent: true);
+        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: true);
     }
 
     /// <summary>Records that a suspect's method has ended. This write is urgent: until it is stored, any crash parks the message.</summary>
     public async Task RecordSuspectEndAsync(MessageName message, MessageTries tries)
     {
-        await PostponeAsync(message, tries, MailRules.GetImmediateDueTime(store.Clock.GetUtcNow()), isUrgent: true).ConfigureAwait(false);
+        await PostponeAsync(message, tries, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: true).ConfigureAwait(false);
         _taken.Remove(message);
     }
 
@@ -102,7 +106,7 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
         {
             foreach (var (message, tries) in HasStrictOrder ? _taken.Unfinished.Take(MailRules.MaxReturnedInOrder) : _taken.Unfinished)
             {
-                var due = MailRules.GetImmediateDueTime(store.Clock.GetUtcNow());
+                var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
                 await store.Store.PostponeAsync(key, message, tries.Stored, due, cancellationToken).ConfigureAwait(false);
             }
         }
@@ -116,7 +120,7 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
     private Task ParkForbiddenAsync(StoredMessage message, string detail)
     {
         var method = StoredCall.GetMethod(message.Method);
-        store.Log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, detail);
+        log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, detail);
         _taken.Remove(message.Name);
         return PostponeAsync(message.Name, MessageTries.Forbidden, due: null, isUrgent: false);
     }
@@ -124,7 +128,7 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)
     {
         // Read the time first. A failed message that becomes due after the take is missing from the result, and must still block.
-        var now = store.Clock.GetUtcNow();
+        var now = clock.GetUtcNow();
         if (_wasBlocked && await IsBlockedAsync(now, deadline).ConfigureAwait(false))
         {
             return [];
@@ -145,7 +149,7 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
         var blockingMessage = await store.Store.FindPostponedAsync(key, now, deadline.OrStopped).ConfigureAwait(false);
         if (blockingMessage is not null && !_wasBlocked)
         {
-            store.Log.Of(key.Service).MailboxBlocked(key.Service, key.Key, blockingMessage.Value);
+            log.Of(key.Service).MailboxBlocked(key.Service, key.Key, blockingMessage.Value);
         }
 
         _wasBlocked = blockingMessage is not null;
@@ -155,7 +159,7 @@ internal sealed class StoredMailbox(NodeStore store, DurableKey key, ServedKey s
     /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
     private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent)
     {
-        using var deadline = new StoreDeadline(store.Clock, MailRules.StoreTime, stopping);
+        using var deadline = new StoreDeadline(clock, MailRules.StoreTime, stopping);
         await store.Store.PostponeAsync(key, message, tries.Stored, due, isUrgent, deadline.Token).ConfigureAwait(false);
     }
 }

@@ -1,10 +1,10 @@
 namespace Mesh.TypedServices;
 
 /// <summary>One key's access to the node's single slot for running a suspect (see <see cref="Suspects"/>).</summary>
-/// <param name="store">The node's store.</param>
+/// <param name="suspects">The node's calls that may have crashed a process.</param>
 /// <param name="turns">Schedules the key's mailbox turns.</param>
 /// <param name="stopping">Cancelled when the key must move to another node.</param>
-internal sealed class SuspectGate(NodeStore store, MailboxTurns turns, CancellationToken stopping)
+internal sealed class SuspectGate(Suspects suspects, MailboxTurns turns, CancellationToken stopping)
 {
     private int _isQueued; // 1 while the key waits for the slot
 
@@ -13,20 +13,20 @@ internal sealed class SuspectGate(NodeStore store, MailboxTurns turns, Cancellat
     /// </summary>
     public bool TryEnter()
     {
-        if (store.Suspects.TryBegin())
+        if (suspects.TryBegin())
         {
             return true;
         }
 
         if (Interlocked.Exchange(ref _isQueued, 1) == 0)
         {
-            _ = store.Suspects.QueueAsync(RetryAsync, stopping);
+            _ = suspects.QueueAsync(RetryAsync, stopping);
         }
 
         return false;
     }
 
-    public void Exit() => store.Suspects.End();
+    public void Exit() => suspects.End();
 
     private Task RetryAsync()
     {

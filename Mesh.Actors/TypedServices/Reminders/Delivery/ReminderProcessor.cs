@@ -75,7 +75,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     private async Task<CommitResult?> RunAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
         var makesCalls = context.Service.Class is { MakesCalls: true };
-        var id = await BackgroundCallIds.CreateForReminderAsync(Store, context.Key, name, reminder, makesCalls).ConfigureAwait(false);
+        var id = await BackgroundCallIds.CreateForReminderAsync(Store.Store, Store.Clock, context.Key, name, reminder, makesCalls)
+            .ConfigureAwait(false);
         var started = MailRules.StartAttempt(reminder, Store.Clock.GetUtcNow(), Retries);
         _lastAttempt = new(name, reminder, started.UnknownEnds);
         var (current, result) = await ReplaceAsync(loaded, name, started).ConfigureAwait(false);

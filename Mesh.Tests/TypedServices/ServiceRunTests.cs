@@ -52,6 +52,16 @@ public sealed class ServiceRunTests
         Assert.Equal("0", System.Text.Encoding.UTF8.GetString((await notes.HandleAsync(Call("count"), state, default)).Payload.Span));
     }
 
+    [Fact]
+    public void BeginChanges_ServiceTakesOnlyState_CreatesNoUnitOfWork()
+    {
+        var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter)).Class!;
+        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
+        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
+
+        Assert.IsAssignableFrom<IState<Total>>(instances.BeginChanges(Call("add"), new(_state), isReadOnly: false));
+    }
+
     private static Request Call(string method) => new("counter", "a", TypedCall.ToPayload(method, default), TimeSpan.FromSeconds(5));
 
     private TypedService ServiceOf<T>()

@@ -6,7 +6,10 @@ namespace Mesh.Analyzers;
 internal static class MeshSymbols
 {
     private static readonly string[] RequestTypes =
-        ["IState", "IStateMap", "IMessages", "IReminders", "IEvents", "ILocal", "ITimers", "IKeyActivation", "MeshKey", "MeshRef"];
+    [
+        "IState", "IStateMap", "IMessages", "IReminders", "IEvents", "ILocal", "ITimers", "IKeyActivation", "IMeshOperation", "MeshKey",
+        "MeshRef",
+    ];
 
     public static bool Is(this ITypeSymbol? type, string containingNamespace, string name) =>
         type?.Name == name && type.ContainingNamespace?.ToDisplayString() == containingNamespace;

@@ -30,6 +30,8 @@ public enum MeshCallKind
     /// </summary>
     Query,
 
-    /// <summary>An activation or deactivation hook of the key. Only <c>IMeshOperation</c> has this kind, because hooks pass no filters.</summary>
+    /// <summary>
+    /// An activation or deactivation hook of the key. Only <c>IMeshOperation</c> has this kind, because hooks pass no filters.
+    /// </summary>
     Hook,
 }

@@ -23,4 +23,5 @@ internal record RequestMetadata(CallChain? Chain, RequestContext? Context, bool 
 /// <summary>The metadata of a reminder or a tick. It never leaves the node that runs the call.</summary>
 /// <param name="Context">The context of the request that set the reminder or started the timer; null for none.</param>
 /// <param name="DueTime">The time for which the call was due.</param>
-internal sealed record ScheduledMetadata(RequestContext? Context, DateTimeOffset DueTime) : RequestMetadata(Chain: null, Context, IsExternal: false);
+internal sealed record ScheduledMetadata(RequestContext? Context, DateTimeOffset DueTime)
+    : RequestMetadata(Chain: null, Context, IsExternal: false);

@@ -151,7 +151,8 @@ public sealed class OpenStreamTests
         _clock,
         new(ContractJson.Options));
 
-    private static StreamOrigin Origin { get; } = CreateOrigin(ServiceClass.Read(BuiltInFeatures.All, typeof(INumbers), typeof(NumberService)).Class!);
+    private static StreamOrigin Origin { get; } =
+        CreateOrigin(ServiceClass.Read(BuiltInFeatures.All, typeof(INumbers), typeof(NumberService)).Class!);
 
     private static StreamOrigin CreateOrigin(ServiceClass service) =>
         new(new PreparedMethod(service, service.Contract.Methods[0]), Key: null, Caller: Guid.Empty, Context: null);

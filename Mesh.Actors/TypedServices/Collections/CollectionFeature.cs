@@ -5,7 +5,10 @@ internal sealed class CollectionFeature : IKeyFeature
 {
     public IEnumerable<ParameterBinding> Bindings =>
     [
-        new(typeof(IStateMap<,>), ServiceNeeds.Collections, site => site.BindGeneric(Bind<string, object>)) { ActsOnlyThroughCommit = true },
+        new(typeof(IStateMap<,>), ServiceNeeds.Collections, site => site.BindGeneric(Bind<string, object>))
+        {
+            ActsOnlyThroughCommit = true,
+        },
     ];
 
     public IEnumerable<string> Validate(ServiceParameters service) =>

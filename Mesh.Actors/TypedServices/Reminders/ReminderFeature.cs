@@ -28,7 +28,8 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
     private RequestReminders? _reminders; // null if the call only deletes the key
 
     /// <summary>Requires <see cref="ServiceNeeds.Store"/>.</summary>
-    public static ReminderPart Get(UnitOfWork work) => work.GetPart(static work => new ReminderPart((IKeyReminders)work.Target, work.Access));
+    public static ReminderPart Get(UnitOfWork work) =>
+        work.GetPart(static work => new ReminderPart((IKeyReminders)work.Target, work.Access));
 
     /// <param name="prototype">The result of <see cref="RequestReminders.Of"/> for the service.</param>
     public RequestReminders GetReminders(RequestReminders prototype) => _reminders ??= key.BeginReminders(prototype, access, _before);

@@ -17,7 +17,9 @@ internal sealed class OperationFeature : IKeyFeature
     private static ParameterFactory Bind(ParameterSite site) =>
         (in call) => new Operation(site.Contract.Name, call.Key, call.AttemptsId, call.Kind, call.DueTime);
 
-    /// <summary>Other systems store the result, and an attempt may run on another version of Mesh, so this format must not change.</summary>
+    /// <summary>
+    /// Other systems store the result, and an attempt may run on another version of Mesh, so this format must not change.
+    /// </summary>
     private static string CreateId(string service, string? key, string attemptsId)
     {
         var name = $"{service}\0{key?.Length}\0{key}\0{ParsedRequestId.Parse(attemptsId).StableName}";

@@ -1,7 +1,9 @@
 namespace Mesh.TypedServices;
 
 /// <summary>The changes of one method call. The key gets all of them or none.</summary>
-/// <remarks>A call that can change only its state uses a <see cref="RequestState"/> directly. Other calls have a <see cref="UnitOfWork"/>.</remarks>
+/// <remarks>
+/// A call that can change only its state uses a <see cref="RequestState"/> directly. Other calls have a <see cref="UnitOfWork"/>.
+/// </remarks>
 internal abstract class CallChanges
 {
     /// <summary>The state as the call sees it.</summary>

@@ -40,7 +40,8 @@ public sealed class OperationTests(ITestOutputHelper output)
     public async Task Id_OperationRunsAgain_IsTheSame(MeshCallKind kind, Disturbance disturbance)
     {
         var isKilled = disturbance == Disturbance.Kill;
-        _probe.FirstAttempt = token => isKilled ? new TaskCompletionSource().Task.WaitAsync(token) : Task.FromException(new TimeoutException());
+        _probe.FirstAttempt = token =>
+            isKilled ? new TaskCompletionSource().Task.WaitAsync(token) : Task.FromException(new TimeoutException());
         await using var cluster = await StartAsync(nodes: disturbance == Disturbance.Retry ? 1 : 3);
         var owner = cluster.OwnerOf<IOperations>("a");
         var mesh = (cluster.Nodes.FirstOrDefault(node => node != owner) ?? owner).Services.GetRequiredService<IMesh>();

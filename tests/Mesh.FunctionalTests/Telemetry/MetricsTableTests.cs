@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Tests.Support;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Telemetry;
 
@@ -175,6 +176,8 @@ public sealed class MetricsTableTests : IAsyncLifetime
             published.EnsureSuccessStatusCode();
         }
 
+        await _nodes[0].Services.GetRequiredService<IMesh>()
+            .SendAsync(messages => messages.To<Inspection.IBell>("sent").Send(bell => bell.Ring("ding")));
         _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try

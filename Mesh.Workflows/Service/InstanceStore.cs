@@ -94,7 +94,7 @@ internal sealed class InstanceStore(
 
     public void Delete() => state.DeleteKey();
 
-    public void Send(Storage.OutgoingMessage message) => commit.Messages.Add(message, "Messages cannot be sent");
+    public void Send(Storage.OutgoingMessage message) => commit.Send(message);
 
     private async ValueTask<List<HistoryRow>> ReadHistoryAsync()
     {

@@ -1,11 +1,14 @@
+using Mesh.Storage;
 using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;
 
 /// <summary>What a request to a workflow instance adds to its commit, besides the instance and its history.</summary>
 /// <param name="work">The request's unit of work.</param>
 /// <param name="reminders">The reminders of the instance's key.</param>
-internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders)
+/// <param name="transient">Sends transient events; null only in tests.</param>
+internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders, TransientPublisher? transient)
 {
     /// <summary>The features that the service of a workflow uses.</summary>
     public static KeyFeatures Features { get; } = BuiltInFeatures.All.With(new Feature());
@@ -19,6 +22,20 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
     /// <inheritdoc cref="UnitOfWork.OnCommitted"/>
     public void OnCommitted(Action action) => work.OnCommitted(action);
 
+    /// <summary>Adds a message to the commit. An event of a transient topic leaves after the commit instead.</summary>
+    public void Send(OutgoingMessage message)
+    {
+        if (transient is not null && message.To.Service == TopicKey.Service
+            && TopicKey.Parse(message.To.Key) is { } to && transient.Topics.IsDeclared(to.Topic))
+        {
+            var published = TopicMessage.Read(StoredCall.Parse(message.Method, message.Body)!.Value.Arguments)!.Value;
+            TransientEventPart.Add(work, transient, to, published.Value.ToArray());
+            return;
+        }
+
+        Messages.Add(message, "Messages cannot be sent");
+    }
+
     private sealed class Feature : IKeyFeature
     {
         public IEnumerable<ParameterBinding> Bindings =>
@@ -27,7 +44,8 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
         private static ParameterFactory Bind(ParameterSite site)
         {
             var prototype = RequestReminders.Of(site.Contract);
-            return (in call) => new WorkflowCommit(call.Work, ReminderPart.Get(call.Work).GetReminders(prototype));
+            var transient = site.Services.GetService<TransientPublisher>();
+            return (in call) => new WorkflowCommit(call.Work, ReminderPart.Get(call.Work).GetReminders(prototype), transient);
         }
     }
 }

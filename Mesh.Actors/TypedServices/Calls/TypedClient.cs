@@ -84,7 +84,8 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             : options with { CallersTimeLeft = left };
     }
 
-    private async ValueTask FilterAndPublishAsync(RequestContext? added, TopicKey to, byte[] serialized, CancellationToken cancellationToken)
+    private async ValueTask FilterAndPublishAsync(
+        RequestContext? added, TopicKey to, byte[] serialized, CancellationToken cancellationToken)
     {
         var context = added is null ? null : AmbientContext.Begin(RequestContext.Merge(AmbientContext.Current, added));
         try

@@ -11,6 +11,7 @@ namespace Mesh;
 /// topic key arrive in order, but later events overtake a failed event unless the subscriber uses strict message order.
 /// </para>
 /// <para>Without a store, undelivered events and subscriptions are lost when the node that holds them stops.</para>
+/// <para>The events of a transient topic are not stored. They leave after the commit, and reach only listeners.</para>
 /// </remarks>
 public interface IEvents
 {
@@ -39,7 +40,7 @@ public interface IEvents
     /// The topic key: 1 to 900 bytes of UTF-8. Wildcards are not supported. To receive the events of all keys, use
     /// <see cref="OnAttribute{T}.AllKeysTo"/>.
     /// </param>
-    /// <exception cref="ArgumentException">The key is invalid, or the service has no method for this event type.</exception>
+    /// <exception cref="ArgumentException">The key is invalid, the topic is transient, or the service has no method for it.</exception>
     /// <exception cref="InvalidOperationException">The request has ended, or its method is read-only.</exception>
     void Subscribe<T>(string key)
         where T : notnull;

@@ -101,7 +101,8 @@ public sealed class TransientFeedTests
     {
         var payload = new TransientBatch(1, 2, 3, IsLast: false, ["event"u8.ToArray()]).ToPayload();
 
-        var readable = Enumerable.Range(0, payload.Length + 1).Where(length => TransientBatch.Read(payload.AsMemory(0, length)) is not null);
+        var readable = Enumerable.Range(0, payload.Length + 1)
+            .Where(length => TransientBatch.Read(payload.AsMemory(0, length)) is not null);
 
         Assert.Equal([TransientBatch.EmptyBytes, payload.Length], readable);
     }
@@ -121,6 +122,7 @@ public sealed class TransientFeedTests
     private string Describe()
     {
         var events = _feed.Read(after: 0).Events.ToDictionary(live => live.Number, live => Encoding.UTF8.GetString(live.Value.Span));
-        return string.Join(' ', Enumerable.Range(1, (int)(_feed.Last - Start)).Select(index => events.GetValueOrDefault(Start + index, "-")));
+        var numbers = Enumerable.Range(1, (int)(_feed.Last - Start)).Select(index => Start + index);
+        return string.Join(' ', numbers.Select(number => events.GetValueOrDefault(number, "-")));
     }
 }

@@ -23,7 +23,7 @@ public sealed class TransientTopicTests(PostgresServer postgres) : IClassFixture
         using var patience = new CancellationTokenSource(Patience);
         await File.WriteAllTextAsync(_tokens, TopicClient.Settings);
         var pbmPort = Ports.Free();
-        await using var publisher = await StartAsync(mesh => mesh.AddTransientTopic<Moved>());
+        await using var publisher = await StartAsync(mesh => mesh.AddTransientTopic<Moved>().AddService<IShip, ShipService>());
         await using var gateway = await StartAsync(mesh => mesh.Set("petabridge.cmd.port", $"{pbmPort}"));
         var state = gateway.Services.GetRequiredService<IMeshState>();
         await Eventually.Async(
@@ -31,15 +31,21 @@ public sealed class TransientTopicTests(PostgresServer postgres) : IClassFixture
             () => "the replicas have not met",
             Patience);
         var services = new ServiceCollection();
-        services.AddMeshClient(client => client.UseGateways($"{gateway.Urls.Single()}/mesh").UseToken(TopicClient.GetToken(TopicClient.AllTopics)));
+        services.AddMeshClient(client => client
+            .UseGateways($"{gateway.Urls.Single()}/mesh")
+            .UseToken(TopicClient.GetToken(TopicClient.AllTopics)));
         await using var client = services.BuildServiceProvider();
         var remote = client.GetRequiredService<IMesh>();
+        var mesh = publisher.Services.GetRequiredService<IMesh>();
+        await mesh.Get<IShip>("ship").MoveTo(0);
 
         await postgres.StopAsync();
+        var impatient = mesh.Get<IShip>("ship", new() { Deadline = TimeSpan.FromSeconds(1) });
+        await Assert.ThrowsAsync<MeshException>(async () => await impatient.MoveTo(-1)); // its event must not leave without the commit
         await AssertForgedBatchIsRefusedAsync(gateway);
-        for (var position = 0; position < 1_000; position++)
+        for (var position = 1; position < 1_000; position++)
         {
-            await publisher.Services.GetRequiredService<IMesh>().PublishAsync("ship", new Moved(position));
+            await mesh.PublishAsync("ship", new Moved(position));
         }
 
         var events = await remote.ListenAfter<Moved>("ship", after: 0, patience.Token).Take(1_000).ToListAsync();
@@ -79,6 +85,27 @@ public sealed class TransientTopicTests(PostgresServer postgres) : IClassFixture
         app.MapMesh();
         await Task.Run(() => app.StartAsync()).WaitAsync(Patience);
         return app;
+    }
+
+    [MeshService("ship")]
+    public interface IShip
+    {
+        ValueTask MoveTo(int position);
+    }
+
+    public sealed record Ship
+    {
+        public int Moves { get; init; }
+    }
+
+    public sealed class ShipService(IState<Ship> state, IEvents events) : IShip
+    {
+        public ValueTask MoveTo(int position)
+        {
+            state.Value = new() { Moves = state.Value.Moves + 1 };
+            events.Publish(new Moved(position));
+            return default;
+        }
     }
 
     [MeshTopic("moved")]

@@ -219,6 +219,52 @@ public sealed class TransientTopicTests(ITestOutputHelper output) : NewspaperTes
         Assert.True(HasLogged("Transient topic has stored events"));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Publish_InMethods_SendsOnlyTheEventsOfThoseThatSucceed(bool isStored)
+    {
+        await using var cluster = await StartAsync(isStored, nodes: 2, mesh => Declare(mesh.AddService<IPaper, PaperService>()));
+        await using var listener = await TransientListener.StartAsync(GetMesh(cluster.Nodes[0]));
+        var paper = cluster.Get<IPaper>("times");
+
+        await paper.Print("one", "two");
+        await Assert.ThrowsAsync<MeshException>(async () => await paper.PrintAndRefuse("lie"));
+        await Assert.ThrowsAsync<MeshException>(async () => await paper.PrintWhileReading());
+        var tooMuch = await Assert.ThrowsAsync<MeshException>(async () => await paper.PrintFor("times", new('x', 60_000), times: 300));
+        await paper.Print("three");
+
+        Assert.Equal(["one", "two", "three"], await listener.TakeAsync(3));
+        Assert.Contains("transient events of this request", tooMuch.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Publish_InAMethodRefusedByAFilter_IsNotSent()
+    {
+        await using var cluster = await StartAsync(
+            isStored: true,
+            nodes: 1,
+            mesh => Declare(mesh.AddService<IPaper, PaperService>().AddContext<Editor>().AddFilter<OwnPaperFilter>()));
+
+        await Assert.ThrowsAsync<MeshException>(
+            async () => await cluster.WithContext(new Editor("post")).Get<IPaper>("times").Print("forged"));
+        await cluster.WithContext(new Editor("times")).Get<IPaper>("times").Print("real");
+        await cluster.Settle();
+
+        Assert.Equal("real", (await cluster.Listen<ArticlePrinted>("times").FirstAsync()).Value.Title);
+    }
+
+    [Fact]
+    public async Task Subscribe_TransientTopic_IsRefused()
+    {
+        await using var cluster = await StartAsync(
+            isStored: true, nodes: 1, mesh => mesh.AddService<IReader, ReaderService>().AddTransientTopic<StaffChange>());
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await cluster.Get<IReader>("anna").FollowStaff("times"));
+
+        Assert.Contains("the topic is transient", failure.Message, StringComparison.Ordinal);
+    }
+
     private static void Declare(MeshBuilder mesh) => mesh.AddTransientTopic<ArticlePrinted>();
 
     private static IMesh GetMesh(MeshTestNode node) => node.Services.GetRequiredService<IMesh>();

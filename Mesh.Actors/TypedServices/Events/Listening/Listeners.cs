@@ -107,7 +107,7 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     }
 
     /// <summary>Fetches the events between a number and the position at which a listener began.</summary>
-    /// <remarks>A transient key checks the position too: if the key has moved since, its events also reach the listener as new ones.</remarks>
+    /// <remarks>A transient key checks the position too: if the key has moved, the listener could get an event twice.</remarks>
     /// <exception cref="OperationCanceledException">Nobody waits any more.</exception>
     public ValueTask<EventPage> ReplayAsync(TopicKey key, long after, long position, CancellationToken cancellation) =>
         AskAsync(key, TopicMessage.Replay, new() { Number = after, Since = IsTransient(key.Topic) ? position : 0 }, cancellation);

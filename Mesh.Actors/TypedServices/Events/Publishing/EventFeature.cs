@@ -18,6 +18,7 @@ internal sealed class EventFeature : IKeyFeature
     private static ParameterFactory Bind(ParameterSite site)
     {
         var types = site.Services.GetService<EventTypeCheck>();
+        var transient = site.Services.GetService<TransientPublisher>();
         return (in call) =>
         {
             var work = call.Work;
@@ -26,6 +27,8 @@ internal sealed class EventFeature : IKeyFeature
             return new RequestEvents(sent.Messages, subscriptions, work.Contract, work.Key, sent.Outbox.Settings.MaxPayloadBytes)
             {
                 Types = types,
+                Work = work,
+                Transient = transient,
             };
         };
     }

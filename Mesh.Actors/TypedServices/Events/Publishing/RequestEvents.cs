@@ -14,6 +14,12 @@ internal sealed class RequestEvents(
     /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
     public EventTypeCheck? Types { get; init; }
 
+    /// <summary>The request, which keeps transient events until its commit.</summary>
+    public required UnitOfWork Work { get; init; }
+
+    /// <summary>Sends transient events; null only in tests.</summary>
+    public TransientPublisher? Transient { get; init; }
+
     /// <inheritdoc/>
     public void Publish<T>(T value)
         where T : notnull => Publish(key, value);
@@ -25,6 +31,12 @@ internal sealed class RequestEvents(
         var (to, json) = EventCheck.Serialize(key, value, contract.Json, maxPayloadBytes);
         Types?.Validate(Topic.Of<T>(contract.Json), json);
         messages.Filters.Run(MeshSendKind.Publish, to.Topic, to.Key);
+        if (Transient is { } transient && transient.Topics.IsDeclared(to.Topic))
+        {
+            TransientEventPart.Add(Work, transient, to, json);
+            return;
+        }
+
         var call = new StoredCall(TopicMessage.Publish, new TopicMessage { Value = json }.ToJson()) { Context = AmbientContext.Current };
         messages.Add(call.ToMessage(to.ToDurable()), "Events cannot be published or subscribed to");
     }
@@ -34,6 +46,14 @@ internal sealed class RequestEvents(
         where T : notnull
     {
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
+        if (Transient?.Topics.IsDeclared(to.Topic) == true)
+        {
+            throw new ArgumentException(
+                $"Cannot subscribe to '{to.Topic}', because the topic is transient, and its events reach only listeners. Use IMesh.Listen, "
+                + "or remove AddTransientTopic.",
+                nameof(T));
+        }
+
         if (!IsByContract<T>(contract, to, Own))
         {
             messages.Filters.Run(MeshSendKind.Subscribe, to.Topic, to.Key);

@@ -1,0 +1,45 @@
+namespace Mesh.TypedServices;
+
+/// <summary>The transient events of one call, which leave after its commit. Thread-safe.</summary>
+/// <param name="work">The call.</param>
+/// <param name="publisher">Sends the events.</param>
+internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher publisher) : WorkPart
+{
+    private readonly List<(TopicKey To, byte[] Json)> _events = [];
+    private int _bytes;
+
+    /// <exception cref="InvalidOperationException">The call is read-only or has ended, or its events exceed the limit.</exception>
+    public static void Add(UnitOfWork work, TransientPublisher publisher, in TopicKey to, byte[] json)
+    {
+        lock (work.Access)
+        {
+            work.Access.ThrowIfReadOnly("Events cannot be published or subscribed to");
+            var part = work.FindPart<TransientEventPart>() ?? work.GetPart(call => new TransientEventPart(call, publisher));
+            part.Add(to, json);
+        }
+    }
+
+    public override void Apply() => work.Target.AfterCommit(PublishAll);
+
+    private void Add(in TopicKey to, byte[] json)
+    {
+        var bytes = _bytes + TransientQueue.GetSize(json);
+        if (bytes > TransientQueue.MaxBytes)
+        {
+            throw new InvalidOperationException(
+                $"Cannot publish to '{to.Topic}': the transient events of this request would have {bytes} bytes; the maximum is "
+                + $"{TransientQueue.MaxBytes}. Publish fewer events, or use IMesh.PublishAsync.");
+        }
+
+        _bytes = bytes;
+        _events.Add((to, json));
+    }
+
+    private void PublishAll()
+    {
+        foreach (var (to, json) in _events)
+        {
+            _ = publisher.Publish(to, json); // a key never waits for room: the queue drops what exceeds its limit
+        }
+    }
+}

@@ -10,6 +10,8 @@
     href: ../../samples/Game/README.md
   - name: Order workflow
     href: ../../samples/OrderWorkflow/README.md
+  - name: Chat
+    href: ../../samples/Chat/README.md
   - name: Aspire
     href: ../../samples/Aspire/README.md
   - name: Access log

@@ -116,3 +116,5 @@
     href: decisions/0039-unit-of-work.md
   - name: 41. Messages from outside a key go straight to the mailbox, behind an inbox
     href: decisions/0041-outbox-and-inbox.md
+  - name: 43. Transient topics report losses instead of repairing them
+    href: decisions/0043-transient-topics.md

@@ -87,8 +87,8 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
     /// <exception cref="MeshException">The mailbox of a receiver is full.</exception>
     public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages)
     {
-        using var deadline = new StoreDeadline(store.Clock, CountTimeout, CancellationToken.None);
-        var full = await store.Mailboxes.ValidateAsync(GetStore(), messages, MailRules.MailboxLimit, deadline.Token).ConfigureAwait(false);
+        var timeout = store.Deadlines.At(store.Clock.Monotonic() + CountTimeout);
+        var full = await store.Mailboxes.ValidateAsync(GetStore(), messages, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
         if (full is not null)
         {
             throw Rejected(Reason.Overloaded, full);

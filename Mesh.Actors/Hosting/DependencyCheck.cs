@@ -22,6 +22,14 @@ internal sealed class DependencyCheck(ServiceClass service, IServiceProvider pro
             return null;
         }
 
+        foreach (var feature in service.Features.All)
+        {
+            if (feature.CheckRegistrations(service.Parameters, provider) is { } error)
+            {
+                throw new InvalidOperationException(error);
+            }
+        }
+
         var registrations = provider.GetRequiredService<ServiceRegistrations>();
         foreach (var type in new[] { service.Type, service.Contract.Type })
         {

@@ -44,15 +44,29 @@ internal static class StateHosting
         }
     }
 
-    /// <summary>Returns a sentence for each service that needs a store and has none.</summary>
+    /// <summary>Returns a sentence for each service that lacks the store that it needs.</summary>
     internal static IEnumerable<string> MissingStores(this MeshOptions options, IEnumerable<ServiceClass> services) =>
-        from service in services
-        let definition = options.DefinitionOf(service.Contract.Name)
-        where service.NeedsStore && !definition.IsDurable
-        select $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. "
-            + (definition.KeepsStateInMemory
-                ? $"mesh.services.{definition.Name}.state is memory; it must be auto."
-                : "Set mesh.state.postgres, or set mesh.state.store = sqlite if all nodes run on one machine.");
+        services.Select(options.FindMissingStore).OfType<string>();
+
+    private static string? FindMissingStore(this MeshOptions options, ServiceClass service)
+    {
+        var definition = options.DefinitionOf(service.Contract.Name);
+        var inMemory = definition.KeepsStateInMemory ? $"mesh.services.{definition.Name}.state is memory; it must be auto." : null;
+
+        // A build tool always gets a store in memory, and runs no method.
+        if (service.Has(ServiceNeeds.Tables) && !(definition.IsDurable && options.State.Provider is { SupportsApplicationTables: true })
+            && !RunningProgram.Current.IsBuildTool)
+        {
+            return $"{TypeNames.Of(service.Type)} uses IMeshDb or IMeshTransaction, which need a state store in PostgreSQL. "
+                + (inMemory ?? "Set mesh.state.postgres or mesh.cluster.postgres to the database that has your tables. In the test kit, set "
+                    + "mesh.state.postgres in MeshTestOptions.Hocon.");
+        }
+
+        return service.NeedsStore && !definition.IsDurable
+            ? $"{TypeNames.Of(service.Type)} uses IStateMap, IMessages, IReminders or IKeyActivation, which need a state store. "
+                + (inMemory ?? "Set mesh.state.postgres, or set mesh.state.store = sqlite if all nodes run on one machine.")
+            : null;
+    }
 
     internal static void AddNodeStore(this IServiceCollection services, PostgresRegistration? postgres)
     {

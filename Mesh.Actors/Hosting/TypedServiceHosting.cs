@@ -59,6 +59,7 @@ internal static class TypedServiceHosting
         this IServiceCollection services, IReadOnlyList<ServiceClass> classes, MeshOptions options, KeyFeatures features)
     {
         services.AddScoped<RequestScope>();
+        services.AddScoped<DataSourceSession>();
         services.AddScoped(provider => (MeshKey)provider.GetRequiredService<RequestScope>().Resolve(typeof(MeshKey)));
 
         // Transient, because singletons take IMesh too, and scope validation forbids them a scoped service.

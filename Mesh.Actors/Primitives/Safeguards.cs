@@ -48,7 +48,7 @@ internal sealed record Safeguards
     /// <summary>A method sees the entries of collections only together with the state of the same commit.</summary>
     public bool ReadsOneCommit { get; init; } = true;
 
-    /// <summary>The safeguards of the store. Only the databases of simulations and of the fault suite read them.</summary>
+    /// <summary>The safeguards of the store. Only table transactions, simulations and the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 
     /// <summary>The rules of replica mode that are switched off.</summary>

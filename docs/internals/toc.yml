@@ -114,6 +114,8 @@
     href: decisions/0038-workflows.md
   - name: 39. Each method call has one unit of work
     href: decisions/0039-unit-of-work.md
+  - name: 40. The application's tables join a commit on the application's connection
+    href: decisions/0040-tables-in-a-commit.md
   - name: 41. Messages from outside a key go straight to the mailbox, behind an inbox
     href: decisions/0041-outbox-and-inbox.md
   - name: 43. Transient topics report losses instead of repairing them

@@ -13,10 +13,13 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan deadline, Calling
     /// <summary>The request, if it may run again.</summary>
     public CallingRequest? Request => request;
 
+    /// <summary>The call whose parts can refuse calls to other services; null for none.</summary>
+    public UnitOfWork? Work { get; init; }
+
     private TypedClient Client => (TypedClient)Inner;
 
     /// <summary>Returns an object for the same request that can be detached separately.</summary>
-    public RequestMesh Copy() => new(Client, deadline, request);
+    public RequestMesh Copy() => new(Client, deadline, request) { Work = Work };
 
     /// <summary>Makes further calls independent of the request.</summary>
     public void Detach() => _isDetached = true;
@@ -24,6 +27,7 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan deadline, Calling
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
+        Work?.OnCalling(service);
         var nested = _isDetached ? options : Client.LimitDeadline(options with { Caller = request }, deadline);
         return Client.SendAsync(service, key, payload, nested, cancellationToken);
     }

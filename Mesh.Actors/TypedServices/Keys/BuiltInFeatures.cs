@@ -13,5 +13,6 @@ internal static class BuiltInFeatures
         new EventFeature(),
         new ReminderFeature(),
         new LiveFeature(),
+        new TableFeature(),
     ]);
 }

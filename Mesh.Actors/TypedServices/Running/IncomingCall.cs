@@ -38,6 +38,9 @@ internal sealed class IncomingCall : MeshCall
     /// <summary>Whether the method has returned. Otherwise its changes must be discarded, even if a filter has supplied a result.</summary>
     public bool HasSucceeded { get; private set; }
 
+    /// <summary>The result of <see cref="CallChanges.FindCause"/> for the method's exception. A filter cannot hide it.</summary>
+    public Exception? Cause { get; private set; }
+
     /// <summary>The service object, which the runner disposes of. It is the default value if the method was not invoked.</summary>
     public ServiceInstance Instance { get; private set; }
 
@@ -55,9 +58,18 @@ internal sealed class IncomingCall : MeshCall
         await Target.ActivateAsync(_request, _methodToken).ConfigureAwait(false);
         Changes ??= _instances.BeginChanges(_request, Target, _method.IsReadOnly);
         Instance = await _instances.CreateAsync(_request, Changes, outlivesRequest: _method.Stream is not null).ConfigureAwait(false);
-        Result = _method.Stream is { } stream
-            ? stream.Invoke(Instance.Service, ArgumentsByPosition, _methodToken)
-            : await _method.Call!.InvokeAsync(Instance.Service, ArgumentsByPosition, _methodToken).ConfigureAwait(false);
+        try
+        {
+            Result = _method.Stream is { } stream
+                ? stream.Invoke(Instance.Service, ArgumentsByPosition, _methodToken)
+                : await _method.Call!.InvokeAsync(Instance.Service, ArgumentsByPosition, _methodToken).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (Changes?.FindCause(exception) is { } cause)
+        {
+            Cause = cause;
+            throw;
+        }
+
         HasSucceeded = true;
     }
 }

@@ -1,3 +1,4 @@
+using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 
 namespace Mesh.TypedServices;
@@ -123,6 +124,10 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             Accept(method, changes, result, cancellationToken);
             return Reply.With(result);
         }
+        catch (Exception exception) when (changes?.FindCause(exception) is { } cause)
+        {
+            return AnswerOrThrow(cause, cancellationToken);
+        }
         catch (Exception exception) when (method.IsAnswer(exception))
         {
             return method.ToReply(exception);
@@ -159,7 +164,11 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
                 Accept(method, incoming.Changes, result, incoming.CancellationToken);
             }
 
-            return Reply.With(result);
+            return incoming.Cause is { } hidden ? AnswerOrThrow(hidden, incoming.CancellationToken) : Reply.With(result);
+        }
+        catch (Exception exception) when (incoming.Changes?.FindCause(exception) is { } cause)
+        {
+            return AnswerOrThrow(cause, incoming.CancellationToken);
         }
         catch (Exception exception) when (method.IsAnswer(exception))
         {
@@ -169,6 +178,17 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         {
             await EndAsync(incoming.Changes, context).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>A method that has run out of time has failed, even if the server has ended its transaction because of that.</summary>
+    private static Reply AnswerOrThrow(Exception cause, CancellationToken cancellationToken)
+    {
+        if (cause is not RolledBackException || cancellationToken.IsCancellationRequested)
+        {
+            ExceptionDispatchInfo.Throw(cause);
+        }
+
+        return ((RolledBackException)cause).Answer;
     }
 
     private static ValueTask EndAsync(CallChanges? changes, AmbientContext? context)

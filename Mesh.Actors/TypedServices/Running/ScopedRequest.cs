@@ -9,6 +9,9 @@ internal sealed class ScopedRequest(ServiceInstances instances, MethodContext ca
     private volatile bool _hasEnded;
     private RequestMesh? _scopedMesh;
 
+    /// <inheritdoc cref="UnitOfWork.Scope"/>
+    public CallScope? SharedScope { get; set; }
+
     /// <inheritdoc/>
     public bool Declares(Type type) => instances.Class.Declares(type);
 

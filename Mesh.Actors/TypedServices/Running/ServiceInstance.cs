@@ -11,7 +11,7 @@ internal readonly record struct ServiceInstance(object Service, bool IsDisposabl
     /// <summary>What the scope has of the request; null without a scope.</summary>
     public ScopedRequest? Request { get; init; }
 
-    /// <summary>Disposes of the object, and of its scope.</summary>
+    /// <summary>Disposes of the object, and of its scope unless a part of the call keeps that.</summary>
     public ValueTask DisposeAsync() => IsDisposable || Scope is not null ? DisposeBothAsync() : default;
 
     private async ValueTask DisposeBothAsync()
@@ -30,7 +30,10 @@ internal readonly record struct ServiceInstance(object Service, bool IsDisposabl
         }
         finally
         {
-            await DisposeScopeAsync().ConfigureAwait(false);
+            if (Request?.SharedScope is not { IsKept: true })
+            {
+                await DisposeScopeAsync().ConfigureAwait(false);
+            }
         }
     }
 

@@ -24,12 +24,15 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
     private readonly ConcurrentDictionary<Type, ParameterFactory> _containerFactories = new();
     private readonly bool _needsUnitOfWork = service.Has(ServiceNeeds.UnitOfWork);
+    private readonly bool _sharesScope = service.Has(ServiceNeeds.Scope);
 
     private readonly bool _isDisposable =
         service.Fake is null && (service.Type.IsAssignableTo(typeof(IDisposable)) || service.Type.IsAssignableTo(typeof(IAsyncDisposable)));
 
     // Both may change at startup, before the first request.
-    private IServiceScopeFactory? _scopes = service.ProvidedParameters.IsEmpty ? null : provider.GetRequiredService<IServiceScopeFactory>();
+    private IServiceScopeFactory? _scopes =
+        service.ProvidedParameters.IsEmpty && !service.Has(ServiceNeeds.Scope) ? null : provider.GetRequiredService<IServiceScopeFactory>();
+
     private Type? _registeredType;
 
     public ServiceClass Class => service;
@@ -84,7 +87,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
     public object Create(in Request request, CallChanges? changes) =>
-        _create(provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request) : client, isStream: false)));
+        _create(provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request, changes) : client, isStream: false)));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>
@@ -92,7 +95,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <param name="outlivesRequest">Whether the object is for a stream, which continues after the request's deadline.</param>
     public ValueTask<ServiceInstance> CreateAsync(in Request request, CallChanges? changes, bool outlivesRequest = false)
     {
-        var mesh = outlivesRequest || (_scopes is null && !service.MakesCalls) ? null : CreateMesh(request);
+        var mesh = outlivesRequest || (_scopes is null && !service.MakesCalls) ? null : CreateMesh(request, changes);
         var call = new MethodContext(request, changes, mesh ?? (IMesh)client, isStream: outlivesRequest);
         if (_scopes is null)
         {
@@ -101,6 +104,11 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
         var scope = _scopes.CreateAsyncScope();
         var scoped = new ScopedRequest(this, call, mesh);
+        if (_sharesScope)
+        {
+            scoped.SharedScope = call.Work.Scope = new(scope, scoped.End);
+        }
+
         try
         {
             var services = scope.ServiceProvider;
@@ -129,7 +137,9 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         return arguments;
     }
 
-    private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request));
+    /// <summary>Background work may keep the result for long, so it refers to the unit of work only where a part needs that.</summary>
+    private RequestMesh CreateMesh(in Request request, CallChanges? changes) =>
+        new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request)) { Work = _sharesScope ? (UnitOfWork?)changes : null };
 
     private CallingRequest? CallerOf(in Request request) =>
         request is { IsStored: true, AttemptsId: { } id }

@@ -62,7 +62,7 @@ internal sealed class StateWarnings(NodeContext node, Func<MeshView> view)
     public void OnCommitted(KeyCommit commit, in CommitResult result)
     {
         var key = commit.Before.Key;
-        if (result.Outcome == CommitOutcome.Refused)
+        if (result is { Outcome: CommitOutcome.Refused, MethodFailure: null })
         {
             node.ThrottledLog.Of(key.Service).StateRefused(key.Key, key.Service, result.Detail ?? "the store gave no reason.");
             return;

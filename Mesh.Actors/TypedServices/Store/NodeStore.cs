@@ -129,6 +129,9 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Safeguards.ReadsOneCommit"/>
     public bool ReadsOneCommit => _node.Safeguards.ReadsOneCommit;
 
+    /// <inheritdoc cref="Safeguards.Store"/>
+    public StoreSafeguards StoreSafeguards => _node.Safeguards.Store;
+
     /// <inheritdoc cref="Safeguards.Applies"/>
     public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
 

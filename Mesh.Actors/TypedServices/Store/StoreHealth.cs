@@ -73,6 +73,9 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
             case CommitOutcome.InDoubt:
                 node.ThrottledLog.Of(service).CommitInDoubt(service);
                 break;
+            case CommitOutcome.Unavailable when result.MustRunAgain:
+                node.ThrottledLog.Of($"{service} tables").TableChangesRolledBack(service, result.Detail ?? "");
+                break;
             case CommitOutcome.Unavailable:
                 OnNotReached(service, result.Detail ?? "");
                 break;

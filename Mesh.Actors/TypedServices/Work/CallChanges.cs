@@ -9,6 +9,9 @@ internal abstract class CallChanges
     /// <summary>The state as the call sees it.</summary>
     public abstract RequestState State { get; }
 
+    /// <inheritdoc cref="WorkPart.FindCause"/>
+    public virtual Exception? FindCause(Exception exception) => null;
+
     /// <summary>Does the asynchronous work that must precede <see cref="Accept"/>. If it throws, the call has failed.</summary>
     public virtual ValueTask PrepareAsync(CancellationToken cancellationToken) => default;
 

@@ -35,4 +35,10 @@ internal enum ServiceNeeds
 
     /// <summary>Keys can ask to be kept active.</summary>
     KeepActive = (1 << 9) | Store | LiveKey,
+
+    /// <summary>Each call has a dependency injection scope, which its parts can use and keep.</summary>
+    Scope = (1 << 10) | UnitOfWork,
+
+    /// <summary>The store must support transactions on the application's tables. Each message has its own commit.</summary>
+    Tables = (1 << 11) | CommitParticipants | Scope,
 }

@@ -41,6 +41,9 @@ internal sealed class UnitOfWork : CallChanges
     /// <summary>Null unless the service has <see cref="ServiceNeeds.LiveKey"/>.</summary>
     public IActiveKey? ActiveKey { get; }
 
+    /// <summary>Null unless the service has <see cref="ServiceNeeds.Scope"/>.</summary>
+    public CallScope? Scope { get; set; }
+
     /// <summary>Tells every part whether the call is read-only or has ended.</summary>
     public RequestAccess Access { get; }
 
@@ -104,6 +107,29 @@ internal sealed class UnitOfWork : CallChanges
         {
             feature.OnKeyDeleted(this);
         }
+    }
+
+    /// <inheritdoc cref="WorkPart.OnCalling"/>
+    public void OnCalling(string service)
+    {
+        for (var part = _firstPart; part is not null; part = part.Next)
+        {
+            part.OnCalling(service);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Exception? FindCause(Exception exception)
+    {
+        for (var part = _firstPart; part is not null; part = part.Next)
+        {
+            if (part.FindCause(exception) is { } cause)
+            {
+                return cause;
+            }
+        }
+
+        return null;
     }
 
     /// <inheritdoc/>

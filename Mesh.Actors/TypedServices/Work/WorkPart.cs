@@ -6,9 +6,17 @@ internal abstract class WorkPart
     /// <summary>Only <see cref="UnitOfWork"/> uses this link, which saves each call a list.</summary>
     public WorkPart? Next { get; set; }
 
+    /// <summary>Called before the method calls another service. An exception refuses that call.</summary>
+    public virtual void OnCalling(string service)
+    {
+    }
+
+    /// <summary>Returns the failure that counts instead of an exception of the method or a filter; null if the part knows none.</summary>
+    public virtual Exception? FindCause(Exception exception) => null;
+
     /// <summary>
-    /// Step 1: the method has returned, and the service object and its scope are disposed of. An exception fails the call. A read-only
-    /// call skips this step.
+    /// Step 1: the method has returned, and the service object is disposed of. So is its scope, unless a part keeps the
+    /// <see cref="CallScope"/>. An exception fails the call. A read-only call skips this step.
     /// </summary>
     public virtual ValueTask PrepareAsync(CancellationToken cancellationToken) => default;
 

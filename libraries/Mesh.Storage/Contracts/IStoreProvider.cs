@@ -14,6 +14,9 @@ internal interface IStoreProvider
     /// <summary>Whether only processes of this machine can use the store.</summary>
     bool IsLocal => false;
 
+    /// <summary>Whether the database has <see cref="IStateDatabase.ApplicationTables"/>.</summary>
+    bool SupportsApplicationTables => false;
+
     /// <summary>Whether nodes are using the store. False if the provider cannot tell.</summary>
     bool IsInUse => false;
 

@@ -15,6 +15,9 @@ internal sealed class PostgresStoreProvider(string connectionString, PostgresAcc
     public object SharingKey => (connectionString, access);
 
     /// <inheritdoc/>
+    public bool SupportsApplicationTables => true;
+
+    /// <inheritdoc/>
     public TimeSpan? HealthCheckInterval => TimeSpan.FromSeconds(1);
 
     /// <inheritdoc/>

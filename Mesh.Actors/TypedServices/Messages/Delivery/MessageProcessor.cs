@@ -45,6 +45,11 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return new(readFailure.IsStale ? CommitOutcome.ClaimLost : CommitOutcome.Unavailable, readFailure.Message);
         }
 
+        if (failed is [{ Failure: { MustRunAgain: true } rolledBack }]) // such a message is alone in its batch
+        {
+            return new(CommitOutcome.Unavailable, rolledBack.Detail) { MustRunAgain = true };
+        }
+
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
         var result = changes.DiffersFrom(loaded)
             ? await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
@@ -157,7 +162,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             }
 
             if (step == MailStep.RunAlone || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
-                || (failure is not null && _mailbox.HasStrictOrder))
+                || context.Service.Class?.Has(ServiceNeeds.Tables) == true || (failure is not null && _mailbox.HasStrictOrder))
             {
                 break;
             }

@@ -91,6 +91,11 @@ internal sealed class RunningTurn(
 
     private static DeliveryFailure? FindFailure(in Reply reply, int maxReplyBytes)
     {
+        if (RolledBackException.IsAnswer(reply))
+        {
+            return new(reply.Detail!) { MustRunAgain = true };
+        }
+
         if (reply.Reason != Reason.None)
         {
             var needsOtherVersion = reply.Reason is Reason.UnknownMethod or Reason.StoreUnavailable;

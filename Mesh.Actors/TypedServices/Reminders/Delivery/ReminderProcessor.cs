@@ -109,7 +109,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             failure = DeliveryFailure.FromRefusedCommit(result);
         }
 
-        if (turn.WasInterrupted)
+        if (turn.WasInterrupted || failure.Value.MustRunAgain)
         {
             await ReplaceAsync(current, name, reminder).ConfigureAwait(false); // the attempt does not count
             return null;

@@ -17,7 +17,7 @@ internal static class ReadRules
     /// <param name="mayBeSeen">
     /// See <see cref="Storage.KeyCommit.MayBeSeen"/>: a commit that waits for an unreachable store has changed nothing.
     /// </param>
-    /// <param name="sendsMessages">Whether the commit sends messages.</param>
+    /// <param name="sendsMessages">Whether the commit sends messages, or has rows of the application that others can read.</param>
     /// <param name="elapsed">How long the commit has been in progress.</param>
     public static bool MaySeeStateBefore(bool mayBeSeen, bool sendsMessages, TimeSpan elapsed) =>
         !mayBeSeen || (!sendsMessages && elapsed < LongCommit);

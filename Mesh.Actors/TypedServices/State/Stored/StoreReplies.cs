@@ -25,11 +25,14 @@ internal static class StoreReplies
     public static Reply MailboxFull(string detail) => Reply.Rejected(Reason.Overloaded, detail, RetryAfter);
 
     /// <summary>Returns the method's reply if the commit succeeded, and otherwise a reply that describes the failure.</summary>
+    /// <exception cref="Exception">The method's own SQL has failed in the commit, which counts as an exception of the method.</exception>
     public static Reply FromCommit(in CommitResult result, in Reply reply) => result.Outcome switch
     {
         CommitOutcome.Committed => reply,
+        CommitOutcome.Refused when result.MethodFailure is { } failure => throw failure,
         CommitOutcome.Refused =>
             Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store refused the state.")),
+        CommitOutcome.Unavailable when result.MustRunAgain => Reply.Unknown(Reason.StoreUnavailable, result.Detail!),
         CommitOutcome.Unavailable => Unavailable(result.Detail ?? "the store is unreachable. Retry later."),
         CommitOutcome.ClaimLost => ClaimLost,
 

@@ -35,7 +35,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Whether no commit is in progress whose effects other keys or callers may already have seen.</summary>
     private bool IsSettled => _commitInProgress is not { } commit
         || ReadRules.MaySeeStateBefore(
-            commit.MayBeSeen, commit.Sent.Count > 0, store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
+            commit.MayBeSeen,
+            commit.Sent.Count > 0 || commit.Transaction is not null,
+            store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
 
     private StoreCheck CurrentCheck
     {

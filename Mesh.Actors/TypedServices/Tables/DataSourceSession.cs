@@ -1,0 +1,17 @@
+using System.Data.Common;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+
+namespace Mesh.TypedServices;
+
+/// <summary>A connection from the application's data source. A scoped service.</summary>
+/// <param name="services">Supplies the data source. It is no constructor parameter, because most applications register none.</param>
+internal sealed class DataSourceSession(IServiceProvider services) : ITableSession, IAsyncDisposable
+{
+    private NpgsqlConnection? _connection;
+
+    public async ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken) =>
+        _connection = await services.GetRequiredService<NpgsqlDataSource>().OpenConnectionAsync(cancellationToken).ConfigureAwait(false);
+
+    public ValueTask DisposeAsync() => _connection?.DisposeAsync() ?? default;
+}

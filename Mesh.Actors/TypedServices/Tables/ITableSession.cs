@@ -1,0 +1,19 @@
+using System.Data.Common;
+
+namespace Mesh.TypedServices;
+
+/// <summary>The application's way to its tables in one call: a data source or a <c>DbContext</c>. It lives in the call's scope.</summary>
+internal interface ITableSession
+{
+    /// <summary>Whether there are changes that <see cref="SaveAsync"/> would write.</summary>
+    bool HasChanges => false;
+
+    /// <summary>Opens the connection, which stays open until the scope is disposed of.</summary>
+    ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken);
+
+    /// <summary>Called when the transaction has begun.</summary>
+    ValueTask UseAsync(DbTransaction transaction, CancellationToken cancellationToken) => default;
+
+    /// <summary>Writes the remaining changes, after the method has returned.</summary>
+    ValueTask SaveAsync(CancellationToken cancellationToken) => default;
+}

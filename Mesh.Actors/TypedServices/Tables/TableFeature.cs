@@ -1,0 +1,34 @@
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Provides <see cref="IMeshTransaction"/>. The package for EF Core adds <c>IMeshDb</c>, which uses the same part.</summary>
+internal sealed class TableFeature : IKeyFeature
+{
+    private const string MeshDbName = "Mesh.IMeshDb`1";
+
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IMeshTransaction), ServiceNeeds.Tables, _ => (in call) => TablePart.Get(call))];
+
+    /// <summary>Without its feature, <c>IMeshDb</c> would only be reported as a service that the container lacks.</summary>
+    public IEnumerable<string> Validate(ServiceParameters service) => service.All.Any(parameter => IsMeshDb(parameter.ParameterType))
+        ? []
+        : service.Class.GetConstructors()
+            .SelectMany(constructor => constructor.GetParameters())
+            .Where(parameter => IsMeshDb(parameter.ParameterType))
+            .Select(parameter => DescribeMissingContext(service.Class, parameter.ParameterType));
+
+    public string? CheckRegistrations(ServiceParameters service, IServiceProvider services) =>
+        service.All.Any(parameter => parameter.ParameterType == typeof(IMeshTransaction))
+        && !service.All.Any(parameter => IsMeshDb(parameter.ParameterType))
+        && !services.GetRequiredService<IServiceProviderIsService>().IsService(typeof(NpgsqlDataSource))
+            ? "IMeshTransaction needs an NpgsqlDataSource, but the container has none. Register one for the database that stores Mesh's "
+                + "state, for example with services.AddSingleton(_ => NpgsqlDataSource.Create(connectionString))."
+            : null;
+
+    public static string DescribeMissingContext(Type service, Type meshDb) =>
+        $"{TypeNames.Of(service)} takes {TypeNames.Of(meshDb)}, but that context was not added to Mesh. Call "
+        + $"mesh.UseDbContext<{TypeNames.Of(meshDb.GenericTypeArguments[0])}>().";
+
+    private static bool IsMeshDb(Type type) => type.IsGenericType && type.GetGenericTypeDefinition().FullName == MeshDbName;
+}

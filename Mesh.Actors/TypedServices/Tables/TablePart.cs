@@ -1,0 +1,268 @@
+using System.Data;
+using System.Data.Common;
+using System.Transactions;
+using Mesh.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Npgsql;
+
+namespace Mesh.TypedServices;
+
+/// <summary>
+/// What one call writes to the application's tables. The first write begins a transaction, and the key's commit ends it (decision 40).
+/// </summary>
+/// <remarks>The connection belongs to the call's scope, so this part keeps the scope until the transaction has ended.</remarks>
+internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
+{
+    private readonly Lock _lock = new();
+    private readonly UnitOfWork _work;
+    private readonly CallScope _scope;
+    private readonly NodeStore _store;
+    private readonly MeshCallKind _kind;
+    private ITableSession? _session;
+    private volatile Task<DbTransaction>? _beginning;
+    private volatile IApplicationTransaction? _transaction;
+    private Exception? _failure; // fails the call even if the method catches it
+    private volatile bool _hasEnded;
+    private bool _isEnlisted;
+
+    private TablePart(UnitOfWork work, MeshCallKind kind)
+    {
+        (_work, _kind, _scope) = (work, kind, work.Scope!);
+        _store = Services.GetRequiredService<NodeStore>();
+        _scope.IsKept = kind != MeshCallKind.Stream; // a stream has its scope until it ends
+    }
+
+    /// <summary>The services of the call's scope.</summary>
+    public IServiceProvider Services => _scope.Services;
+
+    /// <summary>An activation hook shares its commit with a method, and a commit has only one transaction.</summary>
+    public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
+
+    /// <summary>Requires <see cref="ServiceNeeds.Tables"/>.</summary>
+    public static TablePart Get(in MethodContext call)
+    {
+        var kind = call.Kind;
+        return call.Work.GetPart(work => new TablePart(work, kind));
+    }
+
+    /// <summary>Takes the connection from a <c>DbContext</c> instead of the container's data source.</summary>
+    public void UseSession(ITableSession session)
+    {
+        lock (_lock)
+        {
+            _session = _beginning is null
+                ? session
+                : throw Refuse("Cannot resolve IMeshDb after IMeshTransaction has begun its transaction. Take both in the service's constructor.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public async ValueTask<DbTransaction> GetAsync(CancellationToken cancellationToken = default)
+    {
+        Task<DbTransaction> beginning;
+        lock (_lock)
+        {
+            ThrowIfCannotWrite();
+            beginning = _beginning ??= BeginAsync(cancellationToken);
+        }
+
+        return await beginning.ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the exception for a misuse. The call then stores nothing, even if the method catches the exception.</summary>
+    public Exception Refuse(string message, Exception? cause = null) => Fail(new InvalidOperationException(message, cause));
+
+    /// <summary>Notes an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
+    public void OnDatabaseError(Exception exception)
+    {
+        if (!_hasEnded && _store.Store.ApplicationTables?.IsTransient(exception) == true)
+        {
+            RollBack(exception.GetBaseException().Message, exception);
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void OnCalling(string service)
+    {
+        if (_beginning is not null && !_hasEnded)
+        {
+            throw Refuse(
+                $"Cannot call '{service}' after the method has begun to write tables. The called method could wait for this transaction's "
+                + "locks, and PostgreSQL cannot detect that deadlock. Make the call before the first write, or send a message with IMessages.");
+        }
+    }
+
+    /// <inheritdoc/>
+    public override Exception? FindCause(Exception exception)
+    {
+        // Only these two errors are recognized here, because the exception may come from another connection.
+        for (var cause = _transaction is null ? null : exception; cause is not null; cause = cause.InnerException)
+        {
+            if (cause is DbException { SqlState: PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure })
+            {
+                OnDatabaseError(cause);
+            }
+        }
+
+        return FindFailure(exception);
+    }
+
+    /// <inheritdoc/>
+    public override async ValueTask PrepareAsync(CancellationToken cancellationToken)
+    {
+        ThrowIfFailed();
+        if (_session is not null)
+        {
+            await _session.SaveAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        lock (_lock)
+        {
+            _hasEnded = true;
+        }
+
+        // As in any other call without a transaction, a dependency that fails in its disposal fails the call.
+        await (_beginning ?? _scope.DisposeAsync().AsTask()).ConfigureAwait(false);
+    }
+
+    /// <inheritdoc/>
+    public override void Validate()
+    {
+        ThrowIfFailed();
+        if (_work.Access.IsReadOnly && _session is { HasChanges: true })
+        {
+            ThrowIfCannotWrite();
+        }
+    }
+
+    /// <inheritdoc/>
+    public override void Apply()
+    {
+        if (_transaction is not null)
+        {
+            _work.Target.Enlist(this);
+            _isEnlisted = true;
+        }
+    }
+
+    /// <inheritdoc/>
+    public override ValueTask EndAsync(bool wasAccepted)
+    {
+        lock (_lock)
+        {
+            _hasEnded = true;
+        }
+
+        if (_failure is RolledBackException rolledBack)
+        {
+            var service = _work.Contract.Name;
+            _store.Log.Of($"{service} tables").TableChangesRolledBack(service, rolledBack.Message);
+        }
+
+        return _isEnlisted || !_scope.IsKept ? default : new(ReleaseAsync());
+    }
+
+    /// <inheritdoc/>
+    public ValueTask<KeyCommit> JoinAsync(KeyCommit commit, CancellationToken cancellationToken) =>
+        new(commit with { Transaction = _transaction });
+
+    /// <inheritdoc/>
+    public ValueTask CompleteAsync(CommitOutcome? outcome)
+    {
+        // A commit that is in doubt may still wait for a standby. The key must not wait for it.
+        var release = ReleaseAsync();
+        return outcome == CommitOutcome.InDoubt ? default : new(release);
+    }
+
+    private async Task<DbTransaction> BeginAsync(CancellationToken cancellationToken)
+    {
+        var tables = _store.Store.ApplicationTables ?? throw Refuse("Cannot write tables, because this node's store is not PostgreSQL.");
+        var session = _session ??= Services.GetRequiredService<DataSourceSession>();
+        var options = new ApplicationTransactionOptions(_work.TimeLeft)
+        {
+            HasGuard = _store.StoreSafeguards.TableGuard,
+            SendsOnce = _store.StoreSafeguards.TableCommitsSentOnce,
+        };
+        DbConnection? connection = null;
+        try
+        {
+            connection = await session.OpenAsync(cancellationToken).ConfigureAwait(false);
+            var transaction = _transaction = await tables.BeginAsync(connection, options, cancellationToken).ConfigureAwait(false);
+            await session.UseAsync(transaction.Transaction, cancellationToken).ConfigureAwait(false);
+            return transaction.Transaction;
+        }
+        catch (StoreRefusedException refusal)
+        {
+            throw Refuse($"Cannot write tables in the commit of '{_work.Contract.Name}': {refusal.Message}", refusal.InnerException);
+        }
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested
+            && (exception is StoreUnavailableException or DbException { IsTransient: true } || connection?.State == ConnectionState.Closed))
+        {
+            throw RollBack(exception.GetBaseException().Message, exception);
+        }
+    }
+
+    private void ThrowIfCannotWrite()
+    {
+        if (_hasEnded)
+        {
+            throw new InvalidOperationException(
+                "Cannot write tables after their request has ended. Do not keep IMeshDb or IMeshTransaction, or pass them to background work.");
+        }
+
+        if (!CanWrite)
+        {
+            throw Refuse(_kind == MeshCallKind.Hook
+                ? "Cannot write tables in an activation or deactivation hook. Send a message to the key, and write in its method."
+                : "Cannot write tables in a [ReadOnly] method. Remove [ReadOnly] from the method in the contract. To only "
+                    + "read, use a query of the DbContext, or a connection from the NpgsqlDataSource.");
+        }
+
+        if (Transaction.Current is not null)
+        {
+            throw Refuse("Cannot write tables inside a TransactionScope. Remove the scope: the method already runs in one transaction.");
+        }
+
+        ThrowIfFailed();
+    }
+
+    private void ThrowIfFailed()
+    {
+        if (FindFailure(cause: null) is { } failure)
+        {
+            throw failure;
+        }
+    }
+
+    private Exception? FindFailure(Exception? cause) => Volatile.Read(ref _failure) ?? _transaction?.State switch
+    {
+        ApplicationTransactionState.ConnectionLost => RollBack("the connection to PostgreSQL was lost", cause),
+        ApplicationTransactionState.EndedByApplication => Refuse(
+            "Cannot store the method's changes, because the method has ended Mesh's transaction. Do not commit, roll back or dispose of "
+            + "the transaction or its connection. To roll back, throw an exception.",
+            cause),
+        _ => null,
+    };
+
+    private Exception RollBack(string reason, Exception? cause) => Fail(new RolledBackException(
+        $"Failed to use the tables for {_work.Contract.Name}/{_work.Key}: {reason.TrimEnd('.')}. Nothing was stored.", cause));
+
+    /// <summary>Returns the call's first failure, because later ones are its consequences.</summary>
+    private Exception Fail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) ?? failure;
+
+    /// <summary>Rolls back unless the transaction is committed, and returns the connection to its pool.</summary>
+    private async Task ReleaseAsync()
+    {
+        try
+        {
+            await ((Task?)_beginning ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await (_transaction?.DisposeAsync() ?? default).ConfigureAwait(false);
+            await _scope.DisposeAsync().ConfigureAwait(false);
+        }
+        catch (Exception exception) // the application's services may throw anything, and the call's outcome is already decided
+        {
+            var service = _work.Contract.Name;
+            _store.Log.Of($"{service} scope").ScopeDisposalFailed(exception, service);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Mesh.EntityFrameworkCore.Tables;
+
+/// <summary>
+/// Suspends <c>EnableRetryOnFailure</c> while a context belongs to a key's method, because Mesh then repeats the whole method. At all other
+/// times, it passes each operation to the configured strategy.
+/// </summary>
+/// <remarks>EF Core creates one for each context, so it is also where interceptors find the context's session.</remarks>
+internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, ICurrentDbContext current) : IExecutionStrategy
+{
+    private readonly IExecutionStrategy _configured = factory.Create();
+
+    /// <summary>Null unless the context belongs to a key's method.</summary>
+    public DbContextSession? Session { get; set; }
+
+    public bool RetriesOnFailure => _configured.RetriesOnFailure;
+
+    public static MeshExecutionStrategy? Find(DbContext? context) => context?.GetService<IExecutionStrategy>() as MeshExecutionStrategy;
+
+    public TResult Execute<TState, TResult>(
+        TState state, Func<DbContext, TState, TResult> operation, Func<DbContext, TState, ExecutionResult<TResult>>? verifySucceeded) =>
+        Session is null ? _configured.Execute(state, operation, verifySucceeded) : operation(current.Context, state);
+
+    public Task<TResult> ExecuteAsync<TState, TResult>(
+        TState state,
+        Func<DbContext, TState, CancellationToken, Task<TResult>> operation,
+        Func<DbContext, TState, CancellationToken, Task<ExecutionResult<TResult>>>? verifySucceeded,
+        CancellationToken cancellationToken = default) => Session is null
+        ? _configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken)
+        : operation(current.Context, state, cancellationToken);
+}

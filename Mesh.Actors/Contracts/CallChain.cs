@@ -45,6 +45,9 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
 
     public CallChain? Caller => caller;
 
+    /// <summary>What the call's own requests must wait for; null if its method sees only committed state.</summary>
+    public IEarlierCalls? EarlierCalls { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     /// <summary>Identifies the call on every node.</summary>
     public ulong Id
     {

@@ -30,6 +30,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
         {
             cancellation.ThrowIfCancellationRequested();
             _current = host.Definition.Name;
+            WarnIfCommitsCannotBeShared(host.Definition);
             if (await TryAsync(host).ConfigureAwait(false) is { } fault)
             {
                 faults.Add($"Cannot create service {_current} from {ServiceClass.Of(host.Definition.Type!)}: "
@@ -43,6 +44,17 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
             provider.GetRequiredService<Deployment>(),
             provider.GetRequiredService<CallRegistrations>().Authorizes);
         return faults.ToImmutable();
+    }
+
+    private void WarnIfCommitsCannotBeShared(ServiceDefinition service)
+    {
+        if (service.SharedCommits == SharedCommits.On
+            && provider.GetRequiredService<TypedServiceSet>().Find(service.Name)?.Class.Has(ServiceNeeds.CommitParticipants) == true)
+        {
+            log.SettingHasNoEffect(
+                $"shared-commits = on for '{service.Name}'",
+                "a service that takes IMeshDb<T> or IMeshTransaction commits each call in its own transaction. Set shared-commits = off.");
+        }
     }
 
     private async Task<Exception?> TryAsync(ServiceHost host)

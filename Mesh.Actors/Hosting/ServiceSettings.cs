@@ -87,6 +87,9 @@ public sealed class ServiceSettings
     /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
     public TimeSpan? MaxStaleness { get; set; }
 
+    /// <summary>Whether the calls that wait for a stored key share one commit.</summary>
+    public SharedCommits? SharedCommits { get; set; }
+
     /// <summary>Where the service's <see cref="IState{T}"/> is kept: <c>auto</c> for the node's store, or <c>memory</c>.</summary>
     public string? State { get; set; }
 
@@ -118,6 +121,7 @@ public sealed class ServiceSettings
         ("max-retry-delay", Text(MaxRetryDelay)),
         ("stale-reads", StaleReads == Configuration.StaleReads.DuringOutage ? "during-outage" : StaleReads?.ToString()),
         ("max-staleness", Text(MaxStaleness)),
+        ("shared-commits", SharedCommits?.ToString()),
         ("state", State),
         ("deactivate-timeout", Text(DeactivateTimeout)),
     }.Where(setting => setting.Value is not null).Select(setting => (setting.Key, setting.Value!));

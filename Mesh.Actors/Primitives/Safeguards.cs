@@ -56,4 +56,10 @@ internal sealed record Safeguards
 
     /// <summary>Whether a rule of replica mode is switched on.</summary>
     public bool Applies(ReplicaRule rule) => (DisabledRules & rule) == 0;
+
+    /// <summary>The rules of shared commits that are switched off.</summary>
+    public BatchRule DisabledBatchRules { get; init; }
+
+    /// <summary>Whether a rule of shared commits is switched on.</summary>
+    public bool Applies(BatchRule rule) => (DisabledBatchRules & rule) == 0;
 }

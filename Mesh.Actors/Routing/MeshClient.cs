@@ -51,15 +51,30 @@ public sealed class MeshClient
             return _router.RefuseAfterExit(service, options, exit);
         }
 
-        return _router.Start.IsOpen
-            ? SendAtOnceAsync(service, key, payload, options, cancellation)
-            : new(SendWhenStartedAsync(service, key, payload, options, cancellation));
+        return CallChain.Current?.EarlierCalls is { } earlierCalls
+            ? new(SendAfterCommitAsync(earlierCalls, service, key, payload, options, cancellation))
+            : SendOrWaitForStartAsync(service, key, payload, options, cancellation);
     }
 
     /// <summary>Like <see cref="SendAsync"/>, but fails at once while the node starts: external callers can ask another node.</summary>
     internal ValueTask<RequestResult> SendAtOnceAsync(
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
         _router.SendAsync(service, key, payload, options, cancellation, chain: CallChain.Current);
+
+    private ValueTask<RequestResult> SendOrWaitForStartAsync(
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
+        _router.Start.IsOpen
+            ? SendAtOnceAsync(service, key, payload, options, cancellation)
+            : new(SendWhenStartedAsync(service, key, payload, options, cancellation));
+
+    /// <summary>The sender has seen changes that are not committed, and its request may be based on them.</summary>
+    private async Task<RequestResult> SendAfterCommitAsync(
+        IEarlierCalls earlierCalls, string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options,
+        CancellationToken cancellation)
+    {
+        await earlierCalls.CommitAsync().ConfigureAwait(false);
+        return await SendOrWaitForStartAsync(service, key, payload, options, cancellation).ConfigureAwait(false);
+    }
 
     private async Task<RequestResult> SendWhenStartedAsync(
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Primitives;
 
 namespace Mesh.Services;
@@ -41,6 +42,12 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
     /// <summary>Whether no request waits or runs.</summary>
     public bool IsIdle => Volatile.Read(ref _running) is null && Volatile.Read(ref _readers) == 0;
+
+    /// <summary>The request that gets the turn next, if it is a caller's; otherwise null.</summary>
+    public KeyedCall? NextCall => Volatile.Read(ref _first) is { Kind: RequestKind.Call } call ? call : null;
+
+    /// <summary>The number of requests in the queue.</summary>
+    public int WaitingCount => Volatile.Read(ref _waiting);
 
     /// <summary>Whether new requests are refused.</summary>
     public bool IsClosed => _isClosed;
@@ -111,6 +118,40 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
 
             isOver = TryEnd();
             return _running;
+        }
+    }
+
+    /// <summary>Returns the call that has the turn.</summary>
+    public KeyedCall? GetRunning() => Volatile.Read(ref _running);
+
+    /// <summary>Returns the calls that wait, in their order.</summary>
+    public List<KeyedCall> GetWaiting(int limit)
+    {
+        var calls = new List<KeyedCall>();
+        using (_gate.Enter())
+        {
+            for (var call = _first; call is not null && calls.Count < limit; call = call.Next)
+            {
+                calls.Add(call);
+            }
+        }
+
+        return calls;
+    }
+
+    /// <summary>Gives the turn to <see cref="NextCall"/> within a <see cref="SharedTurn"/>; false if that call has left the queue.</summary>
+    public bool TryHandOver(KeyedCall call)
+    {
+        using (_gate.Enter())
+        {
+            if (_first != call)
+            {
+                return false;
+            }
+
+            Remove(call, before: null);
+            (_running, _isStuck) = (call, false);
+            return true;
         }
     }
 

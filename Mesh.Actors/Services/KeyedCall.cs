@@ -45,6 +45,14 @@ internal sealed partial class KeyedCall(
     /// <summary>Whether the call is read-only, and interleaves with others.</summary>
     public bool IsReader => kind.IsReadOnly();
 
+    public RequestKind Kind => kind;
+
+    /// <summary>Whether the call belongs to a <see cref="SharedTurn"/>, so that its end does not pass the key's turn on.</summary>
+    public bool SharesTurn { get; set; }
+
+    /// <summary>How long its last caller still waits.</summary>
+    public TimeSpan TimeLeft => Deadline - host.Now;
+
     public bool IsRedelivery => isRedelivery;
 
     /// <summary>When its last caller stops waiting, as monotonic time.</summary>

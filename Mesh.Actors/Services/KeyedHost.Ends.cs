@@ -29,6 +29,12 @@ internal sealed partial class KeyedHost
             return null;
         }
 
+        return call.SharesTurn ? null : EndTurn(activation);
+    }
+
+    /// <summary>Ends a key's current turn. Returns the call that has the next turn; null for none.</summary>
+    public KeyedCall? EndTurn(Activation activation)
+    {
         var next = activation.EndCall(_clock.Monotonic(), out var isOver);
         if (isOver)
         {

@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Telemetry;
 
 namespace Mesh.Services;
 
@@ -27,6 +28,22 @@ internal class ServedKey(KeyedHost host, Activation activation)
 
     /// <inheritdoc cref="KeyedHost.OnTimerTurnEnded"/>
     public void OnTimerTurnEnded() => host.OnTimerTurnEnded();
+
+    /// <summary>Whether a caller's request is next in the key's queue.</summary>
+    public bool HasWaitingCall => activation.NextCall is not null;
+
+    /// <inheritdoc cref="Activation.WaitingCount"/>
+    public int WaitingCount => activation.WaitingCount;
+
+    /// <summary>Takes the key's turn from the running call. Only the handler of that call may do so, before it completes.</summary>
+    public SharedTurn ShareTurn()
+    {
+        activation.GetRunning()!.SharesTurn = true;
+        return new(host, activation);
+    }
+
+    /// <inheritdoc cref="KeyTraffic.CountCommitWait"/>
+    public void CountCommitWait() => host.Traffic.CountCommitWait(activation.Key);
 
     /// <summary>Continues on a thread that may run service code.</summary>
     public Task SwitchToWorkerAsync()

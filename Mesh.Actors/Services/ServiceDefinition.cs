@@ -112,6 +112,9 @@ public sealed record ServiceDefinition
     /// <summary>How long after the database last confirmed a key's state <see cref="StaleReads"/> can use that state.</summary>
     public TimeSpan MaxStaleness { get; init; } = TimeSpan.FromSeconds(10);
 
+    /// <summary>Whether the calls that wait for a stored key share one commit.</summary>
+    public SharedCommits SharedCommits { get; init; }
+
     /// <summary>The <see cref="BackgroundTimeout"/> unless <c>mesh.requests.default-deadline</c> is longer.</summary>
     internal static TimeSpan DefaultBackgroundTimeout => TimeSpan.FromSeconds(20);
 

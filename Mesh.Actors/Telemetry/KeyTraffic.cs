@@ -22,6 +22,7 @@ internal sealed class KeyTraffic(TimeProvider clock)
     private readonly Lock _gate = new();
     private readonly StripedCount _requests = new();
     private readonly BusiestKeys _busiest = new(Capacity);
+    private BusiestKeys? _commitWaits; // most services have none
     private TimeSpan _agedAt = clock.Monotonic();
     private TimeSpan _spanWhenAged; // the time that the counts covered then
     private TimeSpan _sweptAt = clock.Monotonic();
@@ -43,13 +44,25 @@ internal sealed class KeyTraffic(TimeProvider clock)
         }
     }
 
+    /// <summary>Counts a commit that keeps other calls to its key waiting, and that they could share if the service allowed it.</summary>
+    public void CountCommitWait(string key)
+    {
+        lock (_gate)
+        {
+            (_commitWaits ??= new(Capacity)).Count(key);
+        }
+    }
+
     /// <summary>Returns the most frequent keys, by falling count.</summary>
     /// <param name="count">The maximum number of keys, up to <see cref="Capacity"/>.</param>
     public BusiestOfService Top(int count)
     {
         lock (_gate)
         {
-            return new(_spanWhenAged + (clock.Monotonic() - _agedAt), _busiest.Total, _busiest.Top(count));
+            return new(_spanWhenAged + (clock.Monotonic() - _agedAt), _busiest.Total, _busiest.Top(count))
+            {
+                CommitWaits = _commitWaits?.Top(Capacity) ?? [],
+            };
         }
     }
 
@@ -73,6 +86,7 @@ internal sealed class KeyTraffic(TimeProvider clock)
                 _spanWhenAged = (_spanWhenAged + (now - _agedAt)) / 2;
                 _agedAt = now;
                 _busiest.Age();
+                _commitWaits?.Age();
             }
         }
     }
@@ -105,4 +119,8 @@ internal sealed class KeyTraffic(TimeProvider clock)
 /// <param name="Span">The time that the counts cover. Counts are halved regularly, so it is at most twice the half-life.</param>
 /// <param name="Total">The requests with a key in that time.</param>
 /// <param name="Keys">By falling count.</param>
-internal sealed record BusiestOfService(TimeSpan Span, long Total, ImmutableArray<KeyCount> Keys);
+internal sealed record BusiestOfService(TimeSpan Span, long Total, ImmutableArray<KeyCount> Keys)
+{
+    /// <summary>See <see cref="KeyTraffic.CountCommitWait"/>.</summary>
+    public ImmutableArray<KeyCount> CommitWaits { get; init; } = [];
+}

@@ -27,7 +27,12 @@ internal static class WorkflowServiceTypes
         var bodies = ImmutableDictionary<string, MethodInfo>.Empty.Add("start", shape.FindRunMethod());
         return service is null || system.Contract is null
             ? (null, [.. errors, .. system.Faults])
-            : (service with { Contract = service.Contract.WithSystemMethods(system.Contract), MethodBodies = bodies }, []);
+            : (service with
+            {
+                Contract = service.Contract.WithSystemMethods(system.Contract),
+                MethodBodies = bodies,
+                ActsOnlyThroughMesh = true, // the method is deterministic, and steps start after the commit
+            }, []);
     }
 
     /// <summary>The class gets the name and the attributes of the workflow's class, for <c>pbm</c> and for filters.</summary>

@@ -118,5 +118,7 @@
     href: decisions/0040-tables-in-a-commit.md
   - name: 41. Messages from outside a key go straight to the mailbox, behind an inbox
     href: decisions/0041-outbox-and-inbox.md
+  - name: 42. Calls that wait for a key share a commit
+    href: decisions/0042-shared-commits.md
   - name: 43. Transient topics report losses instead of repairing them
     href: decisions/0043-transient-topics.md

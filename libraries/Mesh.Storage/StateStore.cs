@@ -220,6 +220,11 @@ internal sealed class StateStore : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public Task<StoredReply?> FindReplyAsync(Guid id, CancellationToken giveUp) => _reads.RunAsync(() => _database.FindReplyAsync(id), giveUp);
 
+    /// <summary>Returns the IDs for which <see cref="FindReplyAsync"/> finds a reply.</summary>
+    /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
+    public Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids, CancellationToken cancellationToken) =>
+        _reads.RunAsync(() => _database.FindReplyIdsAsync(ids), cancellationToken);
+
     /// <summary>Whether a key still has the claim and the version that its owner knows.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
     public async Task<bool> IsCurrentAsync(KeyVersion key, CancellationToken giveUp) =>
@@ -244,10 +249,11 @@ internal sealed class StateStore : IAsyncDisposable
     /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="giveUp">Cancels the wait.</param>
+    /// <param name="limit">The maximum number of messages.</param>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public Task<IReadOnlyList<StoredMessage>> TakeAsync(DurableKey key, CancellationToken giveUp)
+    public Task<IReadOnlyList<StoredMessage>> TakeAsync(DurableKey key, CancellationToken giveUp, int limit = MailboxBatch.FirstLimit)
     {
-        var entry = new TakeEntry(key, _options.Resumption, giveUp);
+        var entry = new TakeEntry(key, limit, _options.Resumption, giveUp);
         return RunAsync(_takes, entry, entry.Result);
     }
 

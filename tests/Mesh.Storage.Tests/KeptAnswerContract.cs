@@ -29,6 +29,26 @@ public abstract class KeptAnswerContract : StoreTest
     }
 
     [StoreFact]
+    public async Task MoreReplies_OfASharedCommit_AreStoredKeptAndGuardedLikeTheFirst()
+    {
+        var message = await SendAsync();
+        var (first, second, later) = (Guid.NewGuid(), Guid.NewGuid(), Guid.NewGuid());
+        var kept = new StoredReply(Call, -7, Json("ok")) { Origin = new CallOrigin(message.Seq, message.Id) };
+
+        Assert.Equal(CommitOutcome.Committed, await ShareAsync(first, new(second, 2, Json("two")), kept));
+        Assert.Equal("two", Text((await Store.FindReplyAsync(second, default))!.Answer));
+        Assert.Equal(CommitOutcome.ClaimLost, await ShareAsync(later, new StoredReply(second, 2, Json("two"))));
+        Assert.Equal(new[] { first, second, Call }.Order(), (await Store.FindReplyIdsAsync([first, later, second, Call], default)).Distinct().Order());
+
+        await PassAsync(periods: 5);
+        Assert.Equal([Call], await Store.FindReplyIdsAsync([first, second, Call], default));
+        Assert.Equal(CommitOutcome.ClaimLost, await ShareAsync(later, kept));
+
+        async Task<CommitOutcome> ShareAsync(Guid id, params StoredReply[] more) => (await Store.CommitAsync(
+            new KeyCommit { Before = await ClaimAsync("card"), Reply = new(id, 1, Json("one")), MoreReplies = more }, default)).Outcome;
+    }
+
+    [StoreFact]
     public async Task Answer_ToACallOfAMessageWithoutAnId_IsKeptByItsNumber()
     {
         Store.Older.Ask(() => true); // they have sent it

@@ -116,6 +116,22 @@ public abstract class MailboxContract : StoreTest
     }
 
     [StoreFact]
+    public async Task TakeAsync_LargeBatchWasReleased_ASmallerBatchHasItsFirstMessages()
+    {
+        await SendAsync("ben", Bodies(50));
+        var taken = await Store.TakeAsync(Key("ben"), default, limit: 40);
+        Assert.Equal(Bodies(40), taken.Select(message => Text(message.Body)));
+
+        var due = DateTimeOffset.UnixEpoch;
+        foreach (var message in taken.Reverse())
+        {
+            await Store.PostponeAsync(Key("ben"), message.Name, 0, due = due.AddSeconds(1), default);
+        }
+
+        Assert.Equal(Bodies(MailboxBatch.FirstLimit), await TakeAsync("ben"));
+    }
+
+    [StoreFact]
     public async Task TakeAsync_LargeMessages_EndsWithTheMessageThatReaches256KiB()
     {
         var (small, large, quarter) = (Body(10), Body(300_000), Body(65_536));
@@ -125,7 +141,7 @@ public abstract class MailboxContract : StoreTest
         {
             var messages = await Store.TakeAsync(Key("ben"), default);
 
-            Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages)));
+            Assert.Equal(expected, (messages.Count, MailboxBatch.IsComplete(messages, MailboxBatch.FirstLimit)));
             await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Select(one => one.Name)] }, default);
         }
 
@@ -288,7 +304,7 @@ public abstract class MailboxContract : StoreTest
         (await Store.TakeAsync(Key(key), default)).Select(message => Text(message.Body));
 
     private async Task<IReadOnlyList<StoredMessage>> TakeAsync(DateTimeOffset now) =>
-        (await Database.TakeAsync([Key("ben")], now))[0];
+        (await Database.TakeAsync([Key("ben")], now, [MailboxBatch.FirstLimit]))[0];
 
     private async Task<IReadOnlyList<string>> FindDueAsync(DateTimeOffset until) =>
         [.. (await Database.FindDueAsync("account", DuePlace.First, until)).Keys.Select(key => key.Key)];

@@ -24,7 +24,7 @@ public abstract class StoredMailFormatContract : StoreTest
         var parked = Assert.Single(await Store.Archive.ListParkedAsync(null, 0, 10));
         Assert.Equal("""1 {"cents":10} 10""", $"{parked.Message.Seq} {Text(parked.Message.Body)} {parked.Message.Tries}");
         await Store.Archive.RetryAsync("account", null);
-        var messages = (await Database.TakeAsync([Key("ben")], Due))[0];
+        var messages = (await Database.TakeAsync([Key("ben")], Due, [MailboxBatch.FirstLimit]))[0];
         Assert.Equal([1L, 2, 3], messages.Select(message => message.Seq));
         Assert.All(messages, message => Assert.Null(message.Id)); // what it has called knows it by its number
 

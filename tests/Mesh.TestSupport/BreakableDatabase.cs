@@ -75,10 +75,11 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
 
     public Task ReleaseAsync(DurableKey key, long claim) => database.ReleaseAsync(key, claim);
 
-    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now)
+    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
     {
         await Before();
-        return await database.TakeAsync(mailboxes, now);
+        return await database.TakeAsync(mailboxes, now, limits);
     }
 
     public async Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due)

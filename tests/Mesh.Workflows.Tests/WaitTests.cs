@@ -1,3 +1,5 @@
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
@@ -37,6 +39,31 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
         Assert.Equal("1 2", await CompleteAsync());
         Assert.Equal(["approve"], (await Job.GetStatusAsync()).UnreceivedSignals);
         Assert.True(IsLogged("without receiving 1 signals", "'approve'"));
+    }
+
+    [Fact]
+    public async Task Signals_SentConcurrently_MayShareCommitsAndEachRunsItsStepOnce()
+    {
+        const int Signals = 60;
+        await StartAsync(async run =>
+        {
+            var steps = new List<Task>();
+            for (var number = 0; number < Signals; number++)
+            {
+                var payment = await run.Context.ReceiveAsync<Payment>($"payment {number}", Day);
+                steps.Add(Step(run.Context, $"book {payment!.Cents}"));
+            }
+
+            await Task.WhenAll(steps);
+            return "done";
+        });
+
+        await Task.WhenAll(Enumerable.Range(0, Signals).Select(cents => Job.Pay(new(cents)).AsTask()));
+
+        Assert.Equal("done", await CompleteAsync());
+        Assert.Equal(Enumerable.Range(0, Signals).Select(cents => $"book {cents}").ToHashSet(), Effects.ToHashSet());
+        Assert.Equal(Signals, Effects.Length);
+        Assert.True(Cluster.Nodes[0].Services.GetRequiredService<TypedServiceSet>().Find("job")!.ActsOnlyThroughMesh);
     }
 
     [Fact]

@@ -15,6 +15,9 @@ namespace Mesh.Administration;
 internal sealed record HotKey(
     string Service, string Key, double PerSecond, double AtLeast, double Share, ImmutableArray<string> Nodes)
 {
+    /// <inheritdoc cref="KeyRate.WaitsForCommits"/>
+    public bool WaitsForCommits { get; init; }
+
     /// <summary>Merges the answers of all nodes; returns the busiest keys, busiest first.</summary>
     public static ImmutableArray<HotKey> Of(ImmutableArray<NodeAnswer<BusiestKeysAnswer>> answers, int count)
     {
@@ -30,7 +33,10 @@ internal sealed record HotKey(
                     group.Sum(one => one.Rate.PerSecond),
                     group.Sum(one => one.Rate.AtLeast),
                     group.Sum(one => one.Rate.PerSecond) / Math.Max(totals[group.Key.Service], double.Epsilon),
-                    [.. group.OrderByDescending(one => one.Rate.PerSecond).ThenBy(one => one.Node, StringComparer.Ordinal).Select(one => one.Node)]))
+                    [.. group.OrderByDescending(one => one.Rate.PerSecond).ThenBy(one => one.Node, StringComparer.Ordinal).Select(one => one.Node)])
+                {
+                    WaitsForCommits = group.Any(one => one.Rate.WaitsForCommits),
+                })
                 .OrderByDescending(one => one.PerSecond)
                 .ThenBy(one => one.Service, StringComparer.Ordinal)
                 .ThenBy(one => one.Key, StringComparer.Ordinal)
@@ -53,8 +59,17 @@ internal static class HotKeysText
                 : Output.Table(
                     [new("SERVICE"), new("KEY"), new("NODE"), new("REQUESTS/S", true), new("AT LEAST", true), new("SHARE", true)],
                     keys.Select(Row)),
+            .. keys.Where(key => key.WaitsForCommits).DistinctBy(key => key.Service).SelectMany(SuggestSharedCommits).Select(line => Output.LineOf(line)),
             .. UnansweredNodes.Lines(answers),
         ]);
+
+    private static string[] SuggestSharedCommits(HotKey key) =>
+    [
+        "",
+        $"Calls to {TerminalText.Escape(key.Service)}/{Shortened(TerminalText.Escape(key.Key))} wait for each other's commits.",
+        "If the service's methods have no side effects outside Mesh, set",
+        $"mesh.services.{TerminalText.Escape(key.Service)}.shared-commits = on.",
+    ];
 
     private static ImmutableArray<OutputSpan> Row(HotKey key) =>
     [
@@ -76,7 +91,10 @@ internal static class HotKeysText
                 key.Nodes,
                 RateText.Rounded(key.PerSecond),
                 RateText.Rounded(key.AtLeast),
-                Math.Round(key.Share, 4))),
+                Math.Round(key.Share, 4))
+            {
+                WaitsForCommits = key.WaitsForCommits,
+            }),
         ],
         UnansweredNodes.Documents(answers));
 }

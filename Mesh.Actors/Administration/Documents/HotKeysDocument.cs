@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Mesh.Administration;
 
@@ -15,4 +16,9 @@ internal sealed record HotKeysDocument(ImmutableArray<HotKeyDocument> Keys, Immu
 /// <param name="PerSecondAtLeast">Lower bound.</param>
 /// <param name="Share">Its fraction of the service's requests with a key, 0 to 1.</param>
 internal sealed record HotKeyDocument(
-    string Service, string Key, ImmutableArray<string> Nodes, double PerSecond, double PerSecondAtLeast, double Share);
+    string Service, string Key, ImmutableArray<string> Nodes, double PerSecond, double PerSecondAtLeast, double Share)
+{
+    /// <summary>Whether <c>shared-commits = on</c> would shorten the key's queue. Omitted if false.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WaitsForCommits { get; init; }
+}

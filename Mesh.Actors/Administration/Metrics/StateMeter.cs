@@ -15,6 +15,11 @@ internal static class StateMeter
             () => store.Health.Commits.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{commit}",
             "Attempts by this node to commit a request's changes to the state store, by outcome.");
+        meter.CreateObservableCounter(
+            "mesh.state.calls.shared",
+            () => store.Health.Commits.SharingCalls.Select(one => Labels.Of(one.Value, Labels.Service, one.Key)),
+            "{call}",
+            "Calls that have shared a successful commit with other calls to the same key.");
         store.Health.Commits.Durations = meter.CreateHistogram(
             "mesh.state.commit.duration",
             "s",

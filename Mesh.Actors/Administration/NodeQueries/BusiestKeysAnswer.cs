@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
@@ -16,7 +17,7 @@ internal sealed record BusiestKeysQuery(string? Service, int Count);
 internal sealed record BusiestKeysAnswer(ImmutableArray<ServiceTraffic> Services)
 {
     private const int MaxBytes = 48 * 1024; // of all keys: the names of the services need room too
-    private const int BytesPerKey = 80;
+    private const int BytesPerKey = 104;
     private const int BytesPerChar = 6; // worst case in JSON
 
     /// <summary>Traffic of each service.</summary>
@@ -62,6 +63,8 @@ internal sealed record ServiceTraffic(string Service, double PerSecond, Immutabl
     /// <summary>The busiest keys.</summary>
     public ImmutableArray<KeyRate> Keys { get; init; } = JsonGuard.List(Keys);
 
+    private const int NoteworthyCommitWaitsPerSecond = 10;
+
     // Shorter intervals give no meaningful rate.
     private static readonly TimeSpan MinSpan = TimeSpan.FromSeconds(1);
 
@@ -71,7 +74,13 @@ internal sealed record ServiceTraffic(string Service, double PerSecond, Immutabl
         return new(
             service,
             busiest.Total / seconds,
-            [.. busiest.Keys.Select(one => new KeyRate(one.Key, one.Count / seconds, (one.Count - one.Error) / seconds))]);
+            [
+                .. busiest.Keys.Select(one => new KeyRate(one.Key, one.Count / seconds, (one.Count - one.Error) / seconds)
+                {
+                    WaitsForCommits = busiest.CommitWaits
+                        .Any(waits => waits.Key == one.Key && (waits.Count - waits.Error) / seconds >= NoteworthyCommitWaitsPerSecond),
+                }),
+            ]);
     }
 }
 
@@ -79,4 +88,9 @@ internal sealed record ServiceTraffic(string Service, double PerSecond, Immutabl
 /// <param name="Key">The key.</param>
 /// <param name="PerSecond">Upper bound of its requests per second.</param>
 /// <param name="AtLeast">Lower bound: the counts come from a sketch that has no room for all keys.</param>
-internal sealed record KeyRate(string Key, double PerSecond, double AtLeast);
+internal sealed record KeyRate(string Key, double PerSecond, double AtLeast)
+{
+    /// <summary>Whether calls to the key often wait for the commits of other calls, which they could share.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WaitsForCommits { get; init; }
+}

@@ -129,6 +129,12 @@ internal static class ServiceDefinitionReader
         },
         MaxStaleness = settings.Duration(
             $"{section}.max-staleness", TimeSpan.FromMilliseconds(1), TimeSpan.FromDays(1), $"{Defaults}.max-staleness"),
+        SharedCommits = settings.Choice($"{section}.shared-commits", ["auto", "on", "off"], $"{Defaults}.shared-commits") switch
+        {
+            "on" => SharedCommits.On,
+            "off" => SharedCommits.Off,
+            _ => SharedCommits.Auto,
+        },
         DeactivateTimeout = settings.Duration(
             $"{section}.deactivate-timeout",
             TimeSpan.FromMilliseconds(10),

@@ -56,7 +56,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             return ValueTask.FromCanceled(cancellationToken);
         }
 
-        return Pipeline.GetSendFilters().Length > 0
+        return Pipeline.GetSendFilters().Length > 0 || CallChain.Current?.EarlierCalls is not null
             ? FilterAndPublishAsync(context, to, serialized, cancellationToken)
             : new(publisher.Publish(to, serialized).WaitAsync(cancellationToken));
     }
@@ -95,6 +95,11 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         finally
         {
             context?.End();
+        }
+
+        if (CallChain.Current?.EarlierCalls is { } earlierCalls) // the event may be based on their uncommitted changes
+        {
+            await earlierCalls.CommitAsync().ConfigureAwait(false);
         }
 
         await TransientEvents!.Publish(to, serialized).WaitAsync(cancellationToken).ConfigureAwait(false);

@@ -26,7 +26,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool IsStored => true;
 
     /// <inheritdoc/>
-    public bool AwaitsStore => !_context.IsRunningMethod;
+    public bool AwaitsStore => !_context.IsRunningMethod || _requests.IsCommittingBatch;
 
     /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) => KeyCalls.Classify(payload) ?? _context.Service.Classify(payload);

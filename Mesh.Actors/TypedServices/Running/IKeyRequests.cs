@@ -12,6 +12,9 @@ internal interface IKeyRequests
     /// <summary>Whether only Mesh's own code runs, which cannot crash the process. Then no message is a suspect.</summary>
     bool IsTrusted => false;
 
+    /// <summary>Whether its methods have no effect before their commit, so that their calls share commits by default.</summary>
+    bool ActsOnlyThroughMesh => false;
+
     /// <summary>Whether state in memory may be discarded when the key is idle.</summary>
     bool MayForget => false;
 

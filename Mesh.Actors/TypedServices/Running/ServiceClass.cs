@@ -63,6 +63,10 @@ internal sealed record ServiceClass(
     /// <summary>Whether it or one of its dependencies may call other services through the request's <see cref="IMesh"/>.</summary>
     public bool MakesCalls => _assumesCalls || Has(ServiceNeeds.Calls);
 
+    /// <summary>Whether its constructor shows that its methods have no effect before their commit.</summary>
+    public bool ActsOnlyThroughMesh { get; init; } =
+        Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter.ParameterType, Features));
+
     /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
     public string DeclarationRemedy =>
         $"Add a parameter of that type to the constructor of {TypeNames.Of(Type)}, so that Mesh sets the service up for it.";

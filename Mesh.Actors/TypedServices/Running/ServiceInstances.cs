@@ -49,6 +49,9 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <summary>Opens the logging scope of each request; null only in tests.</summary>
     public ILogger? Log { get; init; }
 
+    /// <summary>See <see cref="UseRegistration"/>.</summary>
+    public bool UsesRegistration => _registeredType is not null;
+
     /// <summary>Whether something is to be disposed of after a request.</summary>
     public bool NeedDisposal => _isDisposable || _scopes is not null;
 

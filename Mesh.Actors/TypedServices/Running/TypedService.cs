@@ -33,6 +33,10 @@ internal sealed class TypedService(
 
     public ServiceClass Class => service;
 
+    /// <inheritdoc/>
+    /// <remarks>A registration in the container can supply any object, such as a decorator with other dependencies.</remarks>
+    public bool ActsOnlyThroughMesh => service.ActsOnlyThroughMesh && !instances.UsesRegistration;
+
     public ServiceContract Contract => service.Contract;
 
     /// <summary>Reports calls that do not fit this version; null only in tests.</summary>

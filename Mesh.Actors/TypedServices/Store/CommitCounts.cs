@@ -10,6 +10,7 @@ internal sealed class CommitCounts
     private static readonly int Outcomes = Enum.GetValues<CommitOutcome>().Length;
 
     private readonly ConcurrentDictionary<string, long[]> _services = new(); // by outcome
+    private readonly ConcurrentDictionary<string, long> _sharingCalls = new();
 
     /// <summary>Measures how long commits take; null for nothing.</summary>
     public Histogram<double>? Durations { get; set; }
@@ -20,6 +21,12 @@ internal sealed class CommitCounts
     /// <summary>What was counted.</summary>
     public IEnumerable<(string Service, CommitOutcome Outcome, long Count)> All => _services.SelectMany(service =>
         Enum.GetValues<CommitOutcome>().Select(outcome => (service.Key, outcome, Volatile.Read(ref service.Value[(int)outcome]))));
+
+    /// <summary>The number of calls that have shared a successful commit with other calls, by service.</summary>
+    public IEnumerable<KeyValuePair<string, long>> SharingCalls => _sharingCalls;
+
+    public void AddShared(string service, int calls) =>
+        _sharingCalls.AddOrUpdate(service, static (_, calls) => calls, static (_, before, calls) => before + calls, (long)calls);
 
     public void Add(string service, CommitOutcome outcome, TimeSpan took, int bytes)
     {

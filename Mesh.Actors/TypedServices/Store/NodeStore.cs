@@ -132,8 +132,11 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Safeguards.Store"/>
     public StoreSafeguards StoreSafeguards => _node.Safeguards.Store;
 
-    /// <inheritdoc cref="Safeguards.Applies"/>
+    /// <inheritdoc cref="Safeguards.Applies(ReplicaRule)"/>
     public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
+
+    /// <inheritdoc cref="Safeguards.Applies(BatchRule)"/>
+    public bool Applies(BatchRule rule) => _node.Safeguards.Applies(rule);
 
     string? ITopicStore.ValidateReceiver(string service) => Peers.ValidateReceiver(service);
 

@@ -20,6 +20,9 @@ internal sealed class StoreDeadline(TimeProvider clock, TimeSpan timeLeft, Cance
     private CancellationTokenSource? _source;
     private CancellationTokenSource? _orStopped;
 
+    /// <summary>The deadline, as monotonic time.</summary>
+    public TimeSpan At => _deadline;
+
     /// <summary>The time to the deadline.</summary>
     public TimeSpan TimeLeft => AtLeast(Shortest, _deadline - clock.Monotonic());
 

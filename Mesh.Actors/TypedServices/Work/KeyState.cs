@@ -30,6 +30,14 @@ internal abstract class KeyState
     /// <summary>Runs something brief when the accepted changes are known to hold. For state in memory, that is at once.</summary>
     public virtual void AfterCommit(Action action) => action();
 
+    /// <summary>Whether this working copy has the changes of another copy, because it is that copy or continues it.</summary>
+    public virtual bool Includes(KeyState other) => other == this;
+
+    /// <summary>Keeps later calls from running until this working copy is committed, because they depend on its <see cref="AfterCommit"/>.</summary>
+    public virtual void EndBatch()
+    {
+    }
+
     /// <summary>Adds a participant to the commit of this working copy. Requires <see cref="ServiceNeeds.CommitParticipants"/>.</summary>
     public virtual void Enlist(ICommitParticipant participant) => throw new NotSupportedException("Only a stored key has commits.");
 

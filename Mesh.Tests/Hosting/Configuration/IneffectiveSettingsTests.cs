@@ -22,6 +22,8 @@ public sealed class IneffectiveSettingsTests
     [InlineData("services.stored { message-attempts = unlimited, reminder-attempts = 3, max-retry-delay = 1m }", "")]
     [InlineData("services.memory { message-attempts = 20, reminder-attempts = 3 }", "mesh.services.memory.reminder-attempts")]
     [InlineData("services.handler.message-attempts = 20", "mesh.services.handler.message-attempts")]
+    [InlineData("services.stored.shared-commits = on", "")]
+    [InlineData("services.memory.shared-commits = on", "mesh.services.memory.shared-commits")]
     [InlineData("services.elsewhere.passivate-after = 1m", "")]
     [InlineData("service-defaults { forget-after = 1h, concurrency = 8 }", "")]
     public void Find_ServicesOfEachKind_ReportsSettingsThatDoNotApply(string hocon, string expected) =>

@@ -42,6 +42,9 @@ public interface IAccount
 
     ValueTask Charge(int number);
 
+    /// <summary>Returns the numbers of the transfers that this account has sent. Not read-only, so it sees the working copy.</summary>
+    ValueTask<ImmutableList<int>> Look();
+
     [ReadOnly]
     ValueTask<int> Changes();
 
@@ -121,6 +124,8 @@ internal sealed class AccountService(
     }
 
     public async ValueTask Charge(int number) => await Change(state.Value with { Charged = state.Value.Charged.Add(number) });
+
+    public ValueTask<ImmutableList<int>> Look() => new(state.Value.Sent);
 
     public ValueTask<int> Changes() => new(state.Value.Changes);
 

@@ -47,6 +47,14 @@ internal sealed class BankAudit(MemoryTables tables, IReadOnlyCollection<string>
             }
         }
 
+        foreach (var look in requests.Where(request => request is { Kind: BankRequestKind.Look, MayBeForgotten: false }))
+        {
+            if (!_accounts[look.Key].Sent.Take(look.Seen.Length).SequenceEqual(look.Seen))
+            {
+                yield return $"a caller saw transfers that were not committed: {look.Timeline()}";
+            }
+        }
+
         foreach (var (from, to) in keys.SelectMany(from => keys.Select(to => (from, to))))
         {
             var received = _accounts[to].Received.Where(number => requests[number].Key == from).ToArray();

@@ -35,6 +35,22 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         }
     }
 
+    /// <summary>Sends many requests to one account at the same moment, several times a second, so that they share commits.</summary>
+    public void RunBursts(string key, TimeSpan until)
+    {
+        if (world.Now >= until)
+        {
+            return;
+        }
+
+        for (var count = _random.Next(4, 16); count > 0; count--)
+        {
+            _ = SendAsync(NewRequest(busyKey: key));
+        }
+
+        world.After(_random.Seconds(0.1, 0.6), () => RunBursts(key, until));
+    }
+
     public void SendAtOnce(int count)
     {
         for (; count > 0; count--)
@@ -67,16 +83,17 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         return balances[0];
     }
 
-    private BankRequest NewRequest()
+    private BankRequest NewRequest(string? busyKey = null)
     {
         var number = Requests.Count;
-        var key = _random.Pick(keys);
+        var key = busyKey ?? _random.Pick(keys);
         var kind = _random.Next(10) switch
         {
             < 5 => BankRequestKind.Transfer,
             5 => BankRequestKind.Remind,
             6 => BankRequestKind.Compare,
             7 => BankRequestKind.Audit,
+            8 when busyKey is not null => BankRequestKind.Look,
             _ => BankRequestKind.Read,
         };
         if (kind == BankRequestKind.Compare && Requests.FindLast(request => request.Kind == BankRequestKind.Transfer) is { } last)
@@ -91,7 +108,7 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         return Add(new(number, kind, key, id)
         {
             To = _random.Pick(keys),
-            Cents = _random.Next(1, 60),
+            Cents = _random.Next(1, busyKey is null ? 60 : 6), // a busy account must not be empty all the time
             RemindAfter = _random.SecondsByScale(0.01, 5),
         });
     }
@@ -108,6 +125,15 @@ internal sealed class BankCallers(World world, Letters letters, IReadOnlyList<st
         if (request.Kind is BankRequestKind.Compare or BankRequestKind.Audit)
         {
             await (request.Kind == BankRequestKind.Compare ? CompareAsync(request) : AuditAsync(request));
+            Waiting--;
+            return;
+        }
+
+        if (request.Kind == BankRequestKind.Look)
+        {
+            var sent = await AskAsync(request, mayHaveRun: false, ToPayload("look", ""));
+            request.Seen = JsonSerializer.Deserialize<int[]>(sent)!;
+            request.AcknowledgedAt = world.Now;
             Waiting--;
             return;
         }

@@ -63,6 +63,7 @@ internal sealed class BankNode : WorldProcess
         {
             Notices = new MailNotices(tell),
         };
+        Commits = store.Health.Commits;
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
 
@@ -75,6 +76,7 @@ internal sealed class BankNode : WorldProcess
                 Name = service.Name,
                 Type = service.Host,
                 IsDurable = true,
+                SharedCommits = service == Accounts ? SharedCommits.On : SharedCommits.Auto, // accounts have a live object
                 Affinity = Affinity.Preferred, // the world decides who has a key, and may give it to two
             };
             var host = new KeyedHost(definition, MaxPayloadBytes, Clock, running) { Node = member.Name, Log = context.ThrottledLog };
@@ -99,6 +101,8 @@ internal sealed class BankNode : WorldProcess
     public override string Name => Member.Name;
 
     public VirtualClock Clock { get; }
+
+    public CommitCounts Commits { get; }
 
     /// <summary>The queries of the accounts. The first query of any node registers the index.</summary>
     public ServiceQueries Queries { get; }

@@ -24,6 +24,9 @@ internal sealed record BankRequest(int Number, BankRequestKind Kind, string Key,
     /// <summary>Whether the database has forgotten the time in which it was answered: then it may have taken effect, or not.</summary>
     public bool MayBeForgotten { get; set; }
 
+    /// <summary>The transfers that a <see cref="BankRequestKind.Look"/> has seen, in their order.</summary>
+    public int[] Seen { get; set; } = [];
+
     /// <summary>What happened to it.</summary>
     public List<string> Events { get; } = [];
 
@@ -50,4 +53,7 @@ internal enum BankRequestKind
 
     /// <summary>Reads an account's balance together with its ledger.</summary>
     Audit,
+
+    /// <summary>Asks for an account's transfers with a method that waits in the key's queue, and may share a commit.</summary>
+    Look,
 }

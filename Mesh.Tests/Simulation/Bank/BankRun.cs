@@ -30,9 +30,10 @@ internal sealed class BankRun
     private readonly BankQueries _queries;
     private readonly Surroundings _surroundings;
     private readonly List<string> _broken = [];
-    private int _starts;
+    private readonly List<CommitCounts> _commits = []; // of each process that has run
     private bool _hasRetried;
     private bool _isReplica;
+    private bool _hasBusyAccount;
 
     private BankRun(ulong seed, Safeguards safeguards, Trace trace)
     {
@@ -50,10 +51,14 @@ internal sealed class BankRun
     }
 
     /// <summary>Runs one seed, on a thread of its own: nothing else runs there, and it has no context.</summary>
-    public static Verdict Run(ulong seed, Safeguards? safeguards = null, bool traced = false, bool isReplica = false)
+    public static Verdict Run(ulong seed, Safeguards? safeguards = null, bool traced = false, bool isReplica = false, bool hasBusyAccount = false)
     {
         Verdict? verdict = null;
-        var thread = new Thread(() => verdict = new BankRun(seed, safeguards ?? Safeguards.All, new Trace(traced)) { _isReplica = isReplica }.Run(seed));
+        var thread = new Thread(() => verdict = new BankRun(seed, safeguards ?? Safeguards.All, new Trace(traced))
+        {
+            _isReplica = isReplica,
+            _hasBusyAccount = hasBusyAccount,
+        }.Run(seed));
         thread.Start();
         thread.Join();
         return verdict!;
@@ -72,6 +77,10 @@ internal sealed class BankRun
             _faults.Draw(TimeSpan.Zero, Suffered);
             _callers.Run(Suffered, perSecond: 12);
             _queries.Start(Suffered);
+            if (_hasBusyAccount)
+            {
+                _callers.RunBursts(Keys[0], Suffered);
+            }
         });
         _world.RunUntil(Suffered);
         while (_world.Now < _faults.HealedAt)
@@ -116,6 +125,11 @@ internal sealed class BankRun
     {
         CheckSum();
         _broken.AddRange(_callers.Faults);
+        if (_hasBusyAccount && !_commits.SelectMany(commits => commits.SharingCalls).Any())
+        {
+            _broken.Add("no calls to the busy account have shared a commit");
+        }
+
         _broken.AddRange(_callers.Stale.Where(stale => !_owners.Contested.Contains(stale.Key)).Select(stale => stale.Fault));
         if (_callers.Waiting > 0)
         {
@@ -165,8 +179,13 @@ internal sealed class BankRun
         }
     }
 
-    private BankNode Start(string name) =>
-        new(_world, BankNode.NewMember(name, ++_starts), _server, _safeguards, () => _owners.View, LookAsync, isReplica: _isReplica);
+    private BankNode Start(string name)
+    {
+        var member = BankNode.NewMember(name, incarnation: _commits.Count + 1);
+        var node = new BankNode(_world, member, _server, _safeguards, () => _owners.View, LookAsync, isReplica: _isReplica);
+        _commits.Add(node.Commits);
+        return node;
+    }
 
     /// <summary>Tells a key of its mail, as nodes do: by an ordinary request.</summary>
     private Task<AttemptReply> LookAsync(BankNode sender, DurableKey key) =>

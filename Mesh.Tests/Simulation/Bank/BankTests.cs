@@ -17,6 +17,22 @@ public sealed class BankTests(ITestOutputHelper output)
     [Fact]
     public void NoSeedLosesACentOrARequestInReplicaMode() => SeedRange.SlowTier(lastSeed: 30).Check(seed => BankRun.Run(seed, isReplica: true), output);
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void BusyAccount_SharedCommits_LoseAndDoubleNothing(bool isReplica) =>
+        SeedRange.SlowTier(lastSeed: 25).Check(seed => BankRun.Run(seed, isReplica: isReplica, hasBusyAccount: true), output);
+
+    [Fact]
+    public void BusyAccount_SameSeed_GivesTheSameRun() =>
+        Assert.Equal(BankRun.Run(7, traced: true, hasBusyAccount: true).Log, BankRun.Run(7, traced: true, hasBusyAccount: true).Log);
+
+    [Fact]
+    public void BusyAccount_WithoutHoldingAnswers_ACallerSeesAChangeThatIsLost() => Assert.Contains(
+        new SeedRange(1, Enough).All,
+        seed => BankRun.Run(seed, Safeguards.All with { DisabledBatchRules = BatchRule.HoldAnswers }, hasBusyAccount: true).Broken
+            .Any(broken => broken.Contains("that were not committed", StringComparison.Ordinal)));
+
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => BankRun.Run(seed, traced: true), output);
 

@@ -61,8 +61,9 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task ReleaseAsync(DurableKey key, long claim) => RunAsync(database => Done(database.ReleaseAsync(key, claim)));
 
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
-        RunAsync(database => database.TakeAsync(mailboxes, now));
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
+        RunAsync(database => database.TakeAsync(mailboxes, now, limits));
 
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
         RunAsync(database => Done(database.PostponeAsync(key, message, tries, due)), isSynced: true);

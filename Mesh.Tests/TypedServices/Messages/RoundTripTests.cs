@@ -30,10 +30,10 @@ public sealed class RoundTripTests : MailTest
     public async Task MailboxTurn_MoreMessagesThanOneBatch_ProcessesAllOfThem()
     {
         await DepositAsync(Receiver);
-        await PayAsync([.. Enumerable.Repeat(1, MailboxBatch.MaxMessages + 1)]);
+        await PayAsync([.. Enumerable.Repeat(1, MailboxBatch.FirstLimit + 1)]);
 
         Assert.Equal(4, await CountRoundTripsAsync(() => Receiver.Look()));
-        Assert.StartsWith($"\"{MailboxBatch.MaxMessages + 2}:", await Receiver.Ask("show"), StringComparison.Ordinal);
+        Assert.StartsWith($"\"{MailboxBatch.FirstLimit + 2}:", await Receiver.Ask("show"), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -84,18 +84,34 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Finds a stored reply, including a reply that is kept for its <see cref="StoredReply.Origin"/>.</summary>
     Task<StoredReply?> FindReplyAsync(Guid id);
 
+    /// <summary>Returns the IDs for which <see cref="FindReplyAsync"/> finds a reply. A remote database needs only one round trip.</summary>
+    async Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids)
+    {
+        var found = new List<Guid>();
+        foreach (var id in ids)
+        {
+            if (await FindReplyAsync(id).ConfigureAwait(false) is not null)
+            {
+                found.Add(id);
+            }
+        }
+
+        return found;
+    }
+
     /// <summary>Deletes a key's row if the key has no data and the claim still matches.</summary>
     Task ReleaseAsync(DurableKey key, long claim);
 
     /// <summary>
-    /// Returns the messages that are ready in each mailbox, by number, within the limits of <see cref="MailboxBatch"/>. A postponed
-    /// message is ready when it is due. A parked message is never ready.
+    /// Returns the messages that are ready in each mailbox, by number, up to that mailbox's limit and
+    /// <see cref="MailboxBatch.FullBytes"/>. A postponed message is ready when it is due. A parked message is never ready.
     /// </summary>
     /// <remarks>
     /// Records an attempt with an unknown outcome for each message that has none yet, because the message may crash the process. For any
     /// other message, the node records that attempt when it starts the message. See <see cref="MessageTries"/>.
     /// </remarks>
-    Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now);
+    Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits);
 
     /// <summary>
     /// Stores the attempts of a message and the time of its next attempt. Without a time, the message is parked until an operator retries

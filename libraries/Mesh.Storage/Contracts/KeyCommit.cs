@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Mesh.Storage;
 
-/// <summary>The changes of one request, which are stored atomically.</summary>
+/// <summary>The changes of one request, or of several requests to one key, which are stored atomically.</summary>
 internal sealed record KeyCommit
 {
     private readonly StrongBox<bool> _mayBeSeen = new(); // shared with copies of this commit
@@ -37,6 +37,14 @@ internal sealed record KeyCommit
     /// <summary>The reply to store if the request can be repeated; otherwise null.</summary>
     public StoredReply? Reply { get; init; }
 
+    /// <summary>
+    /// The replies of further requests that share this commit. As with <see cref="Reply"/>, nothing is stored if one of them exists.
+    /// </summary>
+    public IReadOnlyList<StoredReply> MoreReplies { get; init; } = [];
+
+    /// <summary><see cref="Reply"/> and <see cref="MoreReplies"/>.</summary>
+    public IReadOnlyList<StoredReply> AllReplies => Reply is null ? MoreReplies : [Reply, .. MoreReplies];
+
     /// <summary>The changes to the key's collections; null for none.</summary>
     public CollectionWrites? Collections { get; init; }
 
@@ -57,7 +65,8 @@ internal sealed record KeyCommit
     }
 
     /// <summary>The total size of the data to store.</summary>
-    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length) + (Collections?.Bytes ?? 0);
+    public int Bytes => StateBytes + (Reply?.Answer.Length ?? 0) + Sent.Sum(message => message.Body.Length) + (Collections?.Bytes ?? 0)
+        + (MoreReplies.Count == 0 ? 0 : MoreReplies.Sum(reply => reply.Answer.Length));
 
     /// <summary>The size of state and reminders that counts toward the limit of a key.</summary>
     public int CountedBytes => StateBytes - UncountedBytes;

@@ -83,13 +83,14 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     public Task ReleaseAsync(DurableKey key, long claim) => RunAsync(tables => (tables.Release(key, claim), true));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
         RunAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(tables =>
         {
             var taken = new IReadOnlyList<StoredMessage>[mailboxes.Count];
             for (var index = 0; index < taken.Length; index++)
             {
-                (tables, var messages) = tables.Take(mailboxes[index], now);
+                (tables, var messages) = tables.Take(mailboxes[index], now, limits[index]);
                 taken[index] = _safeguards.Order ? messages : [.. messages.Reverse()];
             }
 

@@ -40,13 +40,11 @@ internal sealed partial record MemoryTables
         };
     }
 
-    private MemoryTables Keep(StoredReply? reply, StoreSafeguards safeguards) => reply is null
-        ? this
-        : this with
-        {
-            Replies = Replies.SetItem(reply.Id, new KeptReply(reply, Period)),
-            Answers = reply.Origin is not null && safeguards.KeptAnswers ? Answers.SetItem(reply.Id, reply) : Answers,
-        };
+    private MemoryTables Keep(StoredReply reply, StoreSafeguards safeguards) => this with
+    {
+        Replies = Replies.SetItem(reply.Id, new KeptReply(reply, Period)),
+        Answers = reply.Origin is not null && safeguards.KeptAnswers ? Answers.SetItem(reply.Id, reply) : Answers,
+    };
 
     private bool IsThere(CallOrigin origin) => origin.Message is { } seq
         ? AllMail.Any(one => one.Mail.Message.Name == new MessageName(seq, origin.Id))

@@ -55,7 +55,7 @@ internal sealed partial record MemoryTables
         return Read(key) is { } row
             && (!safeguards.Claim || row.Claim == claim)
             && (!safeguards.Version || row.Stored.Version == version)
-            && !(safeguards.Replies && commit.Reply is { } reply && FindReply(reply.Id) is not null)
+            && !(safeguards.Replies && commit.AllReplies.Any(reply => FindReply(reply.Id) is not null))
             && commit.Consumed.All(message => Find(key, message, safeguards) is not null)
                 ? this with
                 {
@@ -73,7 +73,8 @@ internal sealed partial record MemoryTables
         var tables = commit.Consumed.Aggregate(this, (before, message) => before.Find(commit.Before.Key, message, safeguards) is { } found
             ? before.WithMail(found.Key, before.MailOf(found.Key).Remove(found.Mail))
             : before);
-        return commit.Sent.Aggregate(tables, (before, message) => before.Send(message)).Keep(commit.Reply, safeguards);
+        tables = commit.Sent.Aggregate(tables, (before, message) => before.Send(message));
+        return commit.AllReplies.Aggregate(tables, (before, reply) => before.Keep(reply, safeguards));
     }
 
     /// <summary>Adds a message to the mailbox of its receiver.</summary>
@@ -94,11 +95,11 @@ internal sealed partial record MemoryTables
     };
 
     /// <summary>Returns the messages that are ready in a mailbox; see <see cref="IStateDatabase.TakeAsync"/>.</summary>
-    public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now)
+    public (MemoryTables Tables, IReadOnlyList<StoredMessage> Messages) Take(DurableKey key, DateTimeOffset now, int limit)
     {
         var mailbox = MailOf(key);
         var (messages, bytes) = (new List<StoredMessage>(), 0L);
-        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(MailboxBatch.MaxMessages))
+        foreach (var mail in mailbox.Where(mail => !mail.IsParked || mail.Due <= now).Take(limit))
         {
             messages.Add(mail.Message);
             bytes += mail.Message.Body.Length;

@@ -16,6 +16,7 @@ internal static class CommitArrays
             group |= commit is { Consumed.Count: > 0 } or { Sent.Count: > 0 } or { Reply.Origin: not null } ? CommitGroup.WithMessages : 0;
             group |= commit.Collections is null ? 0 : CommitGroup.WithCollections;
             group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
+            group |= commit.MoreReplies.Count == 0 ? 0 : CommitGroup.WithMoreReplies;
         }
 
         return group == CommitGroup.One ? group : group | CommitGroup.States;
@@ -38,6 +39,11 @@ internal static class CommitArrays
         if (group.HasFlag(CommitGroup.WithMessages))
         {
             AddMessages(parameters, commits);
+        }
+
+        if (group.HasFlag(CommitGroup.WithMoreReplies))
+        {
+            MoreRepliesCommit.AddParameters(parameters, commits);
         }
 
         if (group.HasFlag(CommitGroup.WithCollections))

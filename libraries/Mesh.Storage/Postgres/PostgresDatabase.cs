@@ -146,6 +146,9 @@ internal sealed class PostgresDatabase : IStateDatabase
     public Task<StoredReply?> FindReplyAsync(Guid id) => _replies.FindAsync(id);
 
     /// <inheritdoc/>
+    public Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids) => _replies.FindIdsAsync(ids);
+
+    /// <inheritdoc/>
     public Task ReleaseAsync(DurableKey key, long claim) => _connections.RunAsync(
         _canUseCollectionTables ? PostgresStatements.ReleaseUnlessCollections : PostgresStatements.Release,
         parameters =>
@@ -156,8 +159,9 @@ internal sealed class PostgresDatabase : IStateDatabase
         rows => Task.FromResult(true));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
-        _mailboxes.TakeAsync(mailboxes, now);
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
+        _mailboxes.TakeAsync(mailboxes, now, limits);
 
     /// <inheritdoc/>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) =>
@@ -200,7 +204,7 @@ internal sealed class PostgresDatabase : IStateDatabase
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
     private static string[] Commits(bool hasOlder) =>
-        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithIndexes).Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
+        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithMoreReplies).Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
 
     private string StatementOf(CommitGroup group) => _commits[_replies.HasOlder ? 1 : 0][(int)group];
 

@@ -10,15 +10,16 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     public const string Take = """
         with unsynced as (select set_config('synchronous_commit', 'off', true)), found as materialized (
           select k.n, m.seq, m.method, m.body, m.tries, m.id
-            from unsynced, unnest($1, $2) with ordinality as k(service, key, n) cross join lateral (
+            from unsynced, unnest($1, $2, $4) with ordinality as k(service, key, most, n) cross join lateral (
               select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
                 from ((select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key = k.key and not parked order by seq limit 16)
+                        where service = k.service and key = k.key and not parked order by seq limit k.most)
                       union all
-                      (select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key = k.key and parked and due <= $3 order by due limit 16)) as waiting
+                      (select * from (select seq, method, body, tries, id from mesh_message
+                        where service = k.service and key = k.key and parked and due <= $3 order by due limit 256) as postponed
+                        order by seq limit k.most)) as waiting
             ) m
-           where m.place <= 16 and m.bytes - octet_length(m.body::text) < 262144
+           where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
         ), counted as (
           update mesh_message m set tries = m.tries - 100 from found
            where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])
@@ -89,7 +90,8 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
         };
 
     /// <inheritdoc cref="IStateDatabase.TakeAsync"/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
         connections.RunAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
             Take,
             parameters =>
@@ -97,6 +99,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
                 CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Service);
                 CommitArrays.Add(parameters, NpgsqlDbType.Text, mailboxes, mailbox => mailbox.Key);
                 Add(parameters, now);
+                CommitArrays.Add(parameters, NpgsqlDbType.Bigint, limits, limit => (long)limit);
             },
             async rows =>
             {

@@ -1,4 +1,5 @@
 using Npgsql;
+using NpgsqlTypes;
 
 namespace Mesh.Storage.Postgres;
 
@@ -68,6 +69,21 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
         async rows => await rows.ReadAsync().ConfigureAwait(false)
             ? new StoredReply(id, rows.GetInt64(0), rows.GetFieldValue<byte[]>(1))
             : null);
+
+    /// <inheritdoc cref="IStateDatabase.FindReplyIdsAsync"/>
+    public Task<IReadOnlyList<Guid>> FindIdsAsync(IReadOnlyList<Guid> ids) => connections.RunAsync<IReadOnlyList<Guid>>(
+        PostgresStatements.FindReplyIds(HasOlder),
+        parameters => CommitArrays.Add(parameters, NpgsqlDbType.Uuid, ids, id => id),
+        async rows =>
+        {
+            var found = new List<Guid>();
+            while (await rows.ReadAsync().ConfigureAwait(false))
+            {
+                found.Add(rows.GetGuid(0));
+            }
+
+            return found;
+        });
 
     /// <inheritdoc cref="IStateDatabase.NoteReminderAsync"/>
     public Task NoteReminderAsync(Guid id, DurableKey key, string mark) => connections.RunAsync(

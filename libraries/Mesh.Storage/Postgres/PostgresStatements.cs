@@ -134,6 +134,13 @@ internal static class PostgresStatements
         union all select digest, answer from mesh_answer where id = $1 limit 1
         """;
 
+    /// <summary>Finds which of several replies exist.</summary>
+    /// <param name="hasOlder">Whether those of older nodes count.</param>
+    public static string FindReplyIds(bool hasOlder) => $"""
+        select id from mesh_reply where id = any ($1){(hasOlder ? "" : $" and {OfThisBuild}")}
+        union all select id from mesh_answer where id = any ($1)
+        """;
+
     /// <summary>
     /// Stores those commits whose claim and version hold, whose requests have no stored reply, and whose messages are there, each with all
     /// that belongs to it. Returns their places in the group.
@@ -150,6 +157,15 @@ internal static class PostgresStatements
     {
         var hasMessages = group.HasFlag(CommitGroup.WithMessages);
         var (rest, nextParameter) = hasMessages ? (Replies + Messages + Answers, 25) : (Replies, 12);
+        var slotCondition = hasOlder ? "" : $" and k.{OfThisBuild}";
+        var moreAreNew = "";
+        if (group.HasFlag(CommitGroup.WithMoreReplies))
+        {
+            moreAreNew = MoreRepliesCommit.GetCondition(nextParameter, slotCondition);
+            rest += MoreRepliesCommit.GetSql(nextParameter);
+            nextParameter += MoreRepliesCommit.ParameterCount;
+        }
+
         if (group.HasFlag(CommitGroup.WithCollections))
         {
             rest += CollectionCommit.GetSql(nextParameter);
@@ -158,7 +174,7 @@ internal static class PostgresStatements
 
         var hasIndexes = group.HasFlag(CommitGroup.WithIndexes);
         rest += hasIndexes ? IndexCommit.GetSql(nextParameter) : "";
-        var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){(hasOlder ? "" : $" and k.{OfThisBuild}")})"
+        var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){slotCondition})"
             + (hasMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
         var messagesAreThere = hasMessages
             ? """
@@ -181,6 +197,7 @@ internal static class PostgresStatements
                  and s.claim = i.claim
                  and s.version = i.version
                  and {isNew}
+                 {moreAreNew}
                  {messagesAreThere}
               returning i.n, i.id, i.digest, i.answer{(group >= CommitGroup.WithCollections ? ", i.service, i.key" : "")}
             )
@@ -219,4 +236,7 @@ internal enum CommitGroup
     WithCollections = 4,
 
     WithIndexes = 8,
+
+    /// <summary>Several requests to one key that share a commit.</summary>
+    WithMoreReplies = 16,
 }

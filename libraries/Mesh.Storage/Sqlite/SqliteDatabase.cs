@@ -73,9 +73,11 @@ internal sealed class SqliteDatabase : IStateDatabase
         _writer!.WriteAsync(isDurable: false, session => SqliteStatements.Release(session, key, claim));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now) =>
+    public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
         _writer!.WriteAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
-            isDurable: false, session => [.. mailboxes.Select(mailbox => SqliteMailboxes.Take(session, mailbox, now))]);
+            isDurable: false,
+            session => [.. mailboxes.Select((mailbox, index) => SqliteMailboxes.Take(session, mailbox, now, limits[index]))]);
 
     /// <inheritdoc/>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => _writer!.WriteAsync(

@@ -18,21 +18,22 @@ internal static class SqliteMailboxes
     }
 
     /// <summary>Returns the messages that are ready in a mailbox, and counts each message as begun.</summary>
-    public static List<StoredMessage> Take(SqliteSession session, DurableKey mailbox, DateTimeOffset now)
+    public static List<StoredMessage> Take(SqliteSession session, DurableKey mailbox, DateTimeOffset now, int limit)
     {
         var messages = session.All(
             """
             select seq, method, body, tries, id from (
               select *, row_number() over (order by seq) as place, sum(length(cast(body as blob))) over (order by seq) as bytes from (
                 select * from (select seq, method, body, tries, id from mesh_message
-                  where service = $0 and key = $1 and not parked order by seq limit 16)
+                  where service = $0 and key = $1 and not parked order by seq limit $3)
                 union all
-                select * from (select seq, method, body, tries, id from mesh_message
-                  where service = $0 and key = $1 and parked and due <= $2 order by due limit 16)))
-             where place <= 16 and bytes - length(cast(body as blob)) < 262144 order by seq
+                select seq, method, body, tries, id from mesh_message where seq in (
+                  select seq from (select seq from mesh_message
+                    where service = $0 and key = $1 and parked and due <= $2 order by due limit 256) order by seq limit $3)))
+             where place <= $3 and bytes - length(cast(body as blob)) < 262144 order by seq
             """,
             row => ReadMessage(row, 0),
-            mailbox.Service, mailbox.Key, now.ToUnixTimeMilliseconds());
+            mailbox.Service, mailbox.Key, now.ToUnixTimeMilliseconds(), limit);
         foreach (var message in messages.Where(message => message.Tries >= 0))
         {
             session.Execute("update mesh_message set tries = tries - $1 where seq = $0", message.Seq, MessageTries.PerEnd);

@@ -67,7 +67,7 @@ internal sealed class SqliteStatements(SqliteReplies replies)
         }
 
         SqliteIndexTables.Write(session, key, commit.IndexValues);
-        if (commit.Reply is { } reply)
+        foreach (var reply in commit.AllReplies)
         {
             replies.Add(session, reply);
         }
@@ -80,7 +80,7 @@ internal sealed class SqliteStatements(SqliteReplies replies)
     /// </summary>
     private bool TryUpdateState(SqliteSession session, KeyCommit commit)
     {
-        if (commit.Reply is { } known && replies.Find(session, known.Id) is not null)
+        if (commit.AllReplies.Any(reply => replies.Find(session, reply.Id) is not null))
         {
             return false;
         }

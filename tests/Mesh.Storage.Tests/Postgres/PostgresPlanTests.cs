@@ -48,9 +48,14 @@ public sealed partial class PostgresPlanTests : StoreTest
                 PostgresStatements.Commit(CommitGroup.WithMessages, hasOlder: false),
                 $"{states}, bigint[], bigint[], uuid[], bigint[], text[], text[], text[], json[], uuid[], bigint[], bigint[], uuid[], smallint[]");
             await AssertAsync(
+                $"{Period} {Period} mesh_schema_1 mesh_answer_pkey {Replies} mesh_state_pkey",
+                PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies, hasOlder: false),
+                $"{states}, bigint[], uuid[], bigint[], bytea[], boolean[], bigint[], uuid[]");
+            await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds(hasOlder: false), "uuid[]");
+            await AssertAsync(
                 "(mesh_message_due )?mesh_message_key (mesh_message_parked )?mesh_message_pkey",
                 PostgresMailboxes.Take,
-                "text[], text[], timestamptz");
+                "text[], text[], timestamptz, bigint[]");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text");
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
             await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");

@@ -16,6 +16,7 @@ internal sealed class BankBook(RepeatingCaller caller)
     private const int QuietAccounts = 20;
     private const long Opening = 10_000;
     private const long MostCents = 3_000;
+    private const int BusyPartners = 20;
     private const int AtATime = 32;
 
     /// <summary>To whom an account pays. These are few, so that several messages of a pair can wait.</summary>
@@ -106,6 +107,26 @@ internal sealed class BankBook(RepeatingCaller caller)
         {
             await ShowAsync(Keys[from], turn + 1).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>
+    /// Pays a small amount from the busy account, or now and then pays to that account and reads it. The account soon runs
+    /// low, so that one batch has both transfers and refusals.
+    /// </summary>
+    internal async Task PayFromBusyAccountAsync(Random random, string id)
+    {
+        const int RefillsEvery = 8;
+        const long MostBusyCents = 40;
+        var (busy, partner, turn) = (Keys[0], Keys[random.Next(1, BusyPartners + 1)], random.Next());
+        var cents = random.NextInt64(LeastCents, MostBusyCents);
+        if (random.Next(RefillsEvery) > 0)
+        {
+            await PayAsync(busy, partner, cents, $"busy-{id}", turn).ConfigureAwait(false);
+            return;
+        }
+
+        await PayAsync(partner, busy, cents * (RefillsEvery - 2), $"busy-{id}", turn).ConfigureAwait(false);
+        await ShowAsync(busy, turn + 1).ConfigureAwait(false);
     }
 
     /// <summary>Pays, and returns the node that has done so.</summary>

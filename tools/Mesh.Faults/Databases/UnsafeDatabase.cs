@@ -77,9 +77,10 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public async Task<StoredRow?> ReadConfirmedAsync(DurableKey key) => RestoreClaim(key, await inner.ReadConfirmedAsync(key).ConfigureAwait(false));
 
-    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now)
+    public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
+        IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
     {
-        var taken = await inner.TakeAsync(mailboxes, now).ConfigureAwait(false);
+        var taken = await inner.TakeAsync(mailboxes, now, limits).ConfigureAwait(false);
         return safeguards.Order ? taken : [.. taken.Select(messages => messages.Reverse().ToArray())];
     }
 
@@ -109,6 +110,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
     {
         Before = safeguards.Claim ? commit.Before : commit.Before with { Claim = CommonClaim },
         Reply = safeguards.Replies ? commit.Reply : null,
+        MoreReplies = safeguards.Replies ? commit.MoreReplies : [],
         Sent = safeguards.OneTransaction ? commit.Sent : [],
     };
 

@@ -27,6 +27,8 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
     private const int SettlesWithin = 60;
     private const string Waiting = "select count(*) from mesh_message where service = 'account'";
 
+    private static readonly TimeSpan BusyPause = TimeSpan.FromMilliseconds(20);
+
     internal BankLoad(ScenarioContext context, Cluster cluster, AskDatabase ask)
         : this(context, cluster.Nodes.Select(node => node.Address.Gateway), ask)
     {
@@ -34,6 +36,9 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
 
     /// <summary>How long each caller waits between its requests.</summary>
     internal TimeSpan Pause { get; init; } = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>How many further callers use one account, almost without a pause.</summary>
+    internal int BusyPayers { get; init; }
 
     /// <summary>How many accounts have reminders.</summary>
     internal int RemindingAccounts { get; init; } = BankBook.Accounts;
@@ -63,12 +68,15 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
         var watch = context.DisposeAtEnd(new MoneyWatch(ask));
         var payers = context.DisposeAtEnd(new ClosedLoop(Payers, Pause, book.PayAsync));
         var readers = context.DisposeAtEnd(new ClosedLoop(Readers, Pause, book.ReadAsync));
+        var busyPayers = context.DisposeAtEnd(new ClosedLoop(BusyPayers, BusyPause, book.PayFromBusyAccountAsync));
         var (began, before) = (Monotonic.Now, book.Requests);
         payers.Start(context.Seed);
         readers.Start(context.Seed);
         auditors.Start(context.Seed);
+        busyPayers.Start(context.Seed);
         await disturb(book);
-        await Task.WhenAll(payers.EndAsync(), readers.EndAsync(), auditors.EndAsync());
+        await (BusyPayers > 0 ? PromiseSharedCommitsAsync() : Task.CompletedTask);
+        await Task.WhenAll(payers.EndAsync(), busyPayers.EndAsync(), readers.EndAsync(), auditors.EndAsync());
         var perSecond = (book.Requests - before) / Monotonic.Duration(Monotonic.Now - began).TotalSeconds;
 
         var settled = await Mailboxes.SettleAsync(context, ask, Waiting, SettlesWithin);
@@ -90,6 +98,15 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
         context.ReportFigure("longest wait of a caller", book.LongestWait);
         context.ReportFigure("reminders", string.Create(CultureInfo.InvariantCulture,
             $"{accounts.Values.Sum(one => one.Account.Reminders)}, the latest {accounts.Values.Max(one => one.Account.LatestReminder).TotalSeconds:0.0} s late"));
+    }
+
+    /// <summary>Each commit raises the version of the key's row by one, so the account has shared commits if it has sent more transfers.</summary>
+    private async Task PromiseSharedCommitsAsync()
+    {
+        const string Row = "from mesh_state where service = 'account' and key = 'account-0'";
+        var transfers = await ask($"select sum(value::bigint)::bigint from json_each_text((select state->'sent' {Row}))");
+        var commits = await ask($"select version {Row}");
+        context.Promise("the busy account has fewer commits than transfers", commits < transfers, $"{transfers} transfers, {commits} commits");
     }
 
     private async Task PromiseLedgersAsync(LedgerAuditor ledgers, IReadOnlyDictionary<string, AccountReport> accounts)

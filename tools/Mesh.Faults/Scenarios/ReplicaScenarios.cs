@@ -27,6 +27,7 @@ internal static class ReplicaScenarios
         new("52j", "replica mode: staging starts on a copy of the database", Tier.Night, Needs.Postgres, StagingAsync),
         new("52k", "replica mode: all nodes but one are killed, then all, then all stop", Tier.Night, Needs.Postgres, MassKillAsync),
         InReplicaMode("52l", CartScenarios.All, "46"),
+        InReplicaMode("52m", BankScenarios.All, "45b"),
     ];
 
     /// <summary>Starts a database that lasts as long as the scenario.</summary>

@@ -10,7 +10,7 @@ namespace Mesh.TypedServices;
 /// </summary>
 /// <remarks>
 /// The activation hook runs on the working copy of the key's first call, so one commit stores the changes of both. Live objects and the
-/// hook depend on a working copy until that copy is committed. If a later turn has another copy, the earlier one was not stored.
+/// hook depend on a working copy until that copy is committed. If a later call has a copy that does not continue it, it was not stored.
 /// </remarks>
 internal sealed class ActiveKey : IKeyRequests, IActiveKey
 {
@@ -31,6 +31,8 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     }
 
     public ServiceClass Class => _service.Class;
+
+    public bool ActsOnlyThroughMesh => _service.ActsOnlyThroughMesh;
 
     public string Key => _key;
 
@@ -94,6 +96,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
         {
             await RunHookAsync(request with { Kind = RequestKind.Activation }, state, cancellationToken).ConfigureAwait(false);
             _uncommittedActivation = state;
+            state.EndBatch();
             state.AfterCommit(() => (_isActivated, _uncommittedActivation, IsKept) = (true, null, state.KeepsActive));
         }
     }
@@ -116,7 +119,8 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
         if (_uncommittedObjects != state)
         {
             _uncommittedObjects = state;
-            state.AfterCommit(() => _uncommittedObjects = null);
+            // A later call of the same batch may have used the objects since, and may be running during the commit.
+            state.AfterCommit(() => Interlocked.CompareExchange(ref _uncommittedObjects, null, state));
         }
     }
 
@@ -125,6 +129,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     public void OnDeleted(KeyState state)
     {
         Objects.DropAll();
+        state.EndBatch();
         (_isActivated, _uncommittedActivation) = (false, null); // a later message of the same batch activates the key again
         state.AfterCommit(() => (_isActivated, IsKept) = (false, false)); // follows the callback of an activation on the same copy
     }
@@ -159,7 +164,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
     private bool DiscardWhatIsStale(KeyState state)
     {
         var isReloaded = state.LoadNumber != _loadNumber;
-        if (isReloaded || (_uncommittedObjects is not null && _uncommittedObjects != state))
+        if (isReloaded || (Volatile.Read(ref _uncommittedObjects) is { } seen && !state.Includes(seen)))
         {
             _uncommittedObjects = null;
             DropStaleObjects();

@@ -59,6 +59,10 @@ internal sealed class LivePart : WorkPart, IKeyActivation
         if (_timers is { IsEmpty: false } timers)
         {
             _state.AfterCommit(() => _key.Timers.Apply(timers));
+            if (timers.AddsTimer)
+            {
+                _state.EndBatch(); // later calls must count the timer toward the limit
+            }
         }
 
         if (_keepsActive != _state.KeepsActive)

@@ -16,6 +16,9 @@ internal sealed class TimerChanges(RequestAccess access, Func<IEnumerable<string
 
     public bool IsEmpty => _settings.Count == 0 && !_stopsAll;
 
+    /// <summary>Whether the request starts a timer that the key does not have yet.</summary>
+    public bool AddsTimer => GetNames().Except(getExistingNames()).Any();
+
     public void Set(string name, TimerSetting? setting)
     {
         ArgumentException.ThrowIfNullOrEmpty(name);

@@ -56,9 +56,10 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             : new(CommitOutcome.Committed);
         if (result.Outcome == CommitOutcome.Committed)
         {
-            _mailbox.OnConsumed(changes.Consumed);
-            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count && MailboxBatch.IsComplete(messages)
+            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
+                && MailboxBatch.IsComplete(messages, _mailbox.Limit)
                 && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
+            _mailbox.OnConsumed(changes.Consumed);
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {

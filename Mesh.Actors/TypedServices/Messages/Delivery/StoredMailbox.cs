@@ -19,13 +19,16 @@ internal sealed class StoredMailbox(
     private readonly TakenMessages _taken = new();
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
 
+    /// <summary>The maximum number of messages that the next take returns.</summary>
+    public int Limit { get; private set; } = MailboxBatch.FirstLimit;
+
     public bool HasStrictOrder => served.Definition.MessageOrder == MessageOrder.Strict;
 
     /// <summary>
     /// Takes the messages that are ready. Under strict order, takes none while a failed message awaits a retry or is parked.
     /// </summary>
     public Task<IReadOnlyList<StoredMessage>> TakeAsync(StoreDeadline deadline) =>
-        HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped);
+        HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped, Limit);
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
     public MailRetries GetRetries(StoredMessage message) =>
@@ -43,6 +46,9 @@ internal sealed class StoredMailbox(
         {
             _taken.Remove(message);
         }
+
+        // Under strict order, only few messages can be released when the key moves.
+        Limit = HasStrictOrder ? MailboxBatch.FirstLimit : MailboxBatch.GetNextLimit(Limit, messages.Count);
     }
 
     /// <summary>Logs a failed attempt, and schedules the message's retry or parks the message.</summary>
@@ -134,7 +140,7 @@ internal sealed class StoredMailbox(
             return [];
         }
 
-        var messages = await store.Store.TakeAsync(key, deadline.OrStopped).ConfigureAwait(false);
+        var messages = await store.Store.TakeAsync(key, deadline.OrStopped, Limit).ConfigureAwait(false);
         foreach (var message in messages)
         {
             _taken.Track(message); // the store counts a taken message as started, even if it does not run

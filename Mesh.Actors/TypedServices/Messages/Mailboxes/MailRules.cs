@@ -30,8 +30,8 @@ internal static class MailRules
     public const int MailboxLimitForMail = 10 * MailboxLimit;
 
     /// <summary>
-    /// How many taken messages a key with strict order returns to the store. The store finds at most 16 postponed messages at a time, by
-    /// due time, and a failed message before the returned ones must be among them.
+    /// How many taken messages a key with strict order returns to the store. A node of release 1.4 finds at most 16 postponed messages
+    /// at a time, by due time, and a failed message before the returned ones must be among them.
     /// </summary>
     public const int MaxReturnedInOrder = 15;
 

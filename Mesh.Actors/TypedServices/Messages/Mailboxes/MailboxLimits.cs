@@ -29,10 +29,12 @@ internal sealed class MailboxLimits(TimeProvider clock)
     public async ValueTask<string?> ValidateAsync(
         StateStore store, IEnumerable<OutgoingMessage> sent, int limit, CancellationToken cancellationToken)
     {
+        HashSet<DurableKey>? counted = null; // a shared commit may send many messages to one key, and each count is a round trip
         foreach (var message in sent)
         {
             var isSampled = IsSampled(Interlocked.Increment(ref _sent));
             if ((isSampled || _crowded.ContainsKey(message.To))
+                && (counted ??= []).Add(message.To)
                 && await CountAsync(store, message.To, cancellationToken).ConfigureAwait(false) >= limit)
             {
                 return $"the mailbox of {message.To} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "

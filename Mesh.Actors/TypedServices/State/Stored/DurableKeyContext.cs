@@ -77,6 +77,15 @@ internal sealed class DurableKeyContext<TState>
         return changes;
     }
 
+    /// <summary>Returns a working copy that continues the uncommitted changes of earlier calls.</summary>
+    public KeyChanges<TState> ContinueChanges(
+        LoadedState<TState> loaded, KeyChanges<TState> latest, IEarlierCalls earlierCalls, StoreDeadline deadline)
+    {
+        var changes = latest.Continue();
+        changes.Entries = CommitGate is null ? null : new(Store, loaded.Version, deadline.TimeLeft) { EarlierCalls = earlierCalls };
+        return changes;
+    }
+
     /// <summary>Returns the committed state for a request. If the state is null, the request must not run and gets the rejection.</summary>
     /// <exception cref="IncompatibleStateException">The key's stored reminders cannot be read.</exception>
     public async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)

@@ -4,7 +4,7 @@ namespace Mesh.TypedServices;
 
 /// <summary>
 /// The working copy of a stored key. Collects the changes of one request, or of a batch of messages, until they are committed together.
-/// A method that fails adds nothing.
+/// A method that fails adds nothing. Calls that share a commit each have their own copy: see <see cref="Continue"/>.
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
 /// <param name="store">The node's store.</param>
@@ -22,6 +22,7 @@ internal sealed class KeyChanges<T>(
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private Action? _afterCommit;
+    private KeyChanges<T>? _previous; // the uncommitted copy that this copy continues
 
     /// <summary>The state.</summary>
     public StateInMemory<T> State => state;
@@ -57,7 +58,10 @@ internal sealed class KeyChanges<T>(
     public bool IsRunningOneWayMessage { get; set; }
 
     /// <summary>The total size of the sent messages.</summary>
-    public long SentBytes => Sent.Sum(message => (long)message.Body.Length);
+    public long SentBytes { get; private set; }
+
+    /// <summary>See <see cref="EndBatch"/>.</summary>
+    public bool EndsBatch { get; private set; }
 
     /// <summary>The messages whose methods have succeeded. The commit removes them from the mailbox.</summary>
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
@@ -100,11 +104,51 @@ internal sealed class KeyChanges<T>(
         set => Reminders = Reminders.With(Reminders.Metadata with { Expiry = value });
     }
 
-    /// <summary>Whether there is anything to commit.</summary>
+    /// <summary>Returns one copy with the changes of a sequence of copies, each of which continues the one before it.</summary>
+    public static KeyChanges<T> Merge(IReadOnlyList<KeyChanges<T>> copies)
+    {
+        var merged = copies[^1].Continue();
+        foreach (var copy in copies)
+        {
+            merged.Send(copy.Sent);
+            merged._afterCommit += copy._afterCommit;
+        }
+
+        return merged;
+    }
+
+    /// <summary>
+    /// Returns a copy for the next call of a batch. It begins with this copy's state, reminders and entries, and has its own messages and
+    /// callbacks. This copy stays as it is, so that it can be committed meanwhile.
+    /// </summary>
+    public KeyChanges<T> Continue() => new(service, store, version, state.Copy(), Reminders, loadNumber)
+    {
+        Collections = Collections,
+        _previous = this,
+    };
+
+    /// <summary>Prepares this copy for a commit of its own, after the copies that it continues have been committed.</summary>
+    /// <remarks>Their commit may have renewed the key's expiry. Their entries are written again, which changes nothing.</remarks>
+    public void ContinueAfter(LoadedState<T> committed)
+    {
+        if (_previous is not null && Expiry != committed.Reminders.Metadata.Expiry)
+        {
+            Expiry = committed.Reminders.Metadata.Expiry;
+        }
+    }
+
+    /// <summary>Whether there is anything to commit, apart from the changes of the copies that this copy continues.</summary>
     /// <param name="before">The last committed state.</param>
-    public bool DiffersFrom(LoadedState<T> before) =>
-        !state.IsSameAs(before.State) || Reminders != before.Reminders || _sent is not null || _consumed is not null || !Collections.IsEmpty
-        || HasParticipants;
+    public bool DiffersFrom(LoadedState<T> before) => _sent is not null || _consumed is not null || HasParticipants
+        || (_previous is { } previous
+            ? !state.IsSameAs(previous.State) || Reminders != previous.Reminders || !ReferenceEquals(Collections, previous.Collections)
+            : !state.IsSameAs(before.State) || Reminders != before.Reminders || !Collections.IsEmpty);
+
+    /// <inheritdoc/>
+    public override bool Includes(KeyState other) => other == this || _previous?.Includes(other) == true;
+
+    /// <inheritdoc/>
+    public override void EndBatch() => EndsBatch = true;
 
     /// <summary>Returns the values of the state's indexed members.</summary>
     /// <param name="json">The state as the commit stores it; null for no state.</param>
@@ -113,7 +157,11 @@ internal sealed class KeyChanges<T>(
         : [];
 
     /// <summary>Adds a message to the commit.</summary>
-    public void Send(OutgoingMessage message) => (_sent ??= []).Add(message);
+    public void Send(OutgoingMessage message)
+    {
+        (_sent ??= []).Add(message);
+        SentBytes += message.Body.Length;
+    }
 
     /// <summary>Marks a message as processed.</summary>
     public void Consume(MessageName message) => (_consumed ??= []).Add(message);

@@ -1,3 +1,4 @@
+using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
 
@@ -13,6 +14,9 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     private readonly TimeSpan? _deadline = store.Clock.Monotonic() + timeLeft;
     private volatile bool _followsCommits;
     private volatile EntryReadException? _failure;
+
+    /// <summary>The calls whose uncommitted changes the request sees; null for none.</summary>
+    public IEarlierCalls? EarlierCalls { get; init; }
 
     /// <summary>Why a read has failed; null if none has. The result of the method is then discarded, whatever it is.</summary>
     public EntryReadException? Failure => _failure;
@@ -56,10 +60,14 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
             throw Fail($"failed to read a collection of {version.Key}: {exception.Message}", isStale: false);
         }
 
-        return _followsCommits || !store.ReadsOneCommit || getVersion(result).Matches(version)
+        return _followsCommits || !store.ReadsOneCommit || IsExpected(getVersion(result))
             ? result
             : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
     }
+
+    /// <summary>The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.</summary>
+    private bool IsExpected(RowVersion found) =>
+        found.Matches(version) || (EarlierCalls is { HasCommitStarted: true } && found.Matches(version with { Version = version.Version + 1 }));
 
     private EntryReadException Fail(string detail, bool isStale)
     {

@@ -1,0 +1,127 @@
+using Mesh.Configuration;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Time.Testing;
+using Xunit.Abstractions;
+
+namespace Mesh.TestKit.Tests;
+
+/// <summary>Calls that queue for one key of a test cluster, behind a call that waits for the test's clock.</summary>
+public sealed class SharedCommitTests(ITestOutputHelper output)
+{
+    private readonly FakeTimeProvider _clock = new();
+
+    [MeshService("likes")]
+    public interface ILikes
+    {
+        ValueTask<int> AddAfter(int seconds);
+
+        ValueTask<int> Add();
+
+        /// <summary>Returns the count that a read-only call through <see cref="IMesh"/> sees.</summary>
+        ValueTask<int> AskCommitted();
+
+        [ReadOnly]
+        ValueTask<int> Count();
+    }
+
+    [Fact]
+    public async Task NestedCall_EarlierCallsOfTheBatch_AreCommittedFirst()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>());
+        var likes = cluster.Get<ILikes>("post");
+
+        var calls = await QueueAsync(cluster, () => likes.AddAfter(1), likes.Add, likes.Add, likes.AskCommitted, likes.Add);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        var counts = await Task.WhenAll(calls);
+        Assert.Equal([1, 2, 3, 3, 4], counts);
+    }
+
+    [Fact]
+    public async Task Auto_ServiceWithAFilter_SharesCommitsAndCountsThem()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>().AddFilter<PassingFilter>());
+        var likes = cluster.Get<ILikes>("post");
+        await likes.Add();
+
+        // A batch has a time limit, so a busy machine may need several commits.
+        var calls = await QueueAsync(cluster, [() => likes.AddAfter(1), .. Enumerable.Repeat(likes.Add, 20)]);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await Task.WhenAll(calls);
+
+        var store = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<NodeStore>();
+        Assert.InRange(Assert.Single(store.Health.Commits.SharingCalls).Value, 2, 21);
+    }
+
+    [Fact]
+    public async Task Answer_LaterCallWaitsForTheTestsClock_ArrivesWithoutAdvancingIt()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>(settings => settings.SharedCommits = SharedCommits.On));
+        var likes = cluster.Get<ILikes>("post");
+
+        var calls = await QueueAsync(cluster, () => likes.AddAfter(1), likes.Add, () => likes.AddAfter(2));
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal((1, 2, 2), (await calls[0], await calls[1], await likes.Count()));
+        await cluster.Settle();
+        _clock.Advance(TimeSpan.FromSeconds(2));
+        Assert.Equal(3, await calls[2]);
+    }
+
+    [Fact]
+    public async Task ConcurrentCallers_OwnerIsKilled_EachCallTakesEffectOnce()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>());
+        var likes = cluster.Get<ILikes>("post");
+
+        var calls = Enumerable.Range(0, 200).Select(_ => likes.Add().AsTask()).ToArray();
+        await cluster.KillOwnerOf<ILikes>("post");
+
+        Assert.Equal(Enumerable.Range(1, 200), (await Task.WhenAll(calls)).Order());
+    }
+
+    private static async Task<List<Task<int>>> QueueAsync(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
+    {
+        var started = new List<Task<int>>();
+        foreach (var call in calls)
+        {
+            started.Add(call().AsTask());
+            await cluster.Settle();
+        }
+
+        return started;
+    }
+
+    private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>
+        MeshTestCluster.StartAsync(3, _clock, configure, new() { Log = output.WriteLine });
+
+    internal sealed class PassingFilter : IMeshFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) => next(call);
+    }
+
+    internal sealed record LikeCount
+    {
+        public int Count { get; init; }
+    }
+
+    internal sealed class Likes(IState<LikeCount> state, MeshKey key, IMesh mesh, TimeProvider clock) : ILikes
+    {
+        public async ValueTask<int> AddAfter(int seconds)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(seconds), clock);
+            return await Add();
+        }
+
+        public ValueTask<int> Add()
+        {
+            state.Value = state.Value with { Count = state.Value.Count + 1 };
+            return Count();
+        }
+
+        public ValueTask<int> AskCommitted() => mesh.Get<ILikes>(key.Value).Count();
+
+        public ValueTask<int> Count() => new(state.Value.Count);
+    }
+}

@@ -38,6 +38,10 @@ public interface IFeatures
     [ReadOnly]
     ValueTask<string?> UseWhileReading(Feature feature);
 
+    /// <summary>Returns when the test lets it.</summary>
+    [ReadOnly]
+    ValueTask<bool> ReadSlowly();
+
     ValueTask UseLater(Feature feature);
 
     ValueTask<bool> HasEffect(Feature feature);
@@ -65,6 +69,10 @@ public sealed class FeatureProbe
     public ConcurrentQueue<Feature> Recorded { get; } = new();
 
     public Action? Later { get; set; }
+
+    public TaskCompletionSource ReadStarted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public TaskCompletionSource<bool> ReadResult { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 }
 
 /// <summary>Uses the features that need no store.</summary>
@@ -102,6 +110,12 @@ public class MemoryFeatureService(
     }
 
     public ValueTask<string?> UseWhileReading(Feature feature) => new(Xunit.Record.Exception(() => Change(feature))?.Message);
+
+    public ValueTask<bool> ReadSlowly()
+    {
+        probe.ReadStarted.SetResult();
+        return new(probe.ReadResult.Task);
+    }
 
     public ValueTask UseLater(Feature feature)
     {

@@ -89,6 +89,25 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
         Assert.Equal("", await FindEffectsAsync(cluster, isStored));
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task DeleteKey_ReadHasOverlappedTheSubscription_EndsTheSubscription(bool isStored)
+    {
+        await using var cluster = await StartAsync(isStored);
+        var key = GetKey(cluster, Feature.Subscription);
+        await key.Use(Feature.State, Ending.Return); // activates the key, so that the read needs no turn
+        var read = key.ReadSlowly().AsTask();
+        await _probe.ReadStarted.Task;
+        await key.Use(Feature.Subscription, Ending.Return);
+        _probe.ReadResult.SetResult(true);
+        await read;
+
+        await key.Finish(Ending.DeleteKey);
+
+        Assert.Equal("", await FindEffectsAsync(cluster, isStored));
+    }
+
     private static Feature[] ListFeatures(bool isStored) => isStored ? Enum.GetValues<Feature>() : MemoryFeatures;
 
     private static IFeatures GetKey(MeshTestCluster cluster, Feature feature) => cluster.Get<IFeatures>($"{feature}");
@@ -100,7 +119,9 @@ public sealed class FeatureTableTests(ITestOutputHelper output)
     {
         await cluster.Settle();
         await cluster.Get<IFeatures>("publisher").PublishToSubscription();
-        await cluster.Settle(); // a jump of the clock would make a running delivery time out
+
+        // A jump of the clock would expire a notification that is in flight. The event would then wait for a later round of the sweep.
+        await cluster.Settle();
         _clock.Advance(MemoryFeatureService.Delay * 2);
         await cluster.Settle();
         var effects = new List<Feature>();

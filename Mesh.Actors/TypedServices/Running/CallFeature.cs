@@ -6,7 +6,7 @@ internal sealed class CallFeature : IKeyFeature
     public IEnumerable<ParameterBinding> Bindings =>
     [
         new(typeof(MeshKey), ServiceNeeds.Key, BindKey) { ActsOnlyThroughCommit = true },
-        new(typeof(MeshRef<>), ServiceNeeds.Key, BindKey) { ActsOnlyThroughCommit = true, NamesOwnContract = true },
+        new(typeof(MeshRef<>), ServiceNeeds.Key, BindReference) { ActsOnlyThroughCommit = true, NamesOwnContract = true },
         new(typeof(IMesh), ServiceNeeds.Calls, _ => (in call) => call.Mesh),
     ];
 
@@ -18,12 +18,16 @@ internal sealed class CallFeature : IKeyFeature
             return new MeshKey(key);
         }
 
-        var isOwnReference = type.IsConstructedGenericType
-            && type.GetGenericTypeDefinition() == typeof(MeshRef<>)
-            && type.GenericTypeArguments[0] == contract.Type;
-        return isOwnReference ? Activator.CreateInstance(type, contract.Name, key) : null;
+        return IsOwnReference(contract, type) ? Activator.CreateInstance(type, contract.Name, key) : null;
     }
 
-    private static ParameterFactory BindKey(ParameterSite site) =>
-        (in call) => call.Key is null ? null : FindKeyParameter(site.Contract, site.Type, call.Key);
+    private static ParameterFactory BindKey(ParameterSite site) => (in call) => call.Key is null ? null : new MeshKey(call.Key);
+
+    private static ParameterFactory BindReference(ParameterSite site) => IsOwnReference(site.Contract, site.Type)
+        ? (in call) => call.Key is null ? null : Activator.CreateInstance(site.Type, site.Contract.Name, call.Key)
+        : (in call) => null;
+
+    private static bool IsOwnReference(ServiceContract contract, Type type) => type.IsConstructedGenericType
+        && type.GetGenericTypeDefinition() == typeof(MeshRef<>)
+        && type.GenericTypeArguments[0] == contract.Type;
 }

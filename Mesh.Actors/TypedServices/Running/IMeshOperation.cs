@@ -14,6 +14,7 @@ public interface IMeshOperation
     /// <remarks>
     /// <para>
     /// The ID differs between keys, between the subscribers of an event, and between the occurrences of a recurring reminder.
+    /// Calls with the same request ID have the same ID only if their method, their arguments and the caller's identity are also the same.
     /// </para>
     /// <para>
     /// The ID is null for a timer's tick, for a hook, and for a call that has no request ID. A call that can change a stored key has a

@@ -14,27 +14,33 @@ internal sealed class OperationFeature : IKeyFeature
         new(typeof(IMeshOperation), ServiceNeeds.None, Bind) { ActsOnlyThroughCommit = true },
     ];
 
-    private static ParameterFactory Bind(ParameterSite site) =>
-        (in call) => new Operation(site.Contract.Name, call.Key, call.AttemptsId, call.Kind, call.DueTime);
+    private static ParameterFactory Bind(ParameterSite site) => (in call) => new Operation(site.Contract.Name, call);
 
-    /// <summary>
-    /// Other systems store the result, and an attempt may run on another version of Mesh, so this format must not change.
-    /// </summary>
-    private static string CreateId(string service, string? key, string attemptsId)
+    /// <summary>This format must not change: other systems store the result, and a retry may run on another version of Mesh.</summary>
+    private static string CreateId(string service, string attemptsId, in MethodContext call)
     {
-        var name = $"{service}\0{key?.Length}\0{key}\0{ParsedRequestId.Parse(attemptsId).StableName}";
-        return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)), 0, IdBytes);
+        var id = ParsedRequestId.Parse(attemptsId);
+        var isEventInMemory = call.Kind == MeshCallKind.Event && ParsedRequestId.IsFromCaller(attemptsId);
+        var isChosenByCaller = ParsedRequestId.IsFromCaller(attemptsId) && !isEventInMemory;
+        var name = isEventInMemory ? MemoryEventId.GetDelivery(attemptsId) : id.StableName;
+
+        // Callers can choose the same ID for different requests, and Mesh notices that only while it remembers a reply. The name of a
+        // nested call covers its own payload, but may be derived from such an ID.
+        var caller = isChosenByCaller || id.IsNestedCall ? call.CallerIdentity : Guid.Empty;
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes($"{service}\0{call.Key?.Length}\0{call.Key}\0{name}\0{caller:N}"));
+        hash.AppendData(isChosenByCaller ? call.Payload.Span : default);
+        return Convert.ToHexStringLower(hash.GetHashAndReset(), 0, IdBytes);
     }
 
-    private sealed class Operation(string service, string? key, string? attemptsId, MeshCallKind kind, DateTimeOffset? dueTime)
-        : IMeshOperation
+    private sealed class Operation(string service, MethodContext call) : IMeshOperation
     {
         private string? _id;
 
-        public string? Id => attemptsId is null ? null : _id ??= CreateId(service, key, attemptsId);
+        public string? Id => call.AttemptsId is { } attemptsId ? _id ??= CreateId(service, attemptsId, call) : null;
 
-        public MeshCallKind Kind => kind;
+        public MeshCallKind Kind => call.Kind;
 
-        public DateTimeOffset? DueTime => dueTime;
+        public DateTimeOffset? DueTime => call.DueTime;
     }
 }

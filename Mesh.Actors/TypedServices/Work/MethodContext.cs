@@ -18,6 +18,12 @@ internal readonly struct MethodContext(in Request request, CallChanges? changes,
     /// <inheritdoc cref="Request.AttemptsId"/>
     public string? AttemptsId { get; } = request.AttemptsId;
 
+    /// <summary>The name of the method and its serialized arguments.</summary>
+    public ReadOnlyMemory<byte> Payload { get; } = request.Payload;
+
+    /// <inheritdoc cref="Request.CallerIdentity"/>
+    public Guid CallerIdentity => _metadata?.Context?.Identity ?? Guid.Empty;
+
     public MeshCallKind Kind => _kind.ToCallKind(isStream);
 
     /// <summary>The time for which a reminder or a tick was due; otherwise null.</summary>

@@ -7,7 +7,17 @@ public interface IOperations
 {
     ValueTask Run(CancellationToken cancellationToken = default);
 
+    ValueTask RunWith(int argument);
+
+    ValueTask Call(string key);
+
     ValueTask SendTo(string key);
+
+    ValueTask RemindOnce(DateTimeOffset due);
+
+    ValueTask RemindDaily();
+
+    ValueTask Delete();
 
     ValueTask Subscribe();
 
@@ -27,7 +37,20 @@ public interface IOperationEcho
     ValueTask<string?> GetId();
 }
 
+[MeshService("memory-operations")]
+public interface IMemoryOperations
+{
+    ValueTask Subscribe();
+
+    ValueTask Publish();
+
+    [On<Pinged>(ByRequest = true)]
+    ValueTask OnPinged(Pinged pinged, CancellationToken cancellationToken = default);
+}
+
 public sealed record Pinged;
+
+public sealed record OperationCaller(string Name);
 
 public sealed record SeenOperation(string Key, string? Id, MeshCallKind Kind, DateTimeOffset? DueTime);
 
@@ -39,11 +62,39 @@ public sealed class OperationProbe
     public ConcurrentQueue<SeenOperation> Hooks { get; } = new();
 
     public Func<CancellationToken, Task> FirstAttempt { get; set; } = _ => Task.CompletedTask;
+
+    public Task RunAsync(SeenOperation seen, CancellationToken cancellationToken)
+    {
+        var running = Attempts.IsEmpty ? FirstAttempt(cancellationToken) : Task.CompletedTask;
+        Attempts.Enqueue(seen);
+        return running;
+    }
+}
+
+/// <summary>Publishes and handles events without a store.</summary>
+public sealed class MemoryOperationService(MeshKey key, IMeshOperation operation, IEvents events, OperationProbe probe) : IMemoryOperations
+{
+    public ValueTask Subscribe()
+    {
+        events.Subscribe<Pinged>("pings");
+        return default;
+    }
+
+    public ValueTask Publish()
+    {
+        events.Publish("pings", new Pinged());
+        return default;
+    }
+
+    public ValueTask OnPinged(Pinged pinged, CancellationToken cancellationToken) =>
+        new(probe.RunAsync(new(key.Value, operation.Id, operation.Kind, operation.DueTime), cancellationToken));
 }
 
 public sealed class OperationService(
     MeshKey key,
     IMeshOperation operation,
+    IState<FeatureState> state,
+    IMesh mesh,
     IMessages messages,
     IEvents events,
     IReminders<IOperations> reminders,
@@ -52,11 +103,28 @@ public sealed class OperationService(
 {
     private SeenOperation Seen => new(key.Value, operation.Id, operation.Kind, operation.DueTime);
 
-    public async ValueTask Run(CancellationToken cancellationToken)
+    public ValueTask Run(CancellationToken cancellationToken) => new(probe.RunAsync(Seen, cancellationToken));
+
+    public ValueTask RunWith(int argument) => Run(default);
+
+    public ValueTask Call(string key) => mesh.Get<IOperations>(key).Run();
+
+    public ValueTask RemindOnce(DateTimeOffset due)
     {
-        var running = probe.Attempts.IsEmpty ? probe.FirstAttempt(cancellationToken) : Task.CompletedTask;
-        probe.Attempts.Enqueue(Seen);
-        await running;
+        reminders.Set("run", due, self => self.Run(default));
+        return default;
+    }
+
+    public ValueTask RemindDaily()
+    {
+        reminders.Cron("run", "0 19 * * *", "UTC", self => self.Run(default));
+        return default;
+    }
+
+    public ValueTask Delete()
+    {
+        state.DeleteKey();
+        return default;
     }
 
     public ValueTask SendTo(string key)

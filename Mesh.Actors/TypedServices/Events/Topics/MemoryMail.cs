@@ -155,7 +155,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
                 node.ThrottledLog.Of($"{message.To.Service} {message.Method}")
                     .EventFailed(message.To.Service, call.Method, message.To.Key, pause, why);
-                id = result.Outcome == Outcome.Unknown ? id : NewId(); // with the same one it gets the first answer
+                id = result.Outcome == Outcome.Unknown ? id : MemoryEventId.CreateForRetry(id, tries);
             }
 
             await Task.Delay(pause, node.RequestClock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

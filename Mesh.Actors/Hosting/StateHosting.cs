@@ -114,9 +114,10 @@ internal static class StateHosting
         services.AddSingleton(provider => new ExternalMessages(
             provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<CallPipeline>().ContextTypes));
         services.AddSingleton(provider => new InboxSender(
-            provider.GetRequiredService<NodeStore>(),
             provider.GetRequiredService<ExternalMessages>(),
-            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention));
+            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
+            provider.GetRequiredService<NodeStore>().Sends,
+            provider.GetRequiredService<NodeStore>().Clock));
         services.AddSingleton(provider => new MeshOutbox(
             provider.GetRequiredService<ExternalMessages>(), provider.GetRequiredService<NodeStore>().Clock));
         services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());

@@ -49,8 +49,17 @@ internal static class TypedServiceHosting
         services.AddSingleton(provider =>
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();
-            return new VersionWatch(
-                provider.GetRequiredService<NodeStore>(), runtime.Node, provider.GetRequiredService<CallWarnings>(), () => runtime.State.View);
+            var store = provider.GetRequiredService<NodeStore>();
+            var calls = provider.GetRequiredService<CallWarnings>();
+            var abandonedData = new AbandonedData(store.Connection, store.Topics.Subscribers, runtime.Node, () => runtime.State.View);
+            return new VersionWatch(store.Connection, abandonedData, runtime.Node, ReviewWarnings, () => runtime.State.View);
+
+            void ReviewWarnings()
+            {
+                calls.Review();
+                store.Warnings?.Review();
+                store.StoredValues?.Review();
+            }
         });
     }
 

@@ -5,10 +5,11 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>Implements <c>IMesh.SendAsync</c>: stores messages through the inbox, which drops duplicates. Thread-safe.</summary>
-/// <param name="store">The node's store.</param>
 /// <param name="external">Records the messages.</param>
 /// <param name="retention">How long the inbox keeps a message ID.</param>
-internal sealed class InboxSender(NodeStore store, ExternalMessages external, TimeSpan retention)
+/// <param name="counts">Counts the outcomes.</param>
+/// <param name="clock">The clock of deadlines.</param>
+internal sealed class InboxSender(ExternalMessages external, TimeSpan retention, SendCounts counts, TimeProvider clock)
 {
     private const int MaxIdLength = 1_024;
 
@@ -35,7 +36,7 @@ internal sealed class InboxSender(NodeStore store, ExternalMessages external, Ti
         SendResult? result = null;
         try
         {
-            using var deadline = new StoreDeadline(store.Clock, options.Deadline ?? DefaultDeadline, cancellationToken);
+            using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, cancellationToken);
             await external.ThrowIfMailboxFullAsync(messages).ConfigureAwait(false);
             result = await open.SendAsync(items, deadline.OrStopped).ConfigureAwait(false);
         }
@@ -94,7 +95,7 @@ internal sealed class InboxSender(NodeStore store, ExternalMessages external, Ti
             var outcome = result?.Outcome != CommitOutcome.Committed ? SendOutcome.Failed
                 : stored!.Contains(item.Id) ? SendOutcome.Stored
                 : SendOutcome.Duplicate;
-            store.Sends.Add(item.Receiver.Service, outcome);
+            counts.Add(item.Receiver.Service, outcome);
         }
     }
 }

@@ -10,10 +10,11 @@ namespace Mesh.TypedServices;
 /// thread-safe.
 /// </summary>
 /// <remarks>Data is reported when two successive checks find it, because all nodes of a service may be restarting during one check.</remarks>
-/// <param name="store">The node's store, which must be open.</param>
+/// <param name="connection">The node's store, which must be open.</param>
+/// <param name="subscribers">The services that take events.</param>
 /// <param name="node">The node's log, alarms and clock.</param>
 /// <param name="view">Returns the members of the cluster.</param>
-internal sealed class AbandonedData(NodeStore store, NodeContext node, Func<MeshView> view)
+internal sealed class AbandonedData(StoreConnection connection, SubscriberDirectory subscribers, NodeContext node, Func<MeshView> view)
 {
     private const string AlarmKind = "service-not-offered";
 
@@ -33,7 +34,7 @@ internal sealed class AbandonedData(NodeStore store, NodeContext node, Func<Mesh
     /// <exception cref="DatabaseException">The store did not answer.</exception>
     public async Task CheckAsync()
     {
-        var archive = store.Store.Archive;
+        var archive = connection.Store.Archive;
         var backlog = await archive.CountAsync(node.RequestClock.GetUtcNow()).ConfigureAwait(false);
         var withWork = backlog.Where(work => work.Waiting + work.Parked + work.Late > 0).Select(work => work.Service).ToHashSet();
         var withKeys = await FindServicesAsync(archive).ConfigureAwait(false);
@@ -99,12 +100,9 @@ internal sealed class AbandonedData(NodeStore store, NodeContext node, Func<Mesh
         }
     }
 
-    private bool IsUnused(Subscription subscription)
-    {
-        var subscribers = store.Topics.Subscribers;
-        return !subscribers.All.Any(other => other.Topic == subscription.Topic && other.Service == subscription.Service)
-            && !subscribers.IsRetired(subscription.Topic, subscription.Service);
-    }
+    private bool IsUnused(Subscription subscription) =>
+        !subscribers.All.Any(other => other.Topic == subscription.Topic && other.Service == subscription.Service)
+        && !subscribers.IsRetired(subscription.Topic, subscription.Service);
 
     private void ReportServices(HashSet<string> services, HashSet<string> withWork)
     {

@@ -5,24 +5,26 @@ using Mesh.Telemetry;
 namespace Mesh.TypedServices;
 
 /// <summary>Runs the periodic checks for stored data that does not fit the running code.</summary>
-/// <param name="store">The node's store.</param>
+/// <param name="connection">The node's store.</param>
+/// <param name="abandonedData">Searches the store.</param>
 /// <param name="node">The node's log, alarms and clock.</param>
-/// <param name="calls">The warnings about calls.</param>
+/// <param name="reviewWarnings">Reviews the warnings about calls, state and stored values.</param>
 /// <param name="view">Returns the members of the cluster.</param>
-internal sealed class VersionWatch(NodeStore store, NodeContext node, CallWarnings calls, Func<MeshView> view) : IDisposable
+internal sealed class VersionWatch(
+    StoreConnection connection, AbandonedData abandonedData, NodeContext node, Action reviewWarnings, Func<MeshView> view) : IDisposable
 {
     private static readonly TimeSpan ReviewInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan StoreCheckInterval = TimeSpan.FromMinutes(10);
 
     private readonly CancellationTokenSource _stop = new();
-    private readonly AbandonedData _abandonedData = new(store, node, view);
 
     /// <summary>Starts the checks. The store must be open, if the node has one.</summary>
     public void Start()
     {
-        if (store.Connection.IsOpen)
+        if (connection.IsOpen)
         {
-            WorkPool.Queue(static start => _ = start.Watch.RunAsync(start.HasArchive), (Watch: this, store.Store.HasArchive), preferLocal: false);
+            WorkPool.Queue(
+                static start => _ = start.Watch.RunAsync(start.HasArchive), (Watch: this, connection.Store.HasArchive), preferLocal: false);
         }
     }
 
@@ -39,9 +41,7 @@ internal sealed class VersionWatch(NodeStore store, NodeContext node, CallWarnin
                 return;
             }
 
-            calls.Review();
-            store.Warnings?.Review();
-            store.StoredValues?.Review();
+            reviewWarnings();
             if (hasArchive && view().Self is not null && node.RequestClock.Monotonic() >= nextStoreCheck)
             {
                 nextStoreCheck = node.RequestClock.Monotonic() + StoreCheckInterval;
@@ -54,7 +54,7 @@ internal sealed class VersionWatch(NodeStore store, NodeContext node, CallWarnin
     {
         try
         {
-            await _abandonedData.CheckAsync().ConfigureAwait(false);
+            await abandonedData.CheckAsync().ConfigureAwait(false);
         }
         catch (Exception exception) when (!_stop.IsCancellationRequested)
         {

@@ -40,9 +40,9 @@ internal sealed record KeyDetails
     public static KeyDetails Create(StoredKeyView view)
     {
         var (state, isShortened) = view.Stored.State is { } json ? Excerpts.FromDocument(json) : default;
-        var set = StoredKeyOutput.TryParseReminders(view.Stored);
-        var metadata = set?.Metadata ?? KeyMetadata.None;
-        var reminders = set?.All.OrderBy(reminder => reminder.Value.Due).ToArray() ?? [];
+        var column = StoredKeyOutput.TryParseReminders(view.Stored);
+        var metadata = column?.Metadata ?? KeyMetadata.None;
+        var reminders = column?.Reminders.All.OrderBy(reminder => reminder.Value.Due).ToArray() ?? [];
         return new()
         {
             Version = view.Stored.Version,
@@ -51,7 +51,7 @@ internal sealed record KeyDetails
             Collections = [.. view.Collections.Select(collection => (collection.Name, collection.Count))],
             Reminders = [.. reminders.Take(StateBrowser.PageSize).Select(reminder => Summarize(reminder.Key, reminder.Value))],
             ReminderCount = reminders.Length,
-            UnreadableReminders = set is null ? Excerpts.FromValue(view.Stored.Reminders) : null,
+            UnreadableReminders = column is null ? Excerpts.FromValue(view.Stored.Reminders) : null,
             Messages = [.. view.Messages.Select(Summarize)],
             HasMoreMessages = view.HasMoreMessages,
             Subscriptions = metadata.Subscriptions.IsEmpty ? null : Excerpts.FromText(string.Join(", ", metadata.Subscriptions.Names)),

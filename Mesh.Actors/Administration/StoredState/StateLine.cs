@@ -167,8 +167,8 @@ internal static class StateLine
         members.Time("wake");
         try
         {
-            var parsed = ReminderSet.Parse(reminders);
-            foreach (var reminder in parsed.All.Values)
+            var parsed = ReminderColumn.Parse(reminders);
+            foreach (var reminder in parsed.Reminders.All.Values)
             {
                 ValidateMethod(reminder.Method);
             }

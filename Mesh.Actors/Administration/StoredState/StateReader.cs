@@ -35,7 +35,7 @@ internal sealed class StateReader(TextReader lines)
         var bytes = (stored.State?.Length ?? 0) + (stored.Reminders?.Length ?? 0);
         try
         {
-            return bytes <= MaxStateBytes ? bytes : bytes - ReminderSet.Parse(stored.Reminders).OverheadBytes;
+            return bytes <= MaxStateBytes ? bytes : bytes - ReminderColumn.Parse(stored.Reminders).OverheadBytes;
         }
         catch (JsonException)
         {

@@ -18,8 +18,8 @@ internal static class StoredKeyOutput
     public static Output Of(StoredKeyView view)
     {
         var (key, stored, messages, hasMore, collections) = view;
-        var set = TryParseReminders(stored);
-        var (reminders, metadata) = (set?.All, set?.Metadata ?? KeyMetadata.None);
+        var column = TryParseReminders(stored);
+        var (reminders, metadata) = (column?.Reminders.All, column?.Metadata ?? KeyMetadata.None);
         return new(
             new JsonObject
             {
@@ -70,11 +70,11 @@ internal static class StoredKeyOutput
     }
 
     /// <summary>Returns null if they are of a later version.</summary>
-    public static ReminderSet? TryParseReminders(StoredState stored)
+    public static ReminderColumn? TryParseReminders(StoredState stored)
     {
         try
         {
-            return ReminderSet.Parse(stored.Reminders);
+            return ReminderColumn.Parse(stored.Reminders);
         }
         catch (JsonException)
         {

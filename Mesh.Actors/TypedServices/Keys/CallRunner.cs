@@ -192,7 +192,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
 
     private void StartDueReminders(LoadedState<TState> before, KeyChanges<TState> changes)
     {
-        if (changes.Reminders != before.Reminders && changes.Reminders.NextDue <= Store.Clock.GetUtcNow())
+        if (changes.GetColumn() is var column && column != before.Column && column.NextDue <= Store.Clock.GetUtcNow())
         {
             mailbox.RequestTurn();
         }

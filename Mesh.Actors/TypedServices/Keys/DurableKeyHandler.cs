@@ -61,7 +61,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
             return false;
         }
 
-        if (loaded.Reminders.NextDue <= _context.Store.Clock.GetUtcNow() && !_context.Store.HoldsReminders)
+        if (loaded.Column.NextDue <= _context.Store.Clock.GetUtcNow() && !_context.Store.HoldsReminders)
         {
             _mailbox.RequestTurn();
         }

@@ -3,7 +3,7 @@ using System.Text.Json.Serialization;
 
 namespace Mesh.TypedServices;
 
-/// <summary>What Mesh stores about a key for its own use, together with the key's reminders.</summary>
+/// <summary>What Mesh stores about a key for its own use. The store keeps it in the <see cref="ReminderColumn"/>.</summary>
 /// <remarks>
 /// A stored format. It has the shape of a reminder, which release 1.2 can read and keeps, under a name that no reminder can have:
 /// <c>"":{"due":"…","method":"$key","arguments":{"changedAt":"…","version":7,"subscriptions":["orders/anna"]}}</c>.

@@ -40,8 +40,7 @@ internal sealed class ReminderPart(IKeyReminders key, RequestAccess access) : Wo
         _reminders?.CancelAll();
     }
 
-    /// <summary>Other parts may have changed the metadata, which is stored with the reminders.</summary>
-    public override void Apply() => key.Reminders = (_reminders?.Current ?? _before).With(key.Reminders.Metadata);
+    public override void Apply() => key.Reminders = _reminders?.Current ?? _before;
 }
 
 /// <summary>A <see cref="KeyState"/> that has reminders.</summary>

@@ -10,7 +10,7 @@ internal abstract class RequestReminders
     /// <summary>The longest name.</summary>
     public const int MaxNameLength = 100;
 
-    /// <summary>A <see cref="ReminderSet"/> can have 64 levels, and needs two of them itself.</summary>
+    /// <summary>A <see cref="ReminderColumn"/> can have 64 levels, and needs two of them itself.</summary>
     public const int MaxArgumentDepth = 62;
 
     /// <summary>The reminders after the request's changes.</summary>

@@ -81,13 +81,13 @@ public sealed class KeyExpiryTests : MailTest
             {"":{"due":"2027-01-02T00:00:00+00:00","method":"$key","arguments":{"changedAt":"2027-01-01T00:00:00+00:00","version":7,"subscriptions":["orders/anna"]}}}
             """;
 
-        var set = ReminderSet.Parse(Encoding.UTF8.GetBytes(Stored));
+        var column = ReminderColumn.Parse(Encoding.UTF8.GetBytes(Stored));
 
         var changedAt = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero);
-        Assert.Empty(set.All);
-        Assert.Equal(new KeyExpiry(changedAt, 7, changedAt + Day), set.Metadata.Expiry);
-        Assert.Equal(["orders/anna"], set.Metadata.Subscriptions.Names);
-        var written = ReminderSet.Empty.With(set.Metadata);
+        Assert.Empty(column.Reminders.All);
+        Assert.Equal(new KeyExpiry(changedAt, 7, changedAt + Day), column.Metadata.Expiry);
+        Assert.Equal(["orders/anna"], column.Metadata.Subscriptions.Names);
+        var written = ReminderColumn.Empty.With(ReminderSet.Empty, column.Metadata);
         Assert.True(JsonElement.DeepEquals(JsonElement.Parse(Stored), JsonElement.Parse(written.ToJson())));
         Assert.Equal(written.ToJson()!.Length, written.OverheadBytes);
     }
@@ -97,11 +97,14 @@ public sealed class KeyExpiryTests : MailTest
     {
         var subscriptions = KeySubscriptions.None.TryAdd(new("orders", "anna"))!;
         KeyChanges<Balance> Subscribe() =>
-            new(null, Rig.Store, new(new("account", "c"), 1, 0), new StateInMemory<Balance>(), ReminderSet.Empty) { Subscriptions = subscriptions };
+            new(null, Rig.Store, new(new("account", "c"), 1, 0), new StateInMemory<Balance>(), ReminderColumn.Empty)
+            {
+                Subscriptions = subscriptions,
+            };
 
-        Assert.NotNull(Subscribe().Reminders.ToJson());
+        Assert.NotNull(Subscribe().GetColumn().ToJson());
         Rig.View = NewerVersionTests.ViewOf("5-1", "5-1", "account"); // members without the role for key metadata
-        Assert.Null(Subscribe().Reminders.ToJson());
+        Assert.Null(Subscribe().GetColumn().ToJson());
     }
 
     private static Task<string> DepositAsync(Account account) => account.Ask("deposit", """{"cents":1}""");

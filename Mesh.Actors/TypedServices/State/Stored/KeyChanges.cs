@@ -10,15 +10,16 @@ namespace Mesh.TypedServices;
 /// <param name="store">The node's store.</param>
 /// <param name="version">The key with its committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
-/// <param name="reminders">The committed reminders.</param>
+/// <param name="column">The reminders and the metadata with which the copy begins.</param>
 /// <param name="loadNumber">See <see cref="KeyState.LoadNumber"/>.</param>
 internal sealed class KeyChanges<T>(
-    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderSet reminders, int loadNumber = 0)
+    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderColumn column, int loadNumber = 0)
     : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections
     where T : class, new()
 {
     private static readonly bool HasIndexes = StateIndexes.AreDeclaredBy(typeof(T));
 
+    private ReminderColumn _column = column; // the result of the last GetColumn
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private Action? _afterCommit;
@@ -28,7 +29,10 @@ internal sealed class KeyChanges<T>(
     public StateInMemory<T> State => state;
 
     /// <summary>The reminders.</summary>
-    public ReminderSet Reminders { get; set; } = reminders;
+    public ReminderSet Reminders { get; set; } = column.Reminders;
+
+    /// <summary>The subscriptions, the expiry, and whether the key is kept active.</summary>
+    public KeyMetadata Metadata { get; private set; } = column.Metadata;
 
     /// <summary>The changes to the key's collections.</summary>
     public CollectionChanges Collections { get; set; } = CollectionChanges.None;
@@ -67,11 +71,11 @@ internal sealed class KeyChanges<T>(
     public IReadOnlyList<MessageName> Consumed => _consumed ?? (IReadOnlyList<MessageName>)[];
 
     /// <inheritdoc/>
-    public override bool IsEmpty => state.IsEmpty && Reminders.All.Count == 0 && Subscriptions.IsEmpty && !KeepsActive
+    public override bool IsEmpty => state.IsEmpty && Reminders.IsEmpty && Subscriptions.IsEmpty && !KeepsActive
         && (service is not { HasCollections: true } || Collections.LeavesNoEntries);
 
     /// <inheritdoc/>
-    public override bool HasMoreThanState => Reminders.All.Count > 0 || !Subscriptions.IsEmpty;
+    public override bool HasMoreThanState => !Reminders.IsEmpty || !Subscriptions.IsEmpty;
 
     /// <inheritdoc/>
     public override int LoadNumber => loadNumber;
@@ -79,20 +83,20 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public override bool KeepsActive
     {
-        get => Reminders.Metadata.KeepsActive;
-        set => Reminders = Reminders.With(Reminders.Metadata with { KeepsActive = value });
+        get => Metadata.KeepsActive;
+        set => Metadata = Metadata with { KeepsActive = value };
     }
 
     /// <inheritdoc/>
     public KeySubscriptions Subscriptions
     {
-        get => Reminders.Metadata.Subscriptions;
+        get => Metadata.Subscriptions;
         set
         {
             // A node of release 1.2 would show the metadata to the service as a reminder, so a key gets none while such a node may load it.
-            if (value != Subscriptions && (!Reminders.Metadata.IsEmpty || store.Versions.AllNodesKnowKeyMetadata(version.Key.Service)))
+            if (value != Subscriptions && (!Metadata.IsEmpty || store.Versions.AllNodesKnowKeyMetadata(version.Key.Service)))
             {
-                Reminders = Reminders.With(Reminders.Metadata with { Subscriptions = value });
+                Metadata = Metadata with { Subscriptions = value };
             }
         }
     }
@@ -100,8 +104,8 @@ internal sealed class KeyChanges<T>(
     /// <summary>When the key expires; null if it does not.</summary>
     public KeyExpiry? Expiry
     {
-        get => Reminders.Metadata.Expiry;
-        set => Reminders = Reminders.With(Reminders.Metadata with { Expiry = value });
+        get => Metadata.Expiry;
+        set => Metadata = Metadata with { Expiry = value };
     }
 
     /// <summary>Returns one copy with the changes of a sequence of copies, each of which continues the one before it.</summary>
@@ -121,7 +125,7 @@ internal sealed class KeyChanges<T>(
     /// Returns a copy for the next call of a batch. It begins with this copy's state, reminders and entries, and has its own messages and
     /// callbacks. This copy stays as it is, so that it can be committed meanwhile.
     /// </summary>
-    public KeyChanges<T> Continue() => new(service, store, version, state.Copy(), Reminders, loadNumber)
+    public KeyChanges<T> Continue() => new(service, store, version, state.Copy(), GetColumn(), loadNumber)
     {
         Collections = Collections,
         _previous = this,
@@ -131,9 +135,9 @@ internal sealed class KeyChanges<T>(
     /// <remarks>Their commit may have renewed the key's expiry. Their entries are written again, which changes nothing.</remarks>
     public void ContinueAfter(LoadedState<T> committed)
     {
-        if (_previous is not null && Expiry != committed.Reminders.Metadata.Expiry)
+        if (_previous is not null && Expiry != committed.Metadata.Expiry)
         {
-            Expiry = committed.Reminders.Metadata.Expiry;
+            Expiry = committed.Metadata.Expiry;
         }
     }
 
@@ -141,14 +145,17 @@ internal sealed class KeyChanges<T>(
     /// <param name="before">The last committed state.</param>
     public bool DiffersFrom(LoadedState<T> before) => _sent is not null || _consumed is not null || HasParticipants
         || (_previous is { } previous
-            ? !state.IsSameAs(previous.State) || Reminders != previous.Reminders || !ReferenceEquals(Collections, previous.Collections)
-            : !state.IsSameAs(before.State) || Reminders != before.Reminders || !Collections.IsEmpty);
+            ? DiffersFrom(previous.State, previous.Reminders, previous.Metadata) || !ReferenceEquals(Collections, previous.Collections)
+            : DiffersFrom(before.State, before.Reminders, before.Metadata) || !Collections.IsEmpty);
 
     /// <inheritdoc/>
     public override bool Includes(KeyState other) => other == this || _previous?.Includes(other) == true;
 
     /// <inheritdoc/>
     public override void EndBatch() => EndsBatch = true;
+
+    /// <summary>Combines the reminders and the metadata for the store. The result is reused until one of them changes.</summary>
+    public ReminderColumn GetColumn() => _column = _column.With(Reminders, Metadata);
 
     /// <summary>Returns the values of the state's indexed members.</summary>
     /// <param name="json">The state as the commit stores it; null for no state.</param>
@@ -189,7 +196,7 @@ internal sealed class KeyChanges<T>(
         access.Accept();
         Send(Subscriptions.GetTopicKeys()
             .Select(topicKey => RequestSubscriptions.CreateMessage(topicKey, TopicMessage.Unsubscribe, version.Key)));
-        Reminders = ReminderSet.Empty;
+        (Reminders, Metadata) = (Reminders.RemoveAll(), KeyMetadata.None);
         Collections = service is { HasCollections: true } ? CollectionChanges.AllCleared : Collections;
     }
 
@@ -213,4 +220,7 @@ internal sealed class KeyChanges<T>(
 
     /// <inheritdoc/>
     public override void Enlist(ICommitParticipant participant) => Participants!.Add(this, participant);
+
+    private bool DiffersFrom(StateInMemory<T> otherState, ReminderSet otherReminders, KeyMetadata otherMetadata) =>
+        !state.IsSameAs(otherState) || Reminders != otherReminders || Metadata != otherMetadata;
 }

@@ -14,7 +14,7 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
     {
         var version = before.Version.Version + 1;
         var isDisabled = expireAfter == TimeSpan.Zero && changes.Expiry is null;
-        var wasPostponedByCheck = changes.Expiry is not null && changes.Expiry != before.Reminders.Metadata.Expiry;
+        var wasPostponedByCheck = changes.Expiry is not null && changes.Expiry != before.Metadata.Expiry;
         if (isDisabled || wasPostponedByCheck)
         {
             return;
@@ -29,7 +29,7 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
         where T : class, new()
     {
         var (key, now) = (loaded.Version.Key, store.Clock.GetUtcNow());
-        if (loaded.Reminders.Metadata.Expiry is not { } expiry || expiry.CheckAt > now || store.HoldsReminders)
+        if (loaded.Metadata.Expiry is not { } expiry || expiry.CheckAt > now || store.HoldsReminders)
         {
             return null;
         }
@@ -53,6 +53,6 @@ internal readonly struct KeyExpirer(IKeyRequests service, NodeStore store, TimeS
 
     private bool CanExpire<T>(KeyChanges<T> changes)
         where T : class, new() =>
-        expireAfter > TimeSpan.Zero && !changes.IsEmpty && changes.Reminders.All.Count == 0 && !changes.KeepsActive
+        expireAfter > TimeSpan.Zero && !changes.IsEmpty && changes.Reminders.IsEmpty && !changes.KeepsActive
         && service.MayExpire(changes.State);
 }

@@ -6,10 +6,10 @@ namespace Mesh.TypedServices;
 /// <summary>The committed data of a key, as its owner caches it. Immutable: each commit creates a new instance.</summary>
 /// <param name="Version">The key with its claim and its version.</param>
 /// <param name="State">The state.</param>
-/// <param name="Reminders">The reminders.</param>
+/// <param name="Column">The reminders and the metadata.</param>
 /// <param name="Shape">See <see cref="StoredState"/>.</param>
 /// <param name="LastCheck">The conditions under which the data was loaded or last checked against the store.</param>
-internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderSet Reminders, int Shape, StoreCheck LastCheck)
+internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State, ReminderColumn Column, int Shape, StoreCheck LastCheck)
     where T : class, new()
 {
     /// <summary>
@@ -36,25 +36,30 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     /// <inheritdoc cref="KeyState.LoadNumber"/>
     public int LoadNumber { get; init; }
 
+    public ReminderSet Reminders => Column.Reminders;
+
+    public KeyMetadata Metadata => Column.Metadata;
+
     /// <summary>Whether nothing is stored.</summary>
-    public bool IsEmpty => State.IsEmpty && Reminders.IsEmpty;
+    public bool IsEmpty => State.IsEmpty && Column.IsEmpty;
 
     /// <summary>Returns a working copy that collects the changes of requests.</summary>
     public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) =>
-        new(service, store, Version, State.Copy(), Reminders, LoadNumber);
+        new(service, store, Version, State.Copy(), Column, LoadNumber);
 
     /// <summary>Returns the commit that stores changes.</summary>
     public KeyCommit CreateCommit(KeyChanges<T> changes, StoredReply? reply)
     {
         var state = changes.State.ToJson();
+        var column = changes.GetColumn();
         return new()
         {
             Before = Version,
             Shape = Shape,
             State = state,
-            Reminders = changes.Reminders.ToJson(),
-            UncountedBytes = changes.Reminders.OverheadBytes,
-            Wake = changes.Reminders.Wake,
+            Reminders = column.ToJson(),
+            UncountedBytes = column.OverheadBytes,
+            Wake = column.Wake,
             Consumed = changes.Consumed,
             Sent = changes.Sent,
             Reply = reply,
@@ -68,14 +73,14 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     {
         Version = Version with { Version = Version.Version + 1 },
         State = changes.State,
-        Reminders = changes.Reminders,
+        Column = changes.GetColumn(),
     };
 
-    private static ReminderSet ParseReminders(in DurableKey key, byte[]? json)
+    private static ReminderColumn ParseReminders(in DurableKey key, byte[]? json)
     {
         try
         {
-            return ReminderSet.Parse(json);
+            return ReminderColumn.Parse(json);
         }
         catch (Exception exception) when (exception is JsonException or NotSupportedException)
         {

@@ -6,7 +6,9 @@ internal interface IEarlierCalls
     /// <summary>Whether their commit has started, so that the store may already have the key's next version.</summary>
     bool HasCommitStarted { get; }
 
-    /// <summary>Commits their changes now, and waits for that. Anything that leaves the key before the current call's commit needs this.</summary>
+    /// <summary>
+    /// Commits their changes now, and waits for that. Anything that leaves the key before the current call's commit needs this.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The changes were not stored. The current run of the method is discarded.</exception>
     ValueTask CommitAsync();
 }

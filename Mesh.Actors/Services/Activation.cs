@@ -139,7 +139,9 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
         return calls;
     }
 
-    /// <summary>Gives the turn to <see cref="NextCall"/> within a <see cref="SharedTurn"/>; false if that call has left the queue.</summary>
+    /// <summary>
+    /// Gives the turn to <see cref="NextCall"/> within a <see cref="SharedTurn"/>; false if that call has left the queue.
+    /// </summary>
     public bool TryHandOver(KeyedCall call)
     {
         using (_gate.Enter())

@@ -38,7 +38,9 @@ public abstract class KeptAnswerContract : StoreTest
         Assert.Equal(CommitOutcome.Committed, await ShareAsync(first, new(second, 2, Json("two")), kept));
         Assert.Equal("two", Text((await Store.FindReplyAsync(second, default))!.Answer));
         Assert.Equal(CommitOutcome.ClaimLost, await ShareAsync(later, new StoredReply(second, 2, Json("two"))));
-        Assert.Equal(new[] { first, second, Call }.Order(), (await Store.FindReplyIdsAsync([first, later, second, Call], default)).Distinct().Order());
+        Assert.Equal(
+            new[] { first, second, Call }.Order(),
+            (await Store.FindReplyIdsAsync([first, later, second, Call], default)).Distinct().Order());
 
         await PassAsync(periods: 5);
         Assert.Equal([Call], await Store.FindReplyIdsAsync([first, second, Call], default));

@@ -57,7 +57,8 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     [Fact]
     public async Task Answer_LaterCallWaitsForTheTestsClock_ArrivesWithoutAdvancingIt()
     {
-        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>(settings => settings.SharedCommits = SharedCommits.On));
+        await using var cluster = await StartAsync(
+            mesh => mesh.AddService<ILikes, Likes>(settings => settings.SharedCommits = SharedCommits.On));
         var likes = cluster.Get<ILikes>("post");
 
         var calls = await QueueAsync(cluster, () => likes.AddAfter(1), likes.Add, () => likes.AddAfter(2));

@@ -59,7 +59,8 @@ internal static class HotKeysText
                 : Output.Table(
                     [new("SERVICE"), new("KEY"), new("NODE"), new("REQUESTS/S", true), new("AT LEAST", true), new("SHARE", true)],
                     keys.Select(Row)),
-            .. keys.Where(key => key.WaitsForCommits).DistinctBy(key => key.Service).SelectMany(SuggestSharedCommits).Select(line => Output.LineOf(line)),
+            .. keys.Where(key => key.WaitsForCommits).DistinctBy(key => key.Service)
+                .SelectMany(SuggestSharedCommits).Select(line => Output.LineOf(line)),
             .. UnansweredNodes.Lines(answers),
         ]);
 

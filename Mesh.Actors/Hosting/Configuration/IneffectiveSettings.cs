@@ -28,7 +28,8 @@ internal static class IneffectiveSettings
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
             "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("shared-commits",
-            (service, _) => service.SharedCommits != SharedCommits.Auto && !(service.IsDurable && service.Type!.IsAssignableTo(typeof(ITypedHost))),
+            (service, _) => service.SharedCommits != SharedCommits.Auto
+                && !(service.IsDurable && service.Type!.IsAssignableTo(typeof(ITypedHost))),
             "it applies only to typed services whose state is in a store. Configure a store (mesh.state), or remove the setting."),
         new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.IsDurable, OnlyStored),
         new("background-timeout", (service, _) => !HasState(service),

@@ -5,7 +5,9 @@ using Mesh.Storage;
 namespace Mesh.TypedServices;
 
 /// <summary>Finds out in one round trip which of a key's waiting calls have no stored reply. Not thread-safe.</summary>
-/// <remarks>The answer holds for one batch, because the batch has the key's turn, and its commit fails if another node has claimed the key.</remarks>
+/// <remarks>
+/// The answer holds for one batch, because the batch has the key's turn, and its commit fails if another node has claimed the key.
+/// </remarks>
 internal sealed class AbsentReplies(StateStore store, DurableKey key, SharedTurn turn)
 {
     private readonly Dictionary<string, bool> _isAbsent = new(StringComparer.Ordinal); // by request ID

@@ -24,7 +24,9 @@ internal static class BatchRules
     public static bool AllowsDeadlines(TimeSpan least, TimeSpan most) => least >= ShortTime || most - least <= ShortTime;
 }
 
-/// <summary>The calls that a busy key expects right after a shared commit, because many callers send a call as soon as they have an answer.</summary>
+/// <summary>
+/// The calls that a busy key expects right after a shared commit, because many callers send a call as soon as they have an answer.
+/// </summary>
 /// <remarks>
 /// Without this, the first caller to return would start a commit that the others just miss, and the callers would stay split into groups
 /// that take turns. The wait is a fraction of a commit, and a key without a recent batch never waits.

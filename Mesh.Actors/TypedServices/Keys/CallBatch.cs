@@ -169,7 +169,8 @@ internal sealed class CallBatch<TState>(
     private async Task RunMethodAsync(PendingCall<TState> call)
     {
         if (runner.NeedsLookup(call)
-            && !await (_absentReplies ??= new(Store.Store, context.Key, _turn)).ContainsAsync(call.Id!.Value.Text, call.Deadline).ConfigureAwait(false)
+            && !await (_absentReplies ??= new(Store.Store, context.Key, _turn))
+                .ContainsAsync(call.Id!.Value.Text, call.Deadline).ConfigureAwait(false)
             && await runner.FindEarlierReplyAsync(call).ConfigureAwait(false) is { } earlierReply)
         {
             call.Reply = earlierReply;

@@ -4,7 +4,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The two steps of a request that may change a stored key: running its method, and committing its changes with its reply.</summary>
+/// <summary>
+/// The two steps of a request that may change a stored key: running its method, and committing its changes with its reply.
+/// </summary>
 /// <param name="context">The key.</param>
 /// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
 internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
@@ -34,7 +36,8 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
                 return null;
             }
 
-            var isSameRequest = stored.Digest == replyKey.PayloadDigest && StoredReplyFormat.ReadCaller(stored.Answer) == request.CallerIdentity;
+            var isSameRequest = stored.Digest == replyKey.PayloadDigest
+                && StoredReplyFormat.ReadCaller(stored.Answer) == request.CallerIdentity;
             if (!isSameRequest)
             {
                 return StoreReplies.RequestIdReused;
@@ -80,7 +83,9 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         }
     }
 
-    /// <summary>Commits the changes of one call, or checks the state that it has seen. Returns its answer, or throws its exception.</summary>
+    /// <summary>
+    /// Commits the changes of one call, or checks the state that it has seen. Returns its answer, or throws its exception.
+    /// </summary>
     /// <param name="call">A call whose method has ended.</param>
     /// <param name="loaded">The committed state. It must include the changes of all earlier calls.</param>
     /// <param name="onCommitted">Receives the state after a successful commit.</param>
@@ -198,7 +203,9 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         }
     }
 
-    /// <summary>Returns null if a request without a commit has run on current state. Otherwise, returns the reply that its caller gets.</summary>
+    /// <summary>
+    /// Returns null if a request without a commit has run on current state. Otherwise, returns the reply that its caller gets.
+    /// </summary>
     private async ValueTask<Reply?> VerifyStateAsync(PendingCall<TState> call, LoadedState<TState> loaded, bool mustAskStore = false)
     {
         try

@@ -22,7 +22,9 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
 
     private NodeStore Store => context.Store;
 
-    /// <summary>Actors and topics have no class. A participant, such as a transaction of the application, belongs to one call's commit.</summary>
+    /// <summary>
+    /// Actors and topics have no class. A participant, such as a transaction of the application, belongs to one call's commit.
+    /// </summary>
     private SharedCommits Setting =>
         context.Service.Class is null || context.Participants is not null ? SharedCommits.Off : context.Served.Definition.SharedCommits;
 

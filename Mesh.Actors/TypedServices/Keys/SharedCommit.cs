@@ -4,7 +4,9 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The calls that share one commit. Takes calls until the commit starts, and answers them when it has ended. Thread-safe.</summary>
+/// <summary>
+/// The calls that share one commit. Takes calls until the commit starts, and answers them when it has ended. Thread-safe.
+/// </summary>
 /// <remarks>The commit may start while the method of another call runs. That call is then not part of the commit.</remarks>
 /// <param name="context">The key.</param>
 /// <param name="runner">Sends the commit.</param>
@@ -84,7 +86,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
     }
 
     /// <summary>Starts the commit, and completes when it has ended. Never fails.</summary>
-    /// <param name="resumption">Where the caller continues. By default, that is the thread of the store, which must run no service code.</param>
+    /// <param name="resumption">Where the caller continues. By default, on the store's thread, which must run no service code.</param>
     public Task RunAsync(TaskCreationOptions resumption = TaskCreationOptions.None)
     {
         Start();

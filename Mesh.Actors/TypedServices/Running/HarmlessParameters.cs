@@ -3,7 +3,9 @@ using Microsoft.Extensions.Options;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The constructor parameters through which a method cannot act on uncommitted state. They decide <c>shared-commits = auto</c>.</summary>
+/// <summary>
+/// The constructor parameters through which a method cannot act on uncommitted state. They decide <c>shared-commits = auto</c>.
+/// </summary>
 internal static class HarmlessParameters
 {
     /// <summary><see cref="IMesh"/> is among them because its calls wait for the commit of the earlier calls.</summary>

@@ -33,7 +33,9 @@ internal abstract class KeyState
     /// <summary>Whether this working copy has the changes of another copy, because it is that copy or continues it.</summary>
     public virtual bool Includes(KeyState other) => other == this;
 
-    /// <summary>Keeps later calls from running until this working copy is committed, because they depend on its <see cref="AfterCommit"/>.</summary>
+    /// <summary>
+    /// Keeps later calls from running until this working copy is committed, because they depend on its <see cref="AfterCommit"/>.
+    /// </summary>
     public virtual void EndBatch()
     {
     }

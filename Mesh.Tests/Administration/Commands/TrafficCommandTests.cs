@@ -90,13 +90,16 @@ public sealed class TrafficCommandTests
     {
         var stock = new BusiestOfService(TimeSpan.FromSeconds(10), 3_000, [new("tea", 3_000, 0)]) { CommitWaits = [new("tea", 2_900, 0)] };
         var carts = new BusiestOfService(TimeSpan.FromSeconds(10), 900, [new("anna", 900, 0)]) { CommitWaits = [new("anna", 20, 0)] };
-        _answers.Add("node1", NodeQueryKinds.Busiest, _ => new BusiestKeysAnswer([ServiceTraffic.Of("stock", stock), ServiceTraffic.Of("cart", carts)]));
+        _answers.Add("node1", NodeQueryKinds.Busiest, _ => new BusiestKeysAnswer(
+            [ServiceTraffic.Of("stock", stock), ServiceTraffic.Of("cart", carts)]));
         await using var node = await StartAsync();
 
         var text = await ClientRun.Of($"{node.Address} mesh hot");
         var json = await ClientRun.Of($"{node.Address} mesh hot --json");
 
-        Assert.Equal("mesh.services.stock.shared-commits = on.", Assert.Single(text.Lines, line => line.Contains("shared-commits", StringComparison.Ordinal)));
+        Assert.Equal(
+            "mesh.services.stock.shared-commits = on.",
+            Assert.Single(text.Lines, line => line.Contains("shared-commits", StringComparison.Ordinal)));
         Assert.Contains("\"waitsForCommits\":true", json.Output, StringComparison.Ordinal);
     }
 

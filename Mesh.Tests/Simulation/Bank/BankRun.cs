@@ -51,7 +51,8 @@ internal sealed class BankRun
     }
 
     /// <summary>Runs one seed, on a thread of its own: nothing else runs there, and it has no context.</summary>
-    public static Verdict Run(ulong seed, Safeguards? safeguards = null, bool traced = false, bool isReplica = false, bool hasBusyAccount = false)
+    public static Verdict Run(
+        ulong seed, Safeguards? safeguards = null, bool traced = false, bool isReplica = false, bool hasBusyAccount = false)
     {
         Verdict? verdict = null;
         var thread = new Thread(() => verdict = new BankRun(seed, safeguards ?? Safeguards.All, new Trace(traced))

@@ -98,7 +98,9 @@ internal sealed class BatchRig : IAsyncDisposable
         return sink.Text.WaitAsync(TimeSpan.FromMinutes(1));
     }
 
-    /// <summary>Starts <c>first</c>, which adds one cent, and queues calls behind it. Nothing goes on until <see cref="First"/> is released.</summary>
+    /// <summary>
+    /// Starts <c>first</c>, which adds one cent, and queues calls behind it. Nothing goes on until <see cref="First"/> is released.
+    /// </summary>
     public async Task<Task<string>[]> QueueAsync(params string[] calls)
     {
         First = new();

@@ -191,7 +191,8 @@ public sealed class SharedCommitTests
     [InlineData(BatchRules.MaxCalls - 1, BatchRules.MaxBytes - 1, false)]
     [InlineData(BatchRules.MaxCalls, 0, true)]
     [InlineData(1, BatchRules.MaxBytes, true)]
-    public void IsFull_EitherLimit_EndsTheBatch(int calls, long bytes, bool expected) => Assert.Equal(expected, BatchRules.IsFull(calls, bytes));
+    public void IsFull_EitherLimit_EndsTheBatch(int calls, long bytes, bool expected) =>
+        Assert.Equal(expected, BatchRules.IsFull(calls, bytes));
 
     [Theory]
     [InlineData(16, 16, 32)]

@@ -84,7 +84,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>Finds a stored reply, including a reply that is kept for its <see cref="StoredReply.Origin"/>.</summary>
     Task<StoredReply?> FindReplyAsync(Guid id);
 
-    /// <summary>Returns the IDs for which <see cref="FindReplyAsync"/> finds a reply. A remote database needs only one round trip.</summary>
+    /// <summary>
+    /// Returns the IDs for which <see cref="FindReplyAsync"/> finds a reply. A remote database needs only one round trip.
+    /// </summary>
     async Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids)
     {
         var found = new List<Guid>();

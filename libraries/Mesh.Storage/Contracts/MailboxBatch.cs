@@ -26,5 +26,6 @@ internal static class MailboxBatch
     /// A large batch has a cost if it is not finished: each of its messages is read again, released when the key moves, or treated as a
     /// suspect after a crash. So the limit grows only while whole batches fit into one commit.
     /// </remarks>
-    public static int GetNextLimit(int limit, int consumed) => Math.Clamp(consumed >= limit ? 2 * limit : consumed + 1, FirstLimit, MaxLimit);
+    public static int GetNextLimit(int limit, int consumed) =>
+        Math.Clamp(consumed >= limit ? 2 * limit : consumed + 1, FirstLimit, MaxLimit);
 }

@@ -12,7 +12,7 @@ internal static class MoreRepliesCommit
     /// <param name="first">The number of the first parameter.</param>
     /// <param name="slotCondition">Limits the search to the tables that count; empty for all.</param>
     /// <remarks>
-    /// The array is computed once for the group. In a <c>case</c>, each subquery is a search of its index, and never a join of whole tables.
+    /// The array is computed once for the group. In a <c>case</c>, each subquery searches its index, and never joins whole tables.
     /// </remarks>
     public static string GetCondition(int first, string slotCondition) => $"""
         and i.n <> all (array(

@@ -204,7 +204,8 @@ internal sealed class PostgresDatabase : IStateDatabase
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
     private static string[] Commits(bool hasOlder) =>
-        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithMoreReplies).Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
+        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithMoreReplies)
+            .Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
 
     private string StatementOf(CommitGroup group) => _commits[_replies.HasOlder ? 1 : 0][(int)group];
 

@@ -100,13 +100,16 @@ internal sealed class BankLoad(ScenarioContext context, IEnumerable<Uri> gateway
             $"{accounts.Values.Sum(one => one.Account.Reminders)}, the latest {accounts.Values.Max(one => one.Account.LatestReminder).TotalSeconds:0.0} s late"));
     }
 
-    /// <summary>Each commit raises the version of the key's row by one, so the account has shared commits if it has sent more transfers.</summary>
+    /// <summary>
+    /// Each commit raises the version of the key's row by one, so the account has shared commits if it has sent more transfers.
+    /// </summary>
     private async Task PromiseSharedCommitsAsync()
     {
         const string Row = "from mesh_state where service = 'account' and key = 'account-0'";
         var transfers = await ask($"select sum(value::bigint)::bigint from json_each_text((select state->'sent' {Row}))");
         var commits = await ask($"select version {Row}");
-        context.Promise("the busy account has fewer commits than transfers", commits < transfers, $"{transfers} transfers, {commits} commits");
+        context.Promise(
+            "the busy account has fewer commits than transfers", commits < transfers, $"{transfers} transfers, {commits} commits");
     }
 
     private async Task PromiseLedgersAsync(LedgerAuditor ledgers, IReadOnlyDictionary<string, AccountReport> accounts)

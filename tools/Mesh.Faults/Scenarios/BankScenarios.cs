@@ -15,8 +15,10 @@ internal static class BankScenarios
 
     internal static Scenario[] All { get; } =
     [
-        new("45", "a bank: faults of nodes, database and connections", Tier.Night, Needs.Postgres, context => BreakAsync(context, busyPayers: 0)),
-        new("45b", "a bank with a busy account whose calls share commits", Tier.Night, Needs.Postgres, context => BreakAsync(context, BusyPayers)),
+        new("45", "a bank: faults of nodes, database and connections", Tier.Night, Needs.Postgres,
+            context => BreakAsync(context, busyPayers: 0)),
+        new("45b", "a bank with a busy account whose calls share commits", Tier.Night, Needs.Postgres,
+            context => BreakAsync(context, BusyPayers)),
     ];
 
     private static async Task BreakAsync(ScenarioContext context, int busyPayers)

@@ -65,9 +65,12 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
             : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
     }
 
-    /// <summary>The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.</summary>
+    /// <summary>
+    /// The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.
+    /// </summary>
     private bool IsExpected(RowVersion found) =>
-        found.Matches(version) || (EarlierCalls is { HasCommitStarted: true } && found.Matches(version with { Version = version.Version + 1 }));
+        found.Matches(version)
+        || (EarlierCalls is { HasCommitStarted: true } && found.Matches(version with { Version = version.Version + 1 }));
 
     private EntryReadException Fail(string detail, bool isStale)
     {

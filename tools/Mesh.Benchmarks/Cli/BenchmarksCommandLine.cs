@@ -14,6 +14,9 @@ internal static class BenchmarksCommandLine
     {
         ClusterVerb.Command,
         DurableVerb.Command,
+        DatabaseVerb.BusyKey.Command,
+        DatabaseVerb.BusyMailbox.Command,
+        DatabaseVerb.Outbox.Command,
         SoakVerb.Command,
         CollectionsVerb.Command,
         WorkflowsVerb.Command,

@@ -10,10 +10,8 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary><c>durable</c>: requests that are answered when what they changed is in PostgreSQL.</summary>
 internal static class DurableVerb
 {
-    private const int MaxLatencyMilliseconds = 100;
-
     private static readonly LoopOptions Loops = new([MeshContender.Stored, OrleansContender.Stored], inFlight: "1,8,16,64,1024");
-    private static readonly Option<string> Latency = Options.List("--latency", "The milliseconds added to each answer of PostgreSQL.", "0,1,2");
+    private static readonly Option<string> Latency = LoopOptions.CreateLatencies("0,1,2");
     private static readonly Option<string> Cold = LoopOptions.CreateLoads("--cold", "The numbers of requests in flight to new keys.", "");
     private static readonly Option<int> Keys = Options.Number("--keys", "How many keys the memory of a key is measured with; 0 for none.", 50_000, least: 0);
 
@@ -21,10 +19,6 @@ internal static class DurableVerb
 
     private static Command Create()
     {
-        Latency.Validators.Add(Options.All(
-            "--latency",
-            text => int.TryParse(text, out var number) && number is >= 0 and <= MaxLatencyMilliseconds,
-            $"whole numbers from 0 to {MaxLatencyMilliseconds}"));
         var command = new Command("durable", "Three nodes of each contender that keep state in PostgreSQL, asked as fast as they answer.")
         {
             Latency, Cold, Keys,

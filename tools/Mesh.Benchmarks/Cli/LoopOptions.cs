@@ -8,29 +8,34 @@ using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Cli;
 
-/// <summary>The options that <c>cluster</c> and <c>durable</c> share.</summary>
+/// <summary>The options that the commands with closed loops share.</summary>
 internal sealed class LoopOptions
 {
     private const int MaxInFlight = 10_000;
+    private const int MaxLatencyMilliseconds = 100;
 
+    private readonly int _nodes;
     private readonly Option<string> _contenders;
     private readonly Option<string> _inFlight;
     private readonly Option<int> _runs = Options.Number("--runs", "With --side-by-side: how often all clusters are started.", 3);
     private readonly Option<int> _rounds = Options.Number("--rounds", "How often each load is measured.", 5);
     private readonly Option<double> _seconds = Options.Seconds("--seconds", "How long each load is measured.", 4);
     private readonly Option<double> _warmUp = Options.Seconds("--warm-up", "How long each load runs in each pass of the warm-up.", 2);
+    private readonly Option<int> _passes = Options.Number("--passes", "The maximum number of passes of the warm-up.", 10);
 
     private readonly Option<DirectoryInfo?> _former = new("--former")
     {
         Description = "The folder of another build of this program. Each contender of Mesh also runs in that build."
-            + " For durable, that build must have the soak command.",
+            + " That build must have the same command.",
         HelpName = "FOLDER",
     };
 
     /// <param name="contenders">The default contenders.</param>
     /// <param name="inFlight">The default loads.</param>
-    internal LoopOptions(IEnumerable<IContender> contenders, string inFlight)
+    /// <param name="nodes">How many processes host keys.</param>
+    internal LoopOptions(IEnumerable<IContender> contenders, string inFlight, int nodes = Plan.Nodes)
     {
+        _nodes = nodes;
         _contenders = Options.List("--contenders", "The contenders, in this order.", Contestants.Names(contenders, ","));
         _contenders.Validators.Add(Options.All("--contenders", Contestants.IsKnown, Contestants.KnownNames));
         _inFlight = CreateLoads("--in-flight", "The numbers of requests in flight.", inFlight);
@@ -66,13 +71,24 @@ internal sealed class LoopOptions
         return option;
     }
 
+    /// <summary>Creates the option for the distances to the database.</summary>
+    internal static Option<string> CreateLatencies(string latencies)
+    {
+        var option = Options.List("--latency", "The milliseconds added to each answer of PostgreSQL.", latencies);
+        option.Validators.Add(Options.All(
+            "--latency",
+            text => int.TryParse(text, out var number) && number is >= 0 and <= MaxLatencyMilliseconds,
+            $"whole numbers from 0 to {MaxLatencyMilliseconds}"));
+        return option;
+    }
+
     /// <summary>Parses a validated list of numbers, which may be empty.</summary>
     internal static int[] ParseNumbers(string? list) =>
         [.. (list ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Select(number => int.Parse(number, CultureInfo.InvariantCulture))];
 
     internal void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_contenders, _inFlight, SideBySide, _runs, _rounds, _seconds, _warmUp, _former, Quick, Document])
+        foreach (var option in (Option[])[_contenders, _inFlight, SideBySide, _runs, _rounds, _seconds, _warmUp, _passes, _former, Quick, Document])
         {
             command.Add(option);
         }
@@ -86,7 +102,11 @@ internal sealed class LoopOptions
 
     internal Plan CreatePlan(ParseResult result, IEnumerable<Cell> cells)
     {
-        var plan = new Plan(GetContenders(result), [.. cells], result.GetValue(_rounds), result.GetValue(_seconds), result.GetValue(_warmUp));
+        var plan = new Plan(GetContenders(result), [.. cells], result.GetValue(_rounds), result.GetValue(_seconds), result.GetValue(_warmUp))
+        {
+            NodeCount = _nodes,
+            MaxWarmUpPasses = result.GetValue(_passes),
+        };
         if (result.GetValue(SideBySide))
         {
             plan = plan with { Interleaving = Interleaving.SideBySide, Runs = result.GetValue(_runs), Rounds = result.GetValue(_rounds) };

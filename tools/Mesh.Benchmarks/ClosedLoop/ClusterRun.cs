@@ -57,7 +57,8 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
         {
             foreach (var contender in contenders)
             {
-                clusters.Add(await ContenderCluster.StartAsync(contender, Plan.Nodes, Plan.Timeout));
+                clusters.Add(await ContenderCluster.StartAsync(contender, plan.NodeCount, Plan.Timeout));
+                progress.WriteLine($"run {run}: {contender.Name} has started");
             }
 
             // An outside caller starts only when its loads begin, because it uses processor time while it is idle.
@@ -88,21 +89,23 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
 
     private async Task WarmUpAsync(LoadedCluster[] clusters, IEnumerable<Cell> cells, CancellationToken cancellationToken)
     {
-        if (HasDatabase) // with a database, the warm-up is too slow to reach every key by chance
+        foreach (var cluster in clusters)
         {
-            foreach (var cluster in clusters)
+            await cluster.ChooseKeysAsync(plan.KeyCount, cancellationToken);
+            if (HasDatabase) // with a database, the warm-up is too slow to reach every key by chance
             {
                 await cluster.LoadKeysAsync(cancellationToken);
             }
         }
 
-        await LoadedCluster.WarmUpAsync(clusters, cells, plan, cancellationToken);
+        var compiled = await LoadedCluster.WarmUpAsync(clusters, cells, plan, cancellationToken);
+        progress.WriteLine($"methods compiled in the last pass of the warm-up: {string.Join(", ", compiled)}");
     }
 
     /// <summary>Measures the same nodes without and with telemetry. The order alternates.</summary>
     private async Task RunWithSwitchAsync(int run, CancellationToken cancellationToken)
     {
-        await using var started = await ContenderCluster.StartAsync(plan.Contenders[^1], Plan.Nodes, Plan.Timeout);
+        await using var started = await ContenderCluster.StartAsync(plan.Contenders[^1], plan.NodeCount, Plan.Timeout);
         var cluster = await StartCallerAsync(started, plan.Cells[0].Inside);
         bool[] switches = [false, true];
         foreach (var isOn in switches)

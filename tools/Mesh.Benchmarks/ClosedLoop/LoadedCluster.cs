@@ -15,30 +15,45 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
 
     private long _compiledMethods;
     private int _coldLoops;
+    private KeySlice _keys = KeySlice.All;
 
     /// <summary>
     /// Runs the loads until the JIT compiler is quiet in all clusters. The clusters take turns, because a process postpones its
     /// optimizations while it is idle, and would otherwise make them during a measurement.
     /// </summary>
-    internal static async Task WarmUpAsync(
+    /// <returns>How many methods each cluster compiled in the last pass.</returns>
+    internal static async Task<long[]> WarmUpAsync(
         IReadOnlyList<LoadedCluster> clusters, IEnumerable<Cell> cells, Plan plan, CancellationToken cancellationToken)
     {
         // The largest load is first, because the compiler optimizes for what it sees first. Latency does not change which code runs.
         Cell[] loads = [.. cells.DistinctBy(cell => (cell.InFlight, cell.IsCold)).OrderByDescending(cell => cell.InFlight)];
-        var isQuiet = false;
-        for (var pass = 0; pass < plan.MaxWarmUpPasses && !isQuiet; pass++)
+        var compiled = new long[clusters.Count];
+        for (var pass = 0; pass < plan.MaxWarmUpPasses; pass++)
         {
-            isQuiet = true;
-            foreach (var cluster in clusters)
+            for (var index = 0; index < clusters.Count; index++)
             {
-                isQuiet &= await cluster.RunPassAsync(loads, plan.WarmUpSeconds, cancellationToken) <= QuietMethods;
+                compiled[index] = await clusters[index].RunPassAsync(loads, plan.WarmUpSeconds, cancellationToken);
+            }
+
+            if (compiled.Max() <= QuietMethods)
+            {
+                break;
             }
         }
+
+        return compiled;
+    }
+
+    /// <summary>Limits later loads to some keys. A single key is one that the caller's node does not own.</summary>
+    internal async Task ChooseKeysAsync(int count, CancellationToken cancellationToken)
+    {
+        var first = count == 1 ? (await caller.AskAsync<RemoteKey>(new FindRemoteKey(), Slack).WaitAsync(cancellationToken)).Index : 0;
+        _keys = new(first, count);
     }
 
     /// <summary>Sends one request to each key of the workload, so that all keys are in memory.</summary>
     internal Task LoadKeysAsync(CancellationToken cancellationToken) =>
-        caller.AskAsync<NodeHasFinished>(new LoadKeys(), TimeSpan.FromMinutes(3)).WaitAsync(cancellationToken);
+        caller.AskAsync<NodeHasFinished>(new LoadKeys(_keys), TimeSpan.FromMinutes(3)).WaitAsync(cancellationToken);
 
     /// <summary>Switches metrics and traces on or off in all nodes.</summary>
     internal Task SwitchTelemetryAsync(bool isOn, CancellationToken cancellationToken) =>
@@ -54,6 +69,7 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
 
         var command = new RunClosedLoop(cell.InFlight, seconds, [.. cluster.Nodes.Select(node => node.Id)], caller.Id)
         {
+            Keys = _keys,
             ColdKeyPrefix = cell.IsCold ? $"cold-{++_coldLoops}" : null,
             DatabaseProcess = PostgresServer.ProcessId,
         };

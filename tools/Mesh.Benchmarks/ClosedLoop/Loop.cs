@@ -15,7 +15,7 @@ internal sealed class Loop(Loops all, int number)
         Func<string, byte[], ValueTask<TReply>> send, Func<TReply, bool> isAnswer)
     {
         var count = default(LoopCount);
-        var keys = new KeyGenerator(number);
+        var keys = new KeyGenerator(number, all.Keys);
         var began = Stopwatch.GetTimestamp();
         while (!all.IsOver)
         {

@@ -13,10 +13,12 @@ internal sealed class Loops
     /// <param name="node">The node that sends the requests.</param>
     /// <param name="inFlight">How many loops to start.</param>
     /// <param name="latencies">Records the latency of each request, including the last ones.</param>
+    /// <param name="keys">The keys that get requests.</param>
     /// <param name="coldKeyPrefix">See <see cref="RunClosedLoop.ColdKeyPrefix"/>.</param>
-    internal Loops(IContenderNode node, int inFlight, Latencies latencies, string? coldKeyPrefix = null)
+    internal Loops(IContenderNode node, int inFlight, Latencies latencies, KeySlice keys, string? coldKeyPrefix)
     {
         Latencies = latencies;
+        Keys = keys;
         ColdKeyPrefix = coldKeyPrefix;
         _all = Task.WhenAll(Enumerable.Range(1, inFlight)
             .Select(number => Task.Run(() => node.LoopAsync(new Loop(this, number)))));
@@ -29,6 +31,8 @@ internal sealed class Loops
     internal string? Fault => _fault;
 
     internal Latencies Latencies { get; }
+
+    internal KeySlice Keys { get; }
 
     /// <inheritdoc cref="RunClosedLoop.ColdKeyPrefix"/>
     internal string? ColdKeyPrefix { get; }

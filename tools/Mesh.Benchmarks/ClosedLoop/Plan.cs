@@ -12,7 +12,7 @@ namespace Mesh.Benchmarks.ClosedLoop;
 internal sealed record Plan(
     ImmutableArray<IContender> Contenders, ImmutableArray<Cell> Cells, int Runs, double Seconds, double WarmUpSeconds)
 {
-    /// <summary>How many processes host keys.</summary>
+    /// <summary>How many processes host keys by default.</summary>
     internal const int Nodes = 3;
 
     /// <summary>
@@ -23,6 +23,12 @@ internal sealed record Plan(
 
     /// <summary>When a request without an answer counts as failed.</summary>
     internal static TimeSpan Timeout => TimeSpan.FromSeconds(20);
+
+    /// <summary>How many processes host keys.</summary>
+    internal int NodeCount { get; init; } = Nodes;
+
+    /// <summary>How many keys get requests. A single key is one that the caller's node does not own.</summary>
+    internal int KeyCount { get; init; } = Workload.KeyCount;
 
     /// <summary>How the contenders take turns.</summary>
     internal Interleaving Interleaving { get; init; }

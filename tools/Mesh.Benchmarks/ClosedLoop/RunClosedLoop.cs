@@ -15,6 +15,9 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
     // Shared by all runs, so that the threads' histograms exist when a window begins.
     private static readonly Latencies Latencies = new();
 
+    /// <summary>The keys that get requests.</summary>
+    public KeySlice Keys { get; init; } = KeySlice.All;
+
     /// <summary>If set, each request goes to a new key that begins with this text.</summary>
     public string? ColdKeyPrefix { get; init; }
 
@@ -42,7 +45,7 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
         var processor = Footprint.ProcessorSeconds(processes);
         var allocated = GC.GetTotalAllocatedBytes();
         var began = Stopwatch.GetTimestamp();
-        var loops = new Loops(node, InFlight, Latencies, ColdKeyPrefix);
+        var loops = new Loops(node, InFlight, Latencies, Keys, ColdKeyPrefix);
         cancellation.WaitHandle.WaitOne(TimeSpan.FromSeconds(Seconds));
         loops.Stop();
         var elapsed = Stopwatch.GetElapsedTime(began);

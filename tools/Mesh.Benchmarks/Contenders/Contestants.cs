@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Benchmarks.Contenders.Akka;
 using Mesh.Benchmarks.Contenders.Orleans;
+using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Proto;
 using Mesh.Benchmarks.Contenders.Sockets;
@@ -25,6 +26,7 @@ internal static class Contestants
         ("mesh-stored-reads", "mesh-memory-reads"),
         ("mesh-stored-reads", "mesh-unconfirmed-reads"),
         ("mesh-replica", "mesh-stored"),
+        ("mesh-replica", "orleans-stored"),
         ("mesh-replica-reads", "postgres-select"),
         ("mesh-replica-reads", "mesh-stored-reads"),
         ("mesh-tls", "mesh"),
@@ -75,6 +77,8 @@ internal static class Contestants
         MeshContender.Replica,
         MeshContender.ReplicaReads,
         SqlContender.Select,
+        MeshContender.Mailbox,
+        WolverineContender.Outbox,
     ];
 
     /// <summary>Those with an actor for each key that holds its state.</summary>

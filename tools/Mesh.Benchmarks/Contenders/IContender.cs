@@ -35,6 +35,10 @@ internal interface IContenderNode : IAsyncDisposable
     /// <exception cref="NotSupportedException">The contender does not support this.</exception>
     void SwitchTelemetry(bool isOn) => throw new NotSupportedException($"{GetType().Name} has no telemetry to switch.");
 
+    /// <summary>Returns whether this node owns a key.</summary>
+    /// <exception cref="NotSupportedException">The contender does not support this.</exception>
+    Task<bool> OwnsAsync(string key) => throw new NotSupportedException($"{GetType().Name} does not know the owner of a key.");
+
     /// <summary>Sends a request to the key's owner, which returns the payload.</summary>
     /// <returns>Whether a reply came with the length of the payload. Exceptions of the contender may be thrown, and count as
     /// failed requests.</returns>

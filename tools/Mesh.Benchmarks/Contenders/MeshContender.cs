@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using Akka.Configuration;
+using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -184,6 +186,19 @@ internal sealed class MeshContender : IContender
         "replica mode; each call is [ReadOnly], and is compared with PostgreSQL; every key has state",
         mesh => mesh.AddService<IOrders, OrdersService>(),
         (host, place) => new TypedNode(host, place, Read, prepare: Add))
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary>Many keys that send messages to one key.</summary>
+    internal static MeshContender Mailbox { get; } = new(
+        "mesh-mailbox",
+        "replica mode; each call sends a message to the same key, whose handler changes its state in PostgreSQL",
+        mesh => mesh.AddService<IOrderSender, OrderSenderService>().AddService<IOrderTotal, OrderTotalService>(),
+        (host, place) => new MeshMessageNode(
+            host, place, static (services, key, message) => services.GetRequiredService<IMesh>().Get<IOrderSender>(key).SendAsync(message)),
+        hasCallerOutside: false)
     {
         IsStored = true,
         IsReplica = true,

@@ -24,6 +24,9 @@ internal abstract class MeshContenderNode(IHost host, ContenderPlace place, bool
     }
 
     /// <inheritdoc/>
+    public Task<bool> OwnsAsync(string key) => Task.FromResult(_state.Explain(Service, key)!.Owner == _state.NodeName);
+
+    /// <inheritdoc/>
     /// <exception cref="NotRepliedException">The request ended without a reply.</exception>
     public async ValueTask<bool> EchoAsync(string key, byte[] payload)
     {

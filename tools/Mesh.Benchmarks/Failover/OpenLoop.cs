@@ -16,7 +16,7 @@ internal sealed class OpenLoop(IContenderNode node, int perSecond, Ledger ledger
     private static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(1);
 
     private readonly long _began = Stopwatch.GetTimestamp();
-    private KeyGenerator _keys = new(seed: 1);
+    private KeyGenerator _keys = new(seed: 1, KeySlice.All);
     private long _sent;
 
     /// <summary>The time since the first request was due.</summary>

@@ -13,6 +13,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(LoopFigures), "closed-loop")]
 [JsonDerivedType(typeof(OpenLoopFigures), "open-loop")]
 [JsonDerivedType(typeof(CompiledMethods), "compiled")]
+[JsonDerivedType(typeof(RemoteKey), "remote-key")]
 [JsonDerivedType(typeof(HeapSize), "heap")]
 [JsonDerivedType(typeof(EventCount), "events")]
 internal abstract record NodeAnswer;

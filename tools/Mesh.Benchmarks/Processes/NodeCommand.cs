@@ -14,6 +14,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(SwitchTelemetry), "switch-telemetry")]
 [JsonDerivedType(typeof(CountCompiled), "count-compiled")]
 [JsonDerivedType(typeof(LoadKeys), "load-keys")]
+[JsonDerivedType(typeof(FindRemoteKey), "find-remote-key")]
 [JsonDerivedType(typeof(MeasureLiveHeap), "measure-live-heap")]
 [JsonDerivedType(typeof(ActivateKeys), "activate-keys")]
 [JsonDerivedType(typeof(MeasureHeap), "measure-heap")]

@@ -18,7 +18,7 @@ internal static class ClusterReport
             $"# {title}",
             "",
             .. Surroundings.Lines(),
-            $"- load: closed loop, {Workload.KeyCount:N0} keys, {DescribePayload(plan)}; {Plan.Nodes} nodes on loopback",
+            $"- load: closed loop, {Count(plan.KeyCount, "key")}, {DescribePayload(plan)}; {Count(plan.NodeCount, "node")} on loopback",
             "- caller: one of the nodes"
                 + (plan.Cells.All(cell => cell.Inside) ? "" : ", or where the load says \"caller outside\", a process that hosts no keys"),
             $"- method: {plan.Method}; a range is from the lowest to the highest run",
@@ -31,6 +31,8 @@ internal static class ClusterReport
             .. Report.Faults(faults),
         ],
         faults.IsEmpty);
+
+    private static string Count(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count:N0} {noun}s";
 
     private static string DescribePayload(Plan plan) => string.Join(" or ", plan.Contenders
         .Select(contender => Contestants.TakesRecords(contender)

@@ -21,6 +21,15 @@ internal sealed class OrleansNode<TReply>(
         await Probes.AnsweredAsync(this, place, cancellation);
     }
 
+    /// <summary>Activates the key's <see cref="IOrderGrain"/>, and returns whether it is in this silo.</summary>
+    public async Task<bool> OwnsAsync(string key)
+    {
+        await SendAsync(key, Workload.Payload);
+        var owner = await _grains.GetGrain<IManagementGrain>(0).GetActivationAddress(_grains.GetGrain<IOrderGrain>(key))
+            ?? throw new NotSupportedException($"This contender has no {nameof(IOrderGrain)}.");
+        return owner.Equals(host.Services.GetRequiredService<ILocalSiloDetails>().SiloAddress);
+    }
+
     /// <inheritdoc/>
     public async ValueTask<bool> EchoAsync(string key, byte[] payload) => isAnswer(await SendAsync(key, payload));
 

@@ -10,6 +10,10 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary><c>events</c>: how fast events reach keys that subscribe, and listeners.</summary>
 internal static class EventsVerb
 {
+    private static readonly IContender[] Known = [.. Contestants.WithSubscribers.Union(Contestants.WithListeners)];
+
+    private static readonly Option<string> Contenders = Options.List("--contenders", "The contenders.", Contestants.Names(Known, ","));
+    private static readonly Option<int> Runs = Options.Number("--runs", "How often the clusters with listeners are started.", 1);
     private static readonly Option<int> Many = Options.Number("--many", "The keys for one event, and the events for one key.", 10_000);
     private static readonly Option<string> Listeners = Options.List("--listeners", "The numbers of listeners.", "1,100,1000");
     private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each is measured.", 5);
@@ -25,12 +29,20 @@ internal static class EventsVerb
         var (subscribers, faults) = (new List<SubscriberFigures>(), new List<string>());
         var listeners = new ListenerFigures([], []);
         var (toKeys, toListeners) = (new SubscribersRun(plan, Console.Error), new ListenersRun(plan, Console.Error));
-        foreach (var contender in Contestants.WithSubscribers)
+        foreach (var contender in Contestants.WithSubscribers.Intersect(plan.Contenders))
         {
             await TryAsync(async () => subscribers.Add(await toKeys.MeasureAsync(contender, cancellation)));
         }
 
-        await TryAsync(async () => listeners = await toListeners.MeasureAsync(Contestants.WithListeners, cancellation));
+        for (var run = 0; run < plan.Runs; run++)
+        {
+            await TryAsync(async () =>
+            {
+                var found = await toListeners.MeasureAsync([.. Contestants.WithListeners.Intersect(plan.Contenders)], cancellation);
+                listeners = found with { Samples = listeners.Samples.AddRange(found.Samples) };
+            });
+        }
+
         return EventsReport.Of(plan, subscribers, listeners, faults);
 
         async Task TryAsync(Func<Task> measure)
@@ -50,16 +62,23 @@ internal static class EventsVerb
     private static Command Create()
     {
         Listeners.Validators.Add(Options.All("--listeners", text => int.TryParse(text, out var count) && count > 0, "numbers from 1 on"));
+        Contenders.Validators.Add(Options.All("--contenders", name => Known.Any(known => known.Name == name), Contestants.Names(Known, ", ")));
         var command = new Command("events", "Events to keys that subscribe, with PostgreSQL and without; to listeners, beside Orleans.")
         {
-            Many, Listeners, Rounds, Seconds, WarmUp, Quick, Document,
+            Contenders, Many, Listeners, Runs, Rounds, Seconds, WarmUp, Quick, Document,
         };
         command.SetAction(async (result, cancellation) =>
             Report.Write(await RunAsync(PlanOf(result), cancellation), result.GetValue(Document)));
         return command;
     }
 
-    private static EventsPlan PlanOf(ParseResult result) => result.GetValue(Quick)
+    private static EventsPlan PlanOf(ParseResult result) => CreateLoads(result) with
+    {
+        Contenders = [.. result.GetValue(Contenders)!.Split(',').Distinct().Select(Contestants.Find)],
+        Runs = result.GetValue(Quick) ? 1 : result.GetValue(Runs),
+    };
+
+    private static EventsPlan CreateLoads(ParseResult result) => result.GetValue(Quick)
         ? new(Many: 300, Listeners: [1, 10], Rounds: 1, Seconds: 0.2, WarmUp: TimeSpan.Zero)
         : new(
             result.GetValue(Many),

@@ -98,7 +98,7 @@ internal static class Contestants
 
     /// <summary>Programs that listen to events, which nobody stores.</summary>
     internal static ImmutableArray<IContender> WithListeners { get; } =
-        [MeshContender.Events, OrleansContender.Streams, OrleansContender.BatchedStreams];
+        [MeshContender.Events, MeshContender.TransientEvents, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
     private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
 

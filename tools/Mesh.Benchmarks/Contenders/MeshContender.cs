@@ -235,6 +235,18 @@ internal sealed class MeshContender : IContender
         IsStored = true,
     };
 
+    /// <summary>Events of a transient topic.</summary>
+    internal static MeshContender TransientEvents { get; } = new(
+        "mesh-transient",
+        "replica mode, which includes TLS between nodes; a transient topic, published and listened to through IMesh",
+        mesh => mesh.AddService<EchoHandler>(MeshContenderNode.Service).AddTransientTopic<Order>(),
+        (host, place) => new MeshEventNode(host, place, isStored: false, isTransient: true),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
     /// <summary>The handler, called through the routing actor.</summary>
     internal static MeshContender Asking { get; } = new(
         "mesh-ask",

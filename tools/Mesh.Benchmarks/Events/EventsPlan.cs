@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Diagnostics;
 using Mesh.Benchmarks.ClosedLoop;
+using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Events;
@@ -13,6 +14,12 @@ namespace Mesh.Benchmarks.Events;
 /// <param name="WarmUp">How long each cluster is warmed up, unless its compiler is quiet sooner.</param>
 internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int Rounds, double Seconds, TimeSpan WarmUp)
 {
+    /// <summary>The contenders to measure.</summary>
+    internal ImmutableArray<IContender> Contenders { get; init; } = [];
+
+    /// <summary>How often the clusters with listeners are started.</summary>
+    internal int Runs { get; init; } = 1;
+
     /// <summary>Repeats a load until the compiler is quiet or the time is up. Returns how many methods its last pass compiled.</summary>
     internal async Task<long> WarmUpAsync(ContenderCluster cluster, Func<Task> pass)
     {

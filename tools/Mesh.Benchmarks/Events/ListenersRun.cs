@@ -22,6 +22,7 @@ internal sealed class ListenersRun(EventsPlan plan, TextWriter progress)
     /// <exception cref="NodeFailedException">A node has failed, or an event was not accepted.</exception>
     internal async Task<ListenerFigures> MeasureAsync(ImmutableArray<IContender> contenders, CancellationToken cancellation)
     {
+        _events.Clear();
         var clusters = new List<(string Name, ContenderCluster Cluster)>();
         try
         {

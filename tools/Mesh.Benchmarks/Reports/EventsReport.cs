@@ -15,7 +15,7 @@ internal static class EventsReport
         "",
         "| | Mesh listeners | Orleans memory streams |",
         "|---|---|---|",
-        "| Publisher | A key, together with its change. This costs one more call per event | Any client or grain |",
+        "| Publisher | Stored topic: a key, together with its change. Transient topic: any code on a node | Any client or grain |",
         "| Failing listener | Gets each event at most once, and sees a gap in the numbers | Is called again for up to a minute |",
         "| Slow listener | Is disconnected with an error | Catches up while the cache still has its events |",
         "| Subscription | Ends with its enumeration | Is stored until it is removed |",
@@ -36,11 +36,12 @@ internal static class EventsReport
             $"- load: {Plan.Nodes} nodes on loopback; an event is a small record; one node publishes, one event with each call, and"
                 + $" {PublishEvents.InFlight} calls in flight; medians of {plan.Rounds} rounds; nodes are asked every"
                 + $" {Burst.Look.TotalMilliseconds} ms what has come",
+            $"- listeners: {plan.Runs} runs with new processes; a range covers all their rounds",
             $"- warm-up: the same loads, until the compiler is quiet or for {plan.WarmUp.TotalSeconds} s",
             "",
-            .. Contestants.WithSubscribers.Union(Contestants.WithListeners).Select(one => $"- **{one.Name}**: {one.Description}"),
+            .. plan.Contenders.Select(one => $"- **{one.Name}**: {one.Description}"),
             "",
-            .. Subscribers(subscribers),
+            .. subscribers.Count == 0 ? [] : Subscribers(subscribers),
             .. Listeners(plan, listeners),
             .. Guarantees,
             .. Report.Faults(faults),
@@ -98,7 +99,9 @@ internal static class EventsReport
     private static double BestOfPeers(ListenerFigures found, int listeners) => found.Samples
         .Where(sample => sample.Listeners == listeners && Contestants.IsPeer(sample.Contender))
         .GroupBy(sample => sample.Contender, sample => sample.Burst.PerSecond)
-        .Max(rates => Spread.Of(rates).Median);
+        .Select(rates => Spread.Of(rates).Median)
+        .DefaultIfEmpty(double.NaN)
+        .Max();
 
     private static string Text(Spread spread, string format) =>
         $"{spread.Median.ToString(format, null)} [{spread.Least.ToString(format, null)}-{spread.Most.ToString(format, null)}]";

@@ -11,7 +11,8 @@ namespace Mesh.Benchmarks.Contenders.Typed;
 /// <param name="host">The node.</param>
 /// <param name="place">Its place in the cluster.</param>
 /// <param name="isStored">Whether its events are in PostgreSQL.</param>
-internal sealed class MeshEventNode(IHost host, ContenderPlace place, bool isStored)
+/// <param name="isTransient">Whether the topic is transient. The node then publishes through <see cref="IMesh"/>.</param>
+internal sealed class MeshEventNode(IHost host, ContenderPlace place, bool isStored, bool isTransient = false)
     : MeshContenderNode(host, place, idempotent: null), IEventNode
 {
     private static readonly string[] Publishers = [.. Enumerable.Range(0, PublishEvents.InFlight).Select(number => $"publisher-{number}")];
@@ -36,8 +37,9 @@ internal sealed class MeshEventNode(IHost host, ContenderPlace place, bool isSto
     }
 
     /// <inheritdoc/>
-    public ValueTask PublishAsync(string key, int publisher) =>
-        _mesh.Get<IPublisher>(Publishers[publisher], Options).PublishAsync(key, Order.Sample);
+    public ValueTask PublishAsync(string key, int publisher) => isTransient
+        ? _mesh.PublishAsync(key, Order.Sample)
+        : _mesh.Get<IPublisher>(Publishers[publisher], Options).PublishAsync(key, Order.Sample);
 
     /// <summary>Calls each of the keys that subscribe to a topic's key.</summary>
     internal Task ForEachSubscriberAsync(string key, int count, Func<ISubscriber, ValueTask> call, CancellationToken cancellation) =>

@@ -47,9 +47,18 @@ internal sealed class DatabaseVerb
     internal static DatabaseVerb Outbox { get; } = new(
         "outbox",
         "A row and a message in one transaction, until the handler has run, beside Wolverine.",
-        new("A row and a message in one transaction", [WolverineContender.Outbox], "1,8,64", Nodes: 1, KeyCount: 1_000)
+        new("A row and a message", [MeshContender.Outbox, WolverineContender.Outbox], "1,8,64", Nodes: 1, KeyCount: 1_000)
         {
             Note = "- request: saves a row and a message with a new DbContext; ends when the handler has run",
+        });
+
+    /// <summary><c>tables</c>: a method writes a row of the application in its key's commit.</summary>
+    internal static DatabaseVerb Tables { get; } = new(
+        "tables",
+        "Calls that change their state in PostgreSQL, with and without a row in the same commit.",
+        new("A row in a key's commit", [MeshContender.Tables, MeshContender.Replica], "1,64", Nodes: 1, KeyCount: 1_000)
+        {
+            Note = "- request: calls a random key, and ends after its commit",
         });
 
     internal Command Command { get; }

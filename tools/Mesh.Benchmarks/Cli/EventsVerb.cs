@@ -62,7 +62,8 @@ internal static class EventsVerb
     private static Command Create()
     {
         Listeners.Validators.Add(Options.All("--listeners", text => int.TryParse(text, out var count) && count > 0, "numbers from 1 on"));
-        Contenders.Validators.Add(Options.All("--contenders", name => Known.Any(known => known.Name == name), Contestants.Names(Known, ", ")));
+        Contenders.Validators.Add(
+            Options.All("--contenders", name => Known.Any(known => known.Name == name), Contestants.Names(Known, ", ")));
         var command = new Command("events", "Events to keys that subscribe, with PostgreSQL and without; to listeners, beside Orleans.")
         {
             Contenders, Many, Listeners, Runs, Rounds, Seconds, WarmUp, Quick, Document,

@@ -88,7 +88,8 @@ internal sealed class LoopOptions
 
     internal void AddTo(Command command)
     {
-        foreach (var option in (Option[])[_contenders, _inFlight, SideBySide, _runs, _rounds, _seconds, _warmUp, _passes, _former, Quick, Document])
+        Option[] options = [_contenders, _inFlight, SideBySide, _runs, _rounds, _seconds, _warmUp, _passes, _former, Quick, Document];
+        foreach (var option in options)
         {
             command.Add(option);
         }

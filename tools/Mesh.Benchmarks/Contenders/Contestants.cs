@@ -29,6 +29,8 @@ internal static class Contestants
         ("mesh-replica", "orleans-stored"),
         ("mesh-replica-reads", "postgres-select"),
         ("mesh-replica-reads", "mesh-stored-reads"),
+        ("mesh-outbox", "wolverine"),
+        ("mesh-tables", "mesh-replica"),
         ("mesh-tls", "mesh"),
         ("mesh-observed", "mesh"),
         ("mesh-gateway-observed", "mesh-gateway"),
@@ -78,7 +80,9 @@ internal static class Contestants
         MeshContender.ReplicaReads,
         SqlContender.Select,
         MeshContender.Mailbox,
+        MeshContender.Outbox,
         WolverineContender.Outbox,
+        MeshContender.Tables,
     ];
 
     /// <summary>Those with an actor for each key that holds its state.</summary>

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -53,6 +54,9 @@ internal sealed class MeshContender : IContender
 
     /// <summary>Whether its nodes run in replica mode, without seeds.</summary>
     private bool IsReplica { get; init; }
+
+    /// <summary>Configures the application's <see cref="OrdersDb"/> further; null if the application has no tables.</summary>
+    private Action<DbContextOptionsBuilder>? ConfigureDb { get; init; }
 
     /// <summary>A handler that answers immediately, called through <see cref="MeshClient"/>.</summary>
     internal static MeshContender Handlers { get; } = new(
@@ -204,6 +208,33 @@ internal sealed class MeshContender : IContender
         IsReplica = true,
     };
 
+    /// <summary>A row and a message in one transaction of the application.</summary>
+    internal static MeshContender Outbox { get; } = new(
+        "mesh-outbox",
+        "replica mode; UseMeshOutbox; each message goes to a random key",
+        mesh => mesh.AddService<IOrderReceiver, OrderReceiverService>(),
+        (host, place) => new MeshMessageNode(host, place, SaveAsync),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+        ConfigureDb = options => options.UseMeshOutbox(),
+    };
+
+    /// <summary><see cref="Replica"/> with a row of the application in each commit.</summary>
+    internal static MeshContender Tables { get; } = new(
+        "mesh-tables",
+        "replica mode; each call changes the state, and inserts a row through IMeshDb in the same commit",
+        mesh => mesh.UseDbContext<OrdersDb>().AddService<IOrderBook, OrderBookService>(),
+        (host, place) => new TypedNode(
+            host, place, static (mesh, key, options) => mesh.Get<IOrderBook>(key, options).AddAsync(Order.Sample), idempotent: null),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+        ConfigureDb = _ => { },
+    };
+
     /// <summary>Stored changes with messages, reminders and events.</summary>
     internal static MeshContender Soak { get; } = new(
         "mesh-soak",
@@ -262,13 +293,20 @@ internal sealed class MeshContender : IContender
 
     /// <inheritdoc/>
     public IDisposable? Prepare(ContenderPlace place) =>
-        _tls ? new ClusterCertificates(place) : IsStored ? new ClusterDatabase(place) : null;
+        _tls ? new ClusterCertificates(place) : IsStored ? new ClusterDatabase(place, ConfigureDb is null ? null : OrdersDb.Tables) : null;
 
     /// <inheritdoc/>
     public async Task<IContenderNode> StartAsync(ContenderPlace place, CancellationToken cancellation)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.None);
+        if (ConfigureDb is { } configureDb)
+        {
+            // Wolverine's registration also makes the options a singleton.
+            builder.Services.AddDbContext<OrdersDb>(
+                options => configureDb(options.UseNpgsql(OrdersDb.GetConnectionString(place))), optionsLifetime: ServiceLifetime.Singleton);
+        }
+
         builder.Services.AddMesh(ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place))), mesh =>
         {
             if (place.HostsKeys)
@@ -284,6 +322,15 @@ internal sealed class MeshContender : IContender
     private static ValueTask<Order> Add(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).AddAsync(Order.Sample);
 
     private static ValueTask<Order> Read(IMesh mesh, string key, RequestOptions options) => mesh.Get<IOrders>(key, options).ReadAsync();
+
+    private static async ValueTask SaveAsync(IServiceProvider services, string key, OrderPlaced message)
+    {
+        await using var scope = services.CreateAsyncScope();
+        var db = scope.ServiceProvider.GetRequiredService<OrdersDb>();
+        db.AddOrder(message.Order);
+        db.Messages().To<IOrderReceiver>(key).Send(receiver => receiver.ReceiveAsync(message));
+        await db.SaveChangesAsync();
+    }
 
     private string SettingsAt(ContenderPlace place) => $"""
         {_settings}

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore;
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
 /// <summary>The application's table, with the same mapping and connection settings for every contender.</summary>
-internal class OrdersDb(DbContextOptions options) : DbContext(options)
+internal sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(options)
 {
     internal const int MaxConnections = 64;
 

@@ -58,8 +58,8 @@ internal static class StateHosting
             && !RunningProgram.Current.IsBuildTool)
         {
             return $"{TypeNames.Of(service.Type)} uses IMeshDb or IMeshTransaction, which need a state store in PostgreSQL. "
-                + (inMemory ?? "Set mesh.state.postgres or mesh.cluster.postgres to the database that has your tables. In the test kit, set "
-                    + "mesh.state.postgres in MeshTestOptions.Hocon.");
+                + (inMemory ?? "Set mesh.state.postgres or mesh.cluster.postgres to the database that has your tables. In the test kit, "
+                    + "set mesh.state.postgres in MeshTestOptions.Hocon.");
         }
 
         return service.NeedsStore && !definition.IsDurable

@@ -12,7 +12,8 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
 {
     private readonly Dictionary<Type, Action<IServiceCollection>> _contexts = [];
 
-    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IMeshDb<>), ServiceNeeds.Tables, site => site.BindGeneric(Bind<DbContext>))];
+    public IEnumerable<ParameterBinding> Bindings =>
+        [new(typeof(IMeshDb<>), ServiceNeeds.Tables, site => site.BindGeneric(Bind<DbContext>))];
 
     public void Add<TContext>()
         where TContext : DbContext => _contexts[typeof(TContext)] = static services => services

@@ -9,7 +9,9 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>Connects the context of a request's scope to the request's commit, until the scope is disposed.</summary>
-/// <remarks>A pooled context outlives the scope, so disposal must undo everything. The container disposes of this object before the context.</remarks>
+/// <remarks>
+/// A pooled context outlives the scope, so disposal must undo everything. The container disposes of this object before the context.
+/// </remarks>
 internal abstract class DbContextSession(DbContext context) : ITableSession, IAsyncDisposable
 {
     private TablePart? _part;
@@ -42,7 +44,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         if (!context.Database.IsNpgsql())
         {
             throw new InvalidOperationException(
-                $"Cannot use {name} in a key's commit, because its provider is {context.Database.ProviderName}. Configure it with UseNpgsql.");
+                $"Cannot use {name} in a key's commit, because its provider is {context.Database.ProviderName}. Configure it with "
+                + "UseNpgsql.");
         }
 
         var strategy = MeshExecutionStrategy.Find(context) ?? throw new InvalidOperationException(

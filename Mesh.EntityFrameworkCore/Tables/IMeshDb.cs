@@ -14,6 +14,8 @@ namespace Mesh;
 public interface IMeshDb<out TContext>
     where TContext : DbContext
 {
-    /// <summary>The context of the request's scope. Other dependencies of the same request that take the context get this object too.</summary>
+    /// <summary>
+    /// The context of the request's scope. Other dependencies of the same request that take the context get this object too.
+    /// </summary>
     TContext Context { get; }
 }

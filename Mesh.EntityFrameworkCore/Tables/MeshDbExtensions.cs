@@ -6,7 +6,9 @@ namespace Mesh;
 /// <summary>Adds EF Core contexts to a node.</summary>
 public static class MeshDbExtensions
 {
-    /// <summary>Lets the node's services take <see cref="IMeshDb{TContext}"/>, and write the context's tables in the commit of their key.</summary>
+    /// <summary>
+    /// Lets the node's services take <see cref="IMeshDb{TContext}"/>, and write the context's tables in the commit of their key.
+    /// </summary>
     /// <remarks>
     /// Register the context in the container as usual, before or after this call. The context behaves as before in services that do not
     /// take <see cref="IMeshDb{TContext}"/>, and outside of Mesh.

@@ -5,8 +5,8 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>
-/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and refuses the application's own transactions. It does nothing
-/// for a context outside of a key's method.
+/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and refuses the application's own transactions. It does
+/// nothing for a context outside of a key's method.
 /// </summary>
 internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInterceptor, IDbConnectionInterceptor, IDbTransactionInterceptor
 {
@@ -31,7 +31,8 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         Wait(OnExecutingAsync(eventData, result, CancellationToken.None));
 
     public ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
-        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result, CancellationToken cancellationToken = default) =>
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default) =>
         OnExecutingAsync(eventData, result, cancellationToken);
 
     public InterceptionResult<int> NonQueryExecuting(DbCommand command, CommandEventData eventData, InterceptionResult<int> result) =>
@@ -64,9 +65,11 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         return Task.CompletedTask;
     }
 
-    public void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) => OnError(eventData.Context, eventData.Exception);
+    public void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
+        OnError(eventData.Context, eventData.Exception);
 
-    public Task ConnectionFailedAsync(DbConnection connection, ConnectionErrorEventData eventData, CancellationToken cancellationToken = default)
+    public Task ConnectionFailedAsync(
+        DbConnection connection, ConnectionErrorEventData eventData, CancellationToken cancellationToken = default)
     {
         ConnectionFailed(connection, eventData);
         return Task.CompletedTask;
@@ -101,14 +104,17 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         RefuseInSession(eventData.Context, "commit", result);
 
     public ValueTask<InterceptionResult> TransactionCommittingAsync(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default) =>
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
         new(TransactionCommitting(transaction, eventData, result));
 
-    public InterceptionResult TransactionRollingBack(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
+    public InterceptionResult TransactionRollingBack(
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
         RefuseInSession(eventData.Context, "roll back", result);
 
     public ValueTask<InterceptionResult> TransactionRollingBackAsync(
-        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken = default) =>
+        DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
+        CancellationToken cancellationToken = default) =>
         new(TransactionRollingBack(transaction, eventData, result));
 
     private static DbContextSession? FindSession(DbContext? context) => MeshExecutionStrategy.Find(context)?.Session;
@@ -138,8 +144,8 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
 
     private static T RefuseInSession<T>(DbContext? context, string verb, T result) => FindSession(context) is { } session
         ? throw session.Part.Refuse(
-            $"Cannot {verb} a transaction on the context of IMeshDb. Mesh begins a read-committed transaction at the first write, and commits "
-            + "it after the method has returned. To roll back, throw an exception. To lock rows, use SELECT ... FOR UPDATE.")
+            $"Cannot {verb} a transaction on the context of IMeshDb. Mesh begins a read-committed transaction at the first write, and "
+            + "commits it after the method has returned. To roll back, throw an exception. To lock rows, use SELECT ... FOR UPDATE.")
         : result;
 
     /// <summary>The synchronous methods of EF Core block their thread anyway.</summary>

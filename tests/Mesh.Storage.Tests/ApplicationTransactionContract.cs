@@ -34,7 +34,8 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
     {
         var reply = new StoredReply(Guid.NewGuid(), 7, [1]);
         await using var transaction = await BeginAndInsertAsync();
-        var commit = CreateCommit(await ClaimAsync("anna"), transaction) with { Sent = [new(Key("ben"), "deposit", Json("{}"))], Reply = reply };
+        var commit =
+            CreateCommit(await ClaimAsync("anna"), transaction) with { Sent = [new(Key("ben"), "deposit", Json("{}"))], Reply = reply };
 
         var result = await Store.CommitAsync(commit, default);
 
@@ -204,7 +205,8 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
         await using var other = new NpgsqlConnection(settings.ConnectionString);
         await other.OpenAsync();
 
-        var refusal = await Assert.ThrowsAsync<StoreRefusedException>(() => Store.ApplicationTables!.BeginAsync(other, new(Patience), default));
+        var refusal =
+            await Assert.ThrowsAsync<StoreRefusedException>(() => Store.ApplicationTables!.BeginAsync(other, new(Patience), default));
 
         Mentions.All(refusal.Message, "template1", Store.Id!.Name);
     }

@@ -90,7 +90,8 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
     public object Create(in Request request, CallChanges? changes) =>
-        _create(provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request, changes) : client, isStream: false)));
+        _create(
+            provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request, changes) : client, isStream: false)));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>

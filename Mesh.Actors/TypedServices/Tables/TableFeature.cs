@@ -8,7 +8,8 @@ internal sealed class TableFeature : IKeyFeature
 {
     private const string MeshDbName = "Mesh.IMeshDb`1";
 
-    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IMeshTransaction), ServiceNeeds.Tables, _ => (in call) => TablePart.Get(call))];
+    public IEnumerable<ParameterBinding> Bindings =>
+        [new(typeof(IMeshTransaction), ServiceNeeds.Tables, _ => (in call) => TablePart.Get(call))];
 
     /// <summary>Without its feature, <c>IMeshDb</c> would only be reported as a service that the container lacks.</summary>
     public IEnumerable<string> Validate(ServiceParameters service) => service.All.Any(parameter => IsMeshDb(parameter.ParameterType))

@@ -52,7 +52,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         {
             _session = _beginning is null
                 ? session
-                : throw Refuse("Cannot resolve IMeshDb after IMeshTransaction has begun its transaction. Take both in the service's constructor.");
+                : throw Refuse(
+                    "Cannot resolve IMeshDb after IMeshTransaction has begun its transaction. Take both in the service's constructor.");
         }
     }
 
@@ -88,7 +89,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         {
             throw Refuse(
                 $"Cannot call '{service}' after the method has begun to write tables. The called method could wait for this transaction's "
-                + "locks, and PostgreSQL cannot detect that deadlock. Make the call before the first write, or send a message with IMessages.");
+                + "locks, and PostgreSQL cannot detect that deadlock. Make the call before the first write, or send a message with "
+                + "IMessages.");
         }
     }
 
@@ -207,7 +209,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_hasEnded)
         {
             throw new InvalidOperationException(
-                "Cannot write tables after their request has ended. Do not keep IMeshDb or IMeshTransaction, or pass them to background work.");
+                "Cannot write tables after their request has ended. Do not keep IMeshDb or IMeshTransaction, or pass them to background "
+                + "work.");
         }
 
         if (!CanWrite)

@@ -13,7 +13,9 @@ internal interface IKeyFeature
     /// <summary>Returns an error for each problem with a service's parameters. Called at startup for every service.</summary>
     IEnumerable<string> Validate(ServiceParameters service) => [];
 
-    /// <summary>Returns what a service's parameters lack in the complete container; null for nothing. Called at startup for every service.</summary>
+    /// <summary>
+    /// Returns what a service's parameters lack in the complete container; null for nothing. Called at startup for every service.
+    /// </summary>
     string? CheckRegistrations(ServiceParameters service, IServiceProvider services) => null;
 
     /// <summary>Called when a method clears its state, even if the service takes none of the feature's parameters.</summary>

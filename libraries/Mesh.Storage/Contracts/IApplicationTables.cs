@@ -32,7 +32,9 @@ internal interface IApplicationTransaction : IAsyncDisposable
 
     ApplicationTransactionState State { get; }
 
-    /// <summary>Stores a key's changes and commits the transaction, in one message that is never sent again. Call it at most once.</summary>
+    /// <summary>
+    /// Stores a key's changes and commits the transaction, in one message that is never sent again. Call it at most once.
+    /// </summary>
     /// <param name="commit">The key's changes.</param>
     /// <param name="cancellationToken">Ends the wait with <see cref="CommitOutcome.InDoubt"/>. The commit itself continues.</param>
     Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken);
@@ -45,7 +47,9 @@ internal enum ApplicationTransactionState
     /// <summary>The connection was lost, so the server rolls the transaction back.</summary>
     ConnectionLost,
 
-    /// <summary>The application has tried to commit, has rolled back, or has closed the connection. The transaction is rolled back.</summary>
+    /// <summary>
+    /// The application has tried to commit, has rolled back, or has closed the connection. The transaction is rolled back.
+    /// </summary>
     EndedByApplication,
 }
 

@@ -4,7 +4,9 @@ using Npgsql;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>The statements that Mesh runs in a transaction of the application. They need no function or table of their own.</summary>
-/// <remarks>Plain SQL cannot raise an error, so these statements cast a text to a number. PostgreSQL quotes the text in its error.</remarks>
+/// <remarks>
+/// Plain SQL cannot raise an error, so these statements cast a text to a number. PostgreSQL quotes the text in its error.
+/// </remarks>
 internal static class ApplicationStatements
 {
     /// <summary>Returns the schema of Mesh's tables and the search path of Mesh's connections, both quoted.</summary>
@@ -43,7 +45,8 @@ internal static class ApplicationStatements
         $"select (select id from {schema}.mesh_schema), set_config('idle_in_transaction_session_timeout', $1, true)";
 
     public static bool IsFromGuard(PostgresException error) =>
-        error.SqlState == PostgresErrorCodes.InvalidTextRepresentation && error.MessageText.Contains(ClaimLostText, StringComparison.Ordinal);
+        error.SqlState == PostgresErrorCodes.InvalidTextRepresentation
+            && error.MessageText.Contains(ClaimLostText, StringComparison.Ordinal);
 
     /// <summary>Formats a timeout in milliseconds. The minimum is one second, because zero would disable the timeout.</summary>
     public static string FormatTimeout(TimeSpan timeout) =>

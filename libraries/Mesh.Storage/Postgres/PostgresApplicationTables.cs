@@ -10,7 +10,8 @@ namespace Mesh.Storage.Postgres;
 internal sealed class PostgresApplicationTables(PostgresDatabase database, PostgresConnections connections) : IApplicationTables
 {
     /// <summary>The remedy for a missing privilege.</summary>
-    public const string PrivilegeAdvice = "Grant the role of the application's connection the privileges that `Mesh.Node --state-schema` lists.";
+    public const string PrivilegeAdvice =
+        "Grant the role of the application's connection the privileges that `Mesh.Node --state-schema` lists.";
 
     private volatile Location? _location; // read on first use, so that other applications never run the query
     private int _openTransactions;
@@ -53,7 +54,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     {
         try
         {
-            var rows = await connections.QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1)))
+            var rows = await connections
+                .QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1)))
                 .ConfigureAwait(false);
             return rows[0];
         }

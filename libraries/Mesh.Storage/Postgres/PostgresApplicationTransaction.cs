@@ -33,8 +33,9 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     public DbTransaction Transaction => _transaction;
 
     /// <inheritdoc/>
-    public ApplicationTransactionState State =>
-        _connectionState == ApplicationTransactionState.Open && IsCompleted() ? ApplicationTransactionState.EndedByApplication : _connectionState;
+    public ApplicationTransactionState State => _connectionState == ApplicationTransactionState.Open && IsCompleted()
+        ? ApplicationTransactionState.EndedByApplication
+        : _connectionState;
 
     /// <inheritdoc/>
     public async Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken)
@@ -82,7 +83,8 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         }
     }
 
-    private static string Describe(KeyCommit commit, string reason) => $"Failed to store {commit.Before.Key} and its table changes: {reason}.";
+    private static string Describe(KeyCommit commit, string reason) =>
+        $"Failed to store {commit.Before.Key} and its table changes: {reason}.";
 
     private static CommitResult RolledBack(KeyCommit commit, string reason) =>
         new(CommitOutcome.Unavailable, $"{Describe(commit, reason)} Nothing was stored.") { MustRunAgain = true };
@@ -93,12 +95,15 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         return new(CommitOutcome.Refused, detail) { MethodFailure = new InvalidOperationException(detail, cause) };
     }
 
-    /// <summary>Decides what an exception of the last batch means. Only an error from a server that is still connected proves a rollback.</summary>
+    /// <summary>
+    /// Decides what an exception of the last batch means. Only an error from a server that is still connected proves a rollback.
+    /// </summary>
     private static CommitResult Classify(KeyCommit commit, Exception exception, bool isConnectionOpen)
     {
         if (exception is NpgsqlOperationInProgressException)
         {
-            return Failed(commit, "the method has returned while a command was running. Await each command, and dispose of each reader", exception);
+            return Failed(
+                commit, "the method has returned while a command was running. Await each command, and dispose of each reader", exception);
         }
 
         var failure = exception as DatabaseException ?? PostgresFaults.Explain(exception, isConnectionOpen);
@@ -144,7 +149,8 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
             result = Classify(commit, exception, _connectionState == ApplicationTransactionState.Open);
         }
 
-        if (result.Outcome == CommitOutcome.InDoubt && !_options.SendsOnce && await _database.CommitAsync([commit]).ConfigureAwait(false) is [true])
+        if (result.Outcome == CommitOutcome.InDoubt && !_options.SendsOnce
+            && await _database.CommitAsync([commit]).ConfigureAwait(false) is [true])
         {
             result = new(CommitOutcome.Committed);
         }
@@ -158,7 +164,8 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     {
         var batch = new NpgsqlBatch(_connection) { Timeout = 0 };
         var commands = batch.BatchCommands;
-        commands.Add(ApplicationStatements.Create(ApplicationStatements.LimitStatements, ApplicationStatements.FormatTimeout(_options.TimeLeft)));
+        commands.Add(
+            ApplicationStatements.Create(ApplicationStatements.LimitStatements, ApplicationStatements.FormatTimeout(_options.TimeLeft)));
         commands.Add(new NpgsqlBatchCommand(ApplicationStatements.AllowCommit));
         commands.Add(new NpgsqlBatchCommand(ApplicationStatements.CheckConstraints));
         commands.Add(ApplicationStatements.Create(ApplicationStatements.ApplySettings, SearchPath));
@@ -167,7 +174,9 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         return batch;
     }
 
-    /// <summary>Npgsql has no public property for this, but a completed or disposed transaction refuses to report its isolation level.</summary>
+    /// <summary>
+    /// Npgsql has no public property for this, but a completed or disposed transaction refuses to report its isolation level.
+    /// </summary>
     private bool IsCompleted()
     {
         try

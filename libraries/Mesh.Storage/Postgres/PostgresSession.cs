@@ -128,7 +128,8 @@ internal sealed class PostgresSession : IAsyncDisposable
         return true;
     }
 
-    private void OnNotice(object sender, NpgsqlNoticeEventArgs notice) => _isUnconfirmed |= PostgresFaults.EndsWaitForStandby(notice.Notice);
+    private void OnNotice(object sender, NpgsqlNoticeEventArgs notice) =>
+        _isUnconfirmed |= PostgresFaults.EndsWaitForStandby(notice.Notice);
 
     private void Begin(IDisposable statement)
     {

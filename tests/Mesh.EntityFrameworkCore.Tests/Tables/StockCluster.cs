@@ -7,7 +7,9 @@ using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Tests.Tables;
 
-/// <summary>A test cluster with the stock services. Mesh's tables are in the schema <c>runtime</c>, and the application's in <c>public</c>.</summary>
+/// <summary>
+/// A test cluster with the stock services. Mesh's tables are in the schema <c>runtime</c>, and the application's in <c>public</c>.
+/// </summary>
 public sealed class StockCluster : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
@@ -50,7 +52,8 @@ public sealed class StockCluster : IAsyncDisposable
                 Log = stock.Log.Enqueue,
                 Services = services =>
                 {
-                    services.AddSingleton(stock.Scripts).AddScoped<LineRepository>().AddSingleton(_ => NpgsqlDataSource.Create(connectionString));
+                    services.AddSingleton(stock.Scripts).AddScoped<LineRepository>();
+                    services.AddSingleton(_ => NpgsqlDataSource.Create(connectionString));
                     (addDatabase ?? (services => AddPooledWithRetries(services, connectionString)))(services);
                 },
             });

@@ -137,7 +137,8 @@ public sealed class StockService(
 
     public ValueTask Look() => ChangeOnlyTables();
 
-    public IAsyncEnumerable<string> StreamKeys() => db.Context.Lines.Select(line => line.Key).Where(own => own == key.Value).AsAsyncEnumerable();
+    public IAsyncEnumerable<string> StreamKeys() =>
+        db.Context.Lines.Select(line => line.Key).Where(own => own == key.Value).AsAsyncEnumerable();
 
     public ValueTask<int> GetCount() => new(state.Value.Count);
 

@@ -45,7 +45,8 @@ public sealed class TableCommitTests(StockFixture fixture)
             run => run.Db.Database.SqlQuery<int>($"insert into lines (key) values ({run.Key}) returning id").ToListAsync(),
             run => run.Db.Lines.Where(line => line.Key == run.Key).ExecuteDeleteAsync(),
             run => run.Db.Lines.Where(line => line.Key == run.Key).ExecuteUpdateAsync(set => set.SetProperty(line => line.Key, "moved")),
-            async run => await (await run.Transaction.GetAsync()).Connection!.ExecuteAsync("insert into lines (key) values (@Key)", new { run.Key }),
+            async run =>
+                await (await run.Transaction.GetAsync()).Connection!.ExecuteAsync("insert into lines (key) values (@Key)", new { run.Key }),
         ];
         foreach (var write in writes)
         {
@@ -53,7 +54,8 @@ public sealed class TableCommitTests(StockFixture fixture)
             var key = Stock.Scripts.Add(async run =>
             {
                 await write(run);
-                (seenInside, seenOutside) = (await run.Db.Lines.CountAsync(line => line.Key == run.Key), await Stock.CountRowsAsync(run.Key));
+                (seenInside, seenOutside) =
+                    (await run.Db.Lines.CountAsync(line => line.Key == run.Key), await Stock.CountRowsAsync(run.Key));
             });
             await Stock.QueryAsync<int>("insert into lines (key) values (@key)", new { key });
 
@@ -91,7 +93,8 @@ public sealed class TableCommitTests(StockFixture fixture)
         await stock.ChangeOnlyTables();
         await stock.ChangeOnlyTables();
 
-        Assert.Equal(1, await Stock.QueryAsync<int>("select version from runtime.mesh_state where service = 'stock' and key = @key", new { key }));
+        Assert.Equal(
+            1, await Stock.QueryAsync<int>("select version from runtime.mesh_state where service = 'stock' and key = @key", new { key }));
         await Stock.AssertStoredAsync(key, count: 0, rows: 1);
     }
 
@@ -198,7 +201,8 @@ public sealed class TableCommitTests(StockFixture fixture)
         const int Contexts = 8; // more than the pool has
         var key = AddWriter();
         await Stock.Get(key).Change();
-        await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(Stock.Scripts.Add(run => run.Db.Database.BeginTransactionAsync())).Change());
+        await Assert.ThrowsAsync<MeshException>(async () =>
+            await Stock.Get(Stock.Scripts.Add(run => run.Db.Database.BeginTransactionAsync())).Change());
 
         await UseContextsAsync(Contexts);
 
@@ -213,7 +217,8 @@ public sealed class TableCommitTests(StockFixture fixture)
             Assert.Equal(System.Data.ConnectionState.Closed, db.Database.GetDbConnection().State);
             await using (await db.Database.BeginTransactionAsync())
             {
-                await Assert.ThrowsAsync<InvalidOperationException>(() => db.Lines.CountAsync()); // the retrying strategy refuses transactions
+                await Assert.ThrowsAsync<InvalidOperationException>(() =>
+                    db.Lines.CountAsync()); // the retrying strategy refuses transactions
             }
 
             await (count > 1 ? UseContextsAsync(count - 1) : Task.CompletedTask);

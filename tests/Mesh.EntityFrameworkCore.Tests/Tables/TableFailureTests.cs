@@ -19,7 +19,8 @@ public sealed class TableFailureTests(StockFixture fixture)
     {
         foreach (var column in new[] { "claim", "version" })
         {
-            var key = AddDisturbedOnce(run => Stock.QueryAsync<int>($"update runtime.mesh_state set {column} = {column} # 1 where key = '{run.Key}'"));
+            var key = AddDisturbedOnce(run =>
+                Stock.QueryAsync<int>($"update runtime.mesh_state set {column} = {column} # 1 where key = '{run.Key}'"));
 
             await Stock.Get(key).Change();
 
@@ -123,7 +124,8 @@ public sealed class TableFailureTests(StockFixture fixture)
     [PostgresFact]
     public async Task Deadlock_BetweenTwoKeys_BothTakeEffectOnce()
     {
-        TaskCompletionSource[] locked = [new(TaskCreationOptions.RunContinuationsAsynchronously), new(TaskCreationOptions.RunContinuationsAsynchronously)];
+        TaskCompletionSource[] locked =
+            [new(TaskCreationOptions.RunContinuationsAsynchronously), new(TaskCreationOptions.RunContinuationsAsynchronously)];
         var keys = Enumerable.Range(0, 2).Select(own => Stock.Scripts.Add(async run =>
         {
             var connection = (await run.Transaction.GetAsync()).Connection!;

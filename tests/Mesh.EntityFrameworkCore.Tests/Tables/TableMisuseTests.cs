@@ -97,12 +97,14 @@ public sealed class TableMisuseTests(StockFixture fixture)
 
     [PostgresFact]
     public Task Misuse_CaughtByTheMethod_StillFailsTheCall() =>
-        AssertRefusedAfterSaveAsync(run => Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.RollbackTransactionAsync()), "Cannot roll back");
+        AssertRefusedAfterSaveAsync(
+            run => Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.RollbackTransactionAsync()), "Cannot roll back");
 
     [PostgresFact]
     public async Task AnotherIsolationLevel_IsRefused()
     {
-        await AssertRefusedAsync(run => run.Db.Database.BeginTransactionAsync(IsolationLevel.Serializable), "Cannot begin", "read-committed");
+        await AssertRefusedAsync(
+            run => run.Db.Database.BeginTransactionAsync(IsolationLevel.Serializable), "Cannot begin", "read-committed");
         await AssertRefusedAsync(run => run.Db.Database.ExecuteSqlRawAsync("set transaction isolation level serializable"), "25001");
     }
 
@@ -118,11 +120,13 @@ public sealed class TableMisuseTests(StockFixture fixture)
 
     [PostgresFact]
     public Task Dapper_OnTheContextsConnectionWithoutTheTransaction_IsRefused() => AssertRefusedAsync(
-        run => run.Db.Database.GetDbConnection().ExecuteAsync("insert into lines (key) values (@Key)", new { run.Key }), "IMeshTransaction");
+        run => run.Db.Database.GetDbConnection().ExecuteAsync("insert into lines (key) values (@Key)", new { run.Key }),
+        "IMeshTransaction");
 
     [PostgresFact]
     public Task MethodContinues_AfterAFailedStatement_IsRefused() =>
-        AssertRefusedAfterSaveAsync(run => Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0")), "savepoint");
+        AssertRefusedAfterSaveAsync(
+            run => Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0")), "savepoint");
 
     private Task AssertRefusedAfterSaveAsync(Func<Run, Task> misuse, params string[] remedy) => AssertRefusedAsync(
         async run =>

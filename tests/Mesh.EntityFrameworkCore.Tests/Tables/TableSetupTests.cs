@@ -19,7 +19,8 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
 
     [PostgresFact]
     public Task PooledFactory_WithAutoPrepare_WritesInTheCommit() => AssertWorksAsync((services, database) =>
-        services.AddPooledDbContextFactory<StockDb>(options => options.UseNpgsql($"{database};Max Auto Prepare=20;Auto Prepare Min Usages=1")));
+        services.AddPooledDbContextFactory<StockDb>(options =>
+            options.UseNpgsql($"{database};Max Auto Prepare=20;Auto Prepare Min Usages=1")));
 
     [PostgresFact]
     public Task AspireRegistration_WritesInTheCommit() => AssertWorksAsync((services, database) =>
@@ -37,7 +38,8 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
     [PostgresFact]
     public async Task Filter_TurnsADeadlockIntoARefusalOrHidesIt_TheMethodRunsAgain()
     {
-        await using var stock = await StockCluster.StartAsync(await postgres.CreateDatabaseAsync(), configure: mesh => mesh.AddFilter<ErrorFilter>());
+        await using var stock =
+            await StockCluster.StartAsync(await postgres.CreateDatabaseAsync(), configure: mesh => mesh.AddFilter<ErrorFilter>());
         var (refused, hidden) = (stock.Scripts.Add(DeadlockOnceAsync), stock.Scripts.Add(DeadlockOnceAsync));
 
         await stock.Get(refused).Change();
@@ -84,7 +86,8 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
     public async Task Write_RoleCannotUseMeshTables_IsRefused()
     {
         var database = await postgres.CreateDatabaseAsync();
-        await using var stock = await StockCluster.StartAsync(database, services => StockCluster.AddPooledWithRetries(services, $"{database};Username=clerk"));
+        await using var stock =
+            await StockCluster.StartAsync(database, services => StockCluster.AddPooledWithRetries(services, $"{database};Username=clerk"));
         await stock.QueryAsync<int>("create role clerk login; grant all on lines to clerk");
         var key = stock.Scripts.Add(run => run.SaveLineAsync());
 
@@ -113,9 +116,11 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
         var hocon = $"mesh.state.postgres = \"{await postgres.CreateDatabaseAsync()}\"";
 
         Mentions.Any((await RefuseAsync(mesh => mesh.AddService<IHooked, HookedService>(), hocon)).Faults, "mesh.UseDbContext<StockDb>");
-        Mentions.Any((await RefuseAsync(mesh => mesh.AddService<IHooked, HookedService>().UseDbContext<StockDb>(), hocon)).Faults, "AddDbContext");
+        Mentions.Any(
+            (await RefuseAsync(mesh => mesh.AddService<IHooked, HookedService>().UseDbContext<StockDb>(), hocon)).Faults, "AddDbContext");
         Mentions.Any((await RefuseAsync(mesh => mesh.AddService<ILedger, LedgerService>(), hocon)).Faults, "NpgsqlDataSource");
-        Mentions.Any((await RefuseAsync(mesh => mesh.AddService<IHooked, TwoContexts>().UseDbContext<StockDb>(), hocon)).Faults, "one connection");
+        Mentions.Any(
+            (await RefuseAsync(mesh => mesh.AddService<IHooked, TwoContexts>().UseDbContext<StockDb>(), hocon)).Faults, "one connection");
     }
 
     /// <summary>Checks a commit, a rollback and a repeated method, several times on the same connections.</summary>

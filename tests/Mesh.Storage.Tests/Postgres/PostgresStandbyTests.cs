@@ -116,7 +116,8 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
         await using var connection = await ConnectSafeAsync();
         await using var transaction = await store.ApplicationTables!.BeginAsync(connection, new(Patience), default);
         using var deadline = new CancellationTokenSource();
-        var commit = store.CommitAsync(new() { Before = await ClaimAsync("anna"), State = Json("1"), Transaction = transaction }, deadline.Token);
+        var commit =
+            store.CommitAsync(new() { Before = await ClaimAsync("anna"), State = Json("1"), Transaction = transaction }, deadline.Token);
         await WaitAsync("true");
 
         await deadline.CancelAsync();
@@ -142,7 +143,8 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
 
     private async Task<NpgsqlConnection> ConnectSafeAsync()
     {
-        var connection = new NpgsqlConnection($"{_database.ConnectionString};Options=-c synchronous_commit=on;Command Timeout=1;Pooling=false");
+        var connection =
+            new NpgsqlConnection($"{_database.ConnectionString};Options=-c synchronous_commit=on;Command Timeout=1;Pooling=false");
         await connection.OpenAsync();
         return connection;
     }

@@ -35,6 +35,7 @@ internal static class NodeVerb
         var extras = new NodeCustomization(
             safeguards,
             services => services
+                .AddJournalDatabase()
                 .AddSingleton<DatabaseDecorator>(
                     database => safeguards.Store == StoreSafeguards.All ? database : new UnsafeDatabase(database, safeguards.Store))
                 .AddSingleton(provider => new Store(
@@ -48,6 +49,7 @@ internal static class NodeVerb
             {
                 OrderBuild.AddTo(mesh);
                 NewsServices.AddTo(mesh);
+                JournalServices.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {
                     mesh.AddService<ITally, TallyService>();

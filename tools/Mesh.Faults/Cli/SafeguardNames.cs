@@ -21,6 +21,8 @@ internal static class SafeguardNames
             ["transaction"] = all => all with { Store = all.Store with { OneTransaction = false } },
             ["order"] = all => all with { Store = all.Store with { Order = false } },
             ["ids"] = all => all with { Store = all.Store with { MessageIds = false } },
+            ["table-guard"] = all => all with { Store = all.Store with { TableGuard = false } },
+            ["table-once"] = all => all with { Store = all.Store with { TableCommitsSentOnce = false } },
             ["replies"] = all => all with { StoredReplies = false },
             ["compare"] = all => all with { DisabledRules = all.DisabledRules | ReplicaRule.CompareWithStore },
             ["listed"] = all => all with { DisabledRules = all.DisabledRules | ReplicaRule.TrustOnlyListedNodes },

@@ -63,6 +63,15 @@ internal sealed class DatabaseRelay : IAsyncDisposable
     /// </summary>
     internal Task CutAfterAsync(string text) => _cut.SetAsync(text);
 
+    /// <summary>Cuts all connections now. What is held up on them never arrives.</summary>
+    internal void CutAll()
+    {
+        foreach (var connection in _connections.Keys)
+        {
+            connection.Dispose();
+        }
+    }
+
     /// <summary>Waits until the database has done everything that the node asked for on connections that the node has closed.</summary>
     internal async Task WaitUntilClosedAsync(CancellationToken patience)
     {

@@ -25,6 +25,8 @@ internal sealed record SafeguardProof(string Safeguard, string Row, string Promi
         new("replies", "45", BankLoad.Once),
         new("stand-in", "52l", "longest wait of a caller ≤ 3 s"),
         new("suspicion", "13b", "0 failed requests"),
+        new("table-guard", "60b", TableScenarios.RowsMatchState),
+        new("table-once", "60c", TableScenarios.RowsMatchState),
         new("transaction", "45", BankLoad.InOrder),
         new("version", "45", BankLoad.InOrder),
     ];

@@ -107,8 +107,8 @@ public interface IMesh
     /// </summary>
     /// <remarks>
     /// <para>
-    /// The task completes when the event is queued, and does not confirm delivery. It waits only while this node has a backlog for the
-    /// topic key. The events of one node and topic key arrive in the order of the calls.
+    /// The task completes when the event is queued, and does not confirm delivery. It waits only while this node has a backlog. The
+    /// events of one node and topic key arrive in the order in which they are queued.
     /// </para>
     /// <para>
     /// The event leaves immediately, even if the calling method fails later. To publish after a method's commit, use <c>IEvents</c>.

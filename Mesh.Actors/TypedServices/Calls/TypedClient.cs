@@ -58,7 +58,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
         return Pipeline.GetSendFilters().Length > 0 || CallChain.Current?.EarlierCalls is not null
             ? FilterAndPublishAsync(context, to, serialized, cancellationToken)
-            : new(publisher.Publish(to, serialized).WaitAsync(cancellationToken));
+            : new(publisher.PublishAsync(to, serialized, cancellationToken));
     }
 
     public override ValueTask<RequestResult> SendAsync(
@@ -102,7 +102,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             await earlierCalls.CommitAsync().ConfigureAwait(false);
         }
 
-        await TransientEvents!.Publish(to, serialized).WaitAsync(cancellationToken).ConfigureAwait(false);
+        await TransientEvents!.PublishAsync(to, serialized, cancellationToken).ConfigureAwait(false);
     }
 
     private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(

@@ -30,6 +30,11 @@ internal abstract class KeyState
     /// <summary>Runs something brief when the accepted changes are known to hold. For state in memory, that is at once.</summary>
     public virtual void AfterCommit(Action action) => action();
 
+    /// <summary>Runs something brief if the commit of the accepted changes ends with an unknown outcome.</summary>
+    public virtual void AfterUnknownOutcome(Action action)
+    {
+    }
+
     /// <summary>Whether this working copy has the changes of another copy, because it is that copy or continues it.</summary>
     public virtual bool Includes(KeyState other) => other == this;
 

@@ -126,6 +126,46 @@ public sealed class TransientPublisherTests
     }
 
     [Fact]
+    public async Task PublishAsync_TooManyKeys_WaitsUntilASeriesHasEnded()
+    {
+        var first = await StartSeriesAsync();
+        PublishToOtherKeys(TransientPublisher.WindowKeys - 1);
+        using var stop = new CancellationTokenSource();
+
+        var canceled = _publisher.PublishAsync(Key with { Key = "canceled" }, [1], stop.Token);
+        var waiting = _publisher.PublishAsync(Key with { Key = "waiting" }, [1], CancellationToken.None);
+        var known = _publisher.PublishAsync(Key, [2], CancellationToken.None);
+        await stop.CancelAsync();
+
+        Assert.Equal((false, true), (waiting.IsCompleted, known.IsCompleted));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
+        var drained = _publisher.DrainAsync(Patience, CancellationToken.None); // ends each series without the clock
+        first.Answer(Outcome.Replied);
+        for (var count = 1; count <= 2 * TransientPublisher.WindowKeys; count++)
+        {
+            (await NextAsync()).Answer(Outcome.Replied);
+        }
+
+        await drained.WaitAsync(Patience);
+        var sent = await PassTimeUntilNextAsync();
+        await waiting.WaitAsync(Patience);
+        Assert.Equal(("token/waiting", 0L), (sent.Key, Dropped));
+    }
+
+    [Fact]
+    public async Task Publish_MaximumNumberOfKeys_DropsOnlyTheEventsOfFurtherKeys()
+    {
+        await StartSeriesAsync();
+        PublishToOtherKeys(TransientPublisher.MaxKeys - 1);
+        await _publisher.Publish(Key, [2]);
+        Assert.Equal(0, Dropped);
+
+        await _publisher.Publish(Key with { Key = "further" }, [1]);
+
+        Assert.Equal(1, Dropped);
+    }
+
+    [Fact]
     public async Task DrainAsync_BatchIsInFlight_EndsTheSeriesWithoutWaitingForTheClock()
     {
         var first = await StartSeriesAsync();
@@ -142,7 +182,7 @@ public sealed class TransientPublisherTests
     private ValueTask<RequestResult> Send(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
     {
-        var sent = new Sent(TransientBatch.Read(payload)!, options, new());
+        var sent = new Sent(key, TransientBatch.Read(payload)!, options, new());
         _sent.Writer.TryWrite(sent);
         return new(sent.Result.Task);
     }
@@ -151,6 +191,14 @@ public sealed class TransientPublisherTests
     {
         await _publisher.Publish(Key, [1]);
         return await NextAsync();
+    }
+
+    private void PublishToOtherKeys(int count)
+    {
+        for (var number = 0; number < count; number++)
+        {
+            _ = _publisher.Publish(Key with { Key = $"{number}" }, [1]);
+        }
     }
 
     private Task<Sent> NextAsync() => _sent.Reader.ReadAsync().AsTask().WaitAsync(Patience);
@@ -168,7 +216,7 @@ public sealed class TransientPublisherTests
         return await NextAsync();
     }
 
-    private sealed record Sent(TransientBatch Batch, RequestOptions Options, TaskCompletionSource<RequestResult> Result)
+    private sealed record Sent(string Key, TransientBatch Batch, RequestOptions Options, TaskCompletionSource<RequestResult> Result)
     {
         public void Answer(Outcome outcome, string? node = null) => Result.SetResult(new() { Outcome = outcome, Node = node });
     }

@@ -94,6 +94,18 @@ public sealed class TransientTopicTests(ITestOutputHelper output) : NewspaperTes
     }
 
     [Fact]
+    public async Task Listener_PublisherCrashesWithoutAnOpenSeries_IsTold()
+    {
+        await using var cluster = await StartAsync(isStored: true, nodes: 2, Declare);
+        var owner = cluster.OwnerOf(Service, Times);
+        await using var listener = await TransientListener.StartAsync(GetMesh(owner));
+
+        await cluster.KillNode(cluster.Nodes.First(node => node != owner).Name);
+
+        Assert.Equal([TransientListener.Gap], await listener.TakeAsync(1));
+    }
+
+    [Fact]
     public async Task Listener_KeyMovesToANewNode_IsToldAndContinues()
     {
         await using var cluster = await StartAsync(isStored: true, nodes: 2, Declare, "mesh.service-defaults.slow-start = 1m");

@@ -19,7 +19,11 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
         }
     }
 
-    public override void Apply() => work.Target.AfterCommit(PublishAll);
+    public override void Apply()
+    {
+        work.Target.AfterCommit(PublishAll);
+        work.Target.AfterUnknownOutcome(ReportGaps);
+    }
 
     private void Add(in TopicKey to, byte[] json)
     {
@@ -33,6 +37,15 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
 
         _bytes = bytes;
         _events.Add((to, json));
+    }
+
+    /// <summary>If the commit has succeeded after all, no retry publishes the events.</summary>
+    private void ReportGaps()
+    {
+        foreach (var (to, _) in _events)
+        {
+            publisher.ReportGap(to);
+        }
     }
 
     private void PublishAll()

@@ -98,10 +98,16 @@ internal sealed class TransientFeed(RecentEvents.Feed events, long start)
             _publishers.Remove(id);
             if (!publisher.HasEnded)
             {
-                Last++;
-                WakeListeners();
+                AddGap();
             }
         }
+    }
+
+    /// <summary>Tells the listeners that they may have missed events.</summary>
+    public void AddGap()
+    {
+        Last++;
+        WakeListeners();
     }
 
     public void WakeListeners()

@@ -25,6 +25,7 @@ internal sealed class TransientFeeds : IDisposable
     private readonly RecentEvents _recent;
     private readonly ITimer _timer;
     private (MeshView? View, bool IsDraining) _routing;
+    private MeshView _checkedView = MeshView.Empty;
     private int _ticks;
 
     /// <param name="topics">Knows the owners of the keys.</param>
@@ -85,6 +86,7 @@ internal sealed class TransientFeeds : IDisposable
 
     private TransientFeed? GetFeed(string key)
     {
+        ReportLostMembers(); // now, so that the gap comes before the events that follow the removal
         if (!_feeds.TryGetValue(key, out var feed) && _feeds.Count < MaxFeeds)
         {
             _feeds[key] = feed = new(_recent.NewFeed(), _random.NextInt64(MinStart, MaxStart));
@@ -99,6 +101,7 @@ internal sealed class TransientFeeds : IDisposable
         bool keysMayHaveMoved;
         lock (_gate)
         {
+            ReportLostMembers();
             keysMayHaveMoved = !ReferenceEquals(view, _routing.View) || isDraining != _routing.IsDraining;
             _routing = (view, isDraining);
             if (keysMayHaveMoved)
@@ -121,6 +124,25 @@ internal sealed class TransientFeeds : IDisposable
             foreach (var (topic, subscriber) in _topics.FindSubscribers())
             {
                 _node.ThrottledLog.Of(topic).TransientTopicHasSubscriber(topic, subscriber);
+            }
+        }
+    }
+
+    /// <summary>A node that has crashed or is partitioned may have had events for any key, even without an open series.</summary>
+    private void ReportLostMembers()
+    {
+        var (before, view) = (_checkedView, _topics.View);
+        _checkedView = view;
+        if (ReferenceEquals(before, view) || TransientTopics.FindTopicsOfLostMembers(before, view) is not { Count: > 0 } lost)
+        {
+            return;
+        }
+
+        foreach (var (key, feed) in _feeds)
+        {
+            if (lost.Contains(key[..key.IndexOf('/', StringComparison.Ordinal)]))
+            {
+                feed.AddGap();
             }
         }
     }

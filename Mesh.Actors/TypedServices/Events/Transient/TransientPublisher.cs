@@ -23,6 +23,9 @@ internal sealed class TransientPublisher(
     /// <summary>The maximum number of topic keys with an open series.</summary>
     public const int MaxKeys = 100_000;
 
+    /// <summary>At this number of keys, publishers that can wait do so. The remaining keys are for the events of commits.</summary>
+    public const int WindowKeys = MaxKeys / 2;
+
     /// <summary>The memory of all queues together.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;
 
@@ -56,26 +59,11 @@ internal sealed class TransientPublisher(
     public bool HasUnsentEvents => Volatile.Read(ref _unsent) > 0 || Volatile.Read(ref _queuedBytes) > 0;
 
     /// <summary>Queues an event, or drops it if there is no room. The task completes when the key's queue is within its window.</summary>
-    public Task Publish(in TopicKey key, byte[] json)
-    {
-        Task room;
-        lock (_gate)
-        {
-            var (queue, size) = (GetQueue(key), TransientQueue.GetSize(json));
-            if (queue is not null && queue.Bytes + size <= TransientQueue.MaxBytes && _queuedBytes + size <= MaxBytes)
-            {
-                queue.Add(json);
-                _queuedBytes += size;
-                return queue.Room;
-            }
+    public Task Publish(in TopicKey key, byte[] json) => TryPublish(key, json, canWait: false)!;
 
-            AddGap(queue);
-            room = queue?.Room ?? Task.CompletedTask;
-        }
-
-        OnDropped(key, 1, "too many events or topic keys are waiting on this node.");
-        return room;
-    }
+    /// <summary>Like <see cref="Publish"/>, but first waits while too many other keys have an open series.</summary>
+    public Task PublishAsync(in TopicKey key, byte[] json, CancellationToken cancellationToken) =>
+        TryPublish(key, json, canWait: true)?.WaitAsync(cancellationToken) ?? PublishLaterAsync(key, json, cancellationToken);
 
     /// <summary>Tells the listeners of a topic key that they have missed an event.</summary>
     public void ReportGap(in TopicKey key)
@@ -99,6 +87,44 @@ internal sealed class TransientPublisher(
 
             return _queues.Count == 0 ? Task.CompletedTask : _drained.Task.WaitAsync(cancellationToken);
         }
+    }
+
+    private async Task PublishLaterAsync(TopicKey key, byte[] json, CancellationToken cancellationToken)
+    {
+        Task? room;
+        while ((room = TryPublish(key, json, canWait: true)) is null)
+        {
+            await Task.Delay(RetryDelay, node.RequestClock, cancellationToken).ConfigureAwait(false);
+        }
+
+        await room.WaitAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns null if the publisher must wait. Without a series, the listeners would not learn of a dropped event.</summary>
+    private Task? TryPublish(in TopicKey key, byte[] json, bool canWait)
+    {
+        Task room;
+        lock (_gate)
+        {
+            if (canWait && _queues.Count >= WindowKeys && !_queues.ContainsKey(key))
+            {
+                return null;
+            }
+
+            var (queue, size) = (GetQueue(key), TransientQueue.GetSize(json));
+            if (queue is not null && queue.Bytes + size <= TransientQueue.MaxBytes && _queuedBytes + size <= MaxBytes)
+            {
+                queue.Add(json);
+                _queuedBytes += size;
+                return queue.Room;
+            }
+
+            AddGap(queue);
+            room = queue?.Room ?? Task.CompletedTask;
+        }
+
+        OnDropped(key, 1, "too many events or topic keys are waiting on this node.");
+        return room;
     }
 
     private void AddGap(TransientQueue? queue)

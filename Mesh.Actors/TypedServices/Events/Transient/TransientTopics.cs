@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Membership;
 
@@ -26,15 +27,20 @@ internal sealed class TransientTopics(IEnumerable<string> declared, Func<MeshVie
             var view = getView();
             if (_snapshot is not { } snapshot || !ReferenceEquals(snapshot.View, view))
             {
-                var announced = view.Members.SelectMany(member => member.Roles)
-                    .Where(role => role.StartsWith(NodeRoles.TransientTopicPrefix, StringComparison.Ordinal))
-                    .Select(role => role[NodeRoles.TransientTopicPrefix.Length..]);
-                _snapshot = snapshot = new(view, _declared.Concat(announced).ToFrozenSet());
+                _snapshot = snapshot = new(view, _declared.Concat(view.Members.SelectMany(GetDeclaredTopics)).ToFrozenSet());
             }
 
             return snapshot.Topics;
         }
     }
+
+    /// <summary>Returns the topics of the members that have been removed between two views without leaving gracefully.</summary>
+    public static HashSet<string> FindTopicsOfLostMembers(MeshView before, MeshView after) =>
+    [
+        .. before.Members.ExceptBy(after.Members.Select(member => member.Node), member => member.Node)
+            .Where(member => member is not ({ Status: MemberStatus.Exiting } or { Status: MemberStatus.Leaving, Reachable: true }))
+            .SelectMany(GetDeclaredTopics),
+    ];
 
     public bool IsDeclared(string topic) => _declared.Contains(topic);
 
@@ -50,6 +56,10 @@ internal sealed class TransientTopics(IEnumerable<string> declared, Func<MeshVie
         from member in getView().Members
         where member.Roles.Any(role => role.StartsWith($"{NodeRoles.EventsPrefix}{topic}:", StringComparison.Ordinal))
         select (topic, member.Name);
+
+    private static IEnumerable<string> GetDeclaredTopics(MeshMember member) => member.Roles
+        .Where(role => role.StartsWith(NodeRoles.TransientTopicPrefix, StringComparison.Ordinal))
+        .Select(role => role[NodeRoles.TransientTopicPrefix.Length..]);
 
     private sealed record Snapshot(MeshView View, FrozenSet<string> Topics);
 }

@@ -147,6 +147,11 @@ internal sealed class DurableKeyContext<TState>
             CommitGate?.EndCommit();
         }
 
+        if (result.Outcome == CommitOutcome.InDoubt)
+        {
+            changes.OnUnknownOutcome();
+        }
+
         if (result.Outcome != CommitOutcome.Committed)
         {
             return result;

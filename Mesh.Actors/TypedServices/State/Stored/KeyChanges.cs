@@ -23,6 +23,7 @@ internal sealed class KeyChanges<T>(
     private List<OutgoingMessage>? _sent; // both lists are created on first use, because most requests need neither
     private List<MessageName>? _consumed;
     private Action? _afterCommit;
+    private Action? _afterUnknownOutcome;
     private KeyChanges<T>? _previous; // the uncommitted copy that this copy continues
 
     /// <summary>The state.</summary>
@@ -116,6 +117,7 @@ internal sealed class KeyChanges<T>(
         {
             merged.Send(copy.Sent);
             merged._afterCommit += copy._afterCommit;
+            merged._afterUnknownOutcome += copy._afterUnknownOutcome;
         }
 
         return merged;
@@ -187,6 +189,12 @@ internal sealed class KeyChanges<T>(
 
     /// <summary>Runs the callbacks of <see cref="AfterCommit"/>. Called after a successful commit, or if there was nothing to commit.</summary>
     public void OnCommitted() => _afterCommit?.Invoke();
+
+    /// <inheritdoc/>
+    public override void AfterUnknownOutcome(Action action) => _afterUnknownOutcome += action;
+
+    /// <summary>Runs the callbacks of <see cref="AfterUnknownOutcome"/>.</summary>
+    public void OnUnknownOutcome() => _afterUnknownOutcome?.Invoke();
 
     /// <summary>Deletes the key outside a request, with the same effect as <see cref="IState{T}.DeleteKey"/>.</summary>
     public void DeleteKey()

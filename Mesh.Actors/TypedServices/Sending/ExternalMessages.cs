@@ -3,6 +3,7 @@ using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Workflows;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
@@ -94,6 +95,9 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
             throw Rejected(Reason.Overloaded, full);
         }
     }
+
+    /// <summary>Returns the log for warnings about a message. It limits repeated warnings for each service.</summary>
+    public ILogger GetLog(OutgoingMessage message) => store.Log.Of(message.To.Service);
 
     /// <summary>Notifies the receivers of messages that are stored.</summary>
     public void Notify(IReadOnlyList<OutgoingMessage> messages) => store.Notices?.Add(messages);

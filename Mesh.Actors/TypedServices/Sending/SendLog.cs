@@ -8,4 +8,19 @@ internal static partial class SendLog
     [LoggerMessage(2750, LogLevel.Warning, "Sending to a service that no node offers: messages to '{Service}' wait in the store until a "
         + "node offers the service. Check the name in [MeshService], and that a node calls AddService for it")]
     public static partial void ReceiverNotOffered(this ILogger log, string service);
+
+    [LoggerMessage(2760, LogLevel.Warning, "Messages were never saved: a DbContext was disposed of without SaveChanges after {Count} "
+        + "messages, which are not sent. The last one was '{Method}' to '{Service}'. Call SaveChanges after db.Messages(), unless the "
+        + "operation was abandoned on purpose")]
+    public static partial void MessagesNotSaved(this ILogger log, int count, string method, string service);
+
+    [LoggerMessage(2761, LogLevel.Warning, "A message may lack a generated key: '{Method}' to '{Service}' contains an ID that is 0 or "
+        + "empty, and the database has not generated the key of an added {Entity} yet. In one transaction, call SaveChanges, send, and "
+        + "call SaveChanges again")]
+    public static partial void KeyNotGenerated(this ILogger log, string method, string service, string entity);
+
+    [LoggerMessage(2762, LogLevel.Warning, "Sending after a failed save or a rollback: the DbContext still holds the earlier messages, and "
+        + "the next SaveChanges stores them together with '{Method}' to '{Service}'. To discard them, call ChangeTracker.Clear() or use a "
+        + "new context")]
+    public static partial void SentAfterFailedSave(this ILogger log, string method, string service);
 }

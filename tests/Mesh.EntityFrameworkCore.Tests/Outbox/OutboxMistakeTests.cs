@@ -1,0 +1,178 @@
+using Mesh.EntityFrameworkCore.Outbox;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tests.Outbox;
+
+/// <summary>Mistakes that lose or falsify a message are reported, and similar correct code is not.</summary>
+[Slow]
+public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    private const string NeverSaved = "Messages were never saved";
+    private const string LacksKey = "may lack a generated key";
+    private const string AfterFailure = "Sending after a failed save";
+
+    [Theory]
+    [InlineData("0", "{}", true)]
+    [InlineData("acme/0", "{}", true)]
+    [InlineData("a", """{"order":{"id":0,"name":"a"}}""", true)]
+    [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", true)]
+    [InlineData("10", """{"orderId":10,"paid":0,"zipId":"01234"}""", false)]
+    public void UnsetIds_KeyAndJson_AreRecognized(string key, string json, bool expected) =>
+        Assert.Equal(expected, UnsetIds.AppearIn(key, json));
+
+    [PostgresFact]
+    public async Task Dispose_WithoutASaveAfterTheSend_WarnsWithAndWithoutAPool()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        await using var app = await ShopApp.StartWithTablesAsync(
+            connection, services => services.AddDbContextPool<ShopDb>(options => options.UseNpgsql(connection).UseMeshOutbox()));
+        await UseAsync(saves: true);
+        Assert.Equal(0, CountWarnings(app, NeverSaved));
+
+        await UseAsync(saves: false);
+        await using (var unpooled = new ShopDb(
+            new DbContextOptionsBuilder().UseNpgsql(connection).UseApplicationServiceProvider(app.Services).UseMeshOutbox().Options))
+        {
+            unpooled.Messages().To<IShipping>("a").Send(shipping => shipping.StartAsync("parcel"));
+        }
+
+        Mentions.Any(app.Log, NeverSaved, "journal");
+        Mentions.Any(app.Log, NeverSaved, "shipping");
+
+        async Task UseAsync(bool saves)
+        {
+            await using var scope = app.Services.CreateAsyncScope();
+            var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+            Send(db, "1");
+            if (saves)
+            {
+                await db.SaveChangesAsync();
+            }
+        }
+    }
+
+    [PostgresFact]
+    public async Task Commit_MessageIsUnsaved_IsRefusedUntilItIsSavedOrDiscarded()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        await using (var discarding = await db.Database.BeginTransactionAsync())
+        {
+            Send(db, "discarded");
+            db.ChangeTracker.Clear();
+            await discarding.CommitAsync();
+        }
+
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        db.Orders.Add(new());
+        await db.SaveChangesAsync();
+        Send(db, "1");
+
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync());
+
+        Mentions.All(error.Message, "unsaved messages", "SaveChanges");
+        Assert.Equal(0, await app.CreateContext().Orders.CountAsync());
+        await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+        await transaction.CommitAsync();
+        await app.ExpectAsync("a", "1");
+    }
+
+    [PostgresFact]
+    public async Task Send_KeyIsNotGeneratedYet_Warns()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        db.Messages().To<IJournal>("0").Send(journal => journal.Add("no row is added"));
+        await db.SaveChangesAsync();
+        var order = db.Orders.Add(new()).Entity;
+        Send(db, "no ID is sent");
+        Assert.Equal(0, CountWarnings(app, LacksKey));
+
+        db.Messages().To<IJournal>($"{order.Id}").Send(journal => journal.Add("1"));
+
+        Mentions.Any(app.Log, LacksKey, "journal", "Order");
+    }
+
+    [PostgresFact]
+    public async Task Send_AfterAConcurrencyConflict_WarnsUnlessTheTrackerWasCleared()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        Send(db, "first");
+        await FailAsync();
+        db.ChangeTracker.Clear();
+        Send(db, "second");
+        await FailAsync();
+        Assert.Equal(0, CountWarnings(app, AfterFailure));
+
+        Send(db, "third");
+
+        Mentions.Any(app.Log, AfterFailure, "journal", "ChangeTracker.Clear()");
+
+        Task FailAsync()
+        {
+            db.Orders.Update(new() { Id = 7 }); // no such row exists
+            return Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync());
+        }
+    }
+
+    [PostgresFact]
+    public async Task Send_AfterATransactionEndedBeforeItsSave_Warns()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        Send(db, "before the transaction");
+        await using (await db.Database.BeginTransactionAsync())
+        {
+            Send(db, "first attempt");
+        }
+
+        Assert.Equal(0, CountWarnings(app, AfterFailure));
+
+        Send(db, "second attempt");
+
+        Mentions.Any(app.Log, AfterFailure, "journal");
+    }
+
+    [PostgresFact]
+    public async Task Save_InterceptorSends_DeliversWithoutAWarningAndRespectsAFullMailbox()
+    {
+        var connection = await postgres.CreateDatabaseAsync();
+        var sender = new SendingInterceptor { Send = context => Send(context, "2") };
+        await using var app = await ShopApp.StartWithTablesAsync(connection, services => services.AddDbContext<ShopDb>(
+            options => options.UseNpgsql(connection).AddInterceptors(sender).UseMeshOutbox()));
+        var db = app.CreateContext();
+        Send(db, "1");
+        await db.SaveChangesAsync();
+        await app.ExpectAsync("a", "1 2");
+        await app.QueryAsync("""
+            insert into mesh_message (service, key, method, body, parked)
+            select 'journal', 'a', 'add', '{}', true from generate_series(1, 10000)
+            """);
+        sender.Send = context => Enumerable.Range(0, 200).ToList().ForEach(_ => Send(context, "3")); // a sample of the messages is checked
+        db.Orders.Add(new());
+
+        var error = await Assert.ThrowsAsync<MeshException>(() => db.SaveChangesAsync());
+
+        Assert.Equal((Reason.Overloaded, 0, 0), (error.Reason, await db.Orders.CountAsync(), CountWarnings(app, AfterFailure)));
+    }
+
+    private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
+
+    private static int CountWarnings(ShopApp app, string text) => app.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
+
+    private sealed class SendingInterceptor : SaveChangesInterceptor
+    {
+        public required Action<DbContext> Send { get; set; }
+
+        public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
+            DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+        {
+            Send(eventData.Context!);
+            return new(result);
+        }
+    }
+}

@@ -81,7 +81,9 @@ public interface IMesh
     /// <param name="cancellationToken">Cancels the wait.</param>
     /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is unavailable.</exception>
     /// <exception cref="ArgumentException">A message or an option is invalid.</exception>
-    /// <exception cref="InvalidOperationException">The node has no store, or the caller is a method of a stateful service.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The node has no store, the caller is a method of a stateful service, or the caller is in a <c>TransactionScope</c>.
+    /// </exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
     ValueTask SendAsync(Action<IOutgoingMessages> write, SendOptions options = default, CancellationToken cancellationToken = default) =>
         throw new NotSupportedException($"{GetType()} does not implement SendAsync.");

@@ -1,3 +1,4 @@
+using System.Transactions;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
@@ -24,6 +25,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
     {
         Validate(options);
         ExternalMessages.ThrowIfInStatefulMethod("IMesh.SendAsync");
+        ThrowIfInTransactionScope();
         cancellationToken.ThrowIfCancellationRequested();
         var open = external.GetStore();
         var messages = external.Record(write, context);
@@ -69,6 +71,16 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         {
             throw new ArgumentOutOfRangeException(
                 nameof(options), options.Deadline, $"Invalid Deadline: it must be positive, and at most {MaxDeadline}.");
+        }
+    }
+
+    private static void ThrowIfInTransactionScope()
+    {
+        if (Transaction.Current is not null)
+        {
+            throw new InvalidOperationException(
+                "Cannot use IMesh.SendAsync in a TransactionScope: the messages would be sent even if the transaction rolls back. Send "
+                + "them with db.Messages() or IMeshOutbox. To send regardless of the transaction, use TransactionScopeOption.Suppress.");
         }
     }
 

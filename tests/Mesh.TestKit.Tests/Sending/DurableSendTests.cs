@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
+using System.Transactions;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -7,6 +8,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.TestKit.Tests.Sending;
 
 /// <summary><see cref="IMesh.SendAsync"/> and its inbox.</summary>
+[Slow]
 public sealed class DurableSendTests : IAsyncLifetime
 {
     private readonly FakeTimeProvider _clock = new();
@@ -132,6 +134,22 @@ public sealed class DurableSendTests : IAsyncLifetime
         Assert.Equal("", await ShowAsync("a"));
 
         static void Write(IOutgoingMessages messages) => messages.To<IJournal>("a").Send(journal => journal.Add("1"));
+    }
+
+    [Fact]
+    public async Task Send_InATransactionScope_IsRefusedUnlessTheScopeIsSuppressed()
+    {
+        await StartAsync();
+
+        using (new TransactionScope(TransactionScopeAsyncFlowOption.Enabled))
+        {
+            var error = await Assert.ThrowsAsync<InvalidOperationException>(() => AddAsync("a", "refused", "1"));
+            Mentions.All(error.Message, "TransactionScope", "IMeshOutbox", "TransactionScopeOption.Suppress");
+            using var suppressed = new TransactionScope(TransactionScopeOption.Suppress, TransactionScopeAsyncFlowOption.Enabled);
+            await AddAsync("a", "sent", "1");
+        }
+
+        Assert.Equal("sent", await ShowAsync("a"));
     }
 
     [Fact]

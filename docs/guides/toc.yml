@@ -22,6 +22,8 @@
   href: workflows.md
 - name: Change a workflow
   href: workflow-changes.md
+- name: Message brokers
+  href: brokers.md
 - name: Streams
   href: streams.md
 - name: References and named implementations

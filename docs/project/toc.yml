@@ -12,6 +12,8 @@
     href: ../../samples/OrderWorkflow/README.md
   - name: Chat
     href: ../../samples/Chat/README.md
+  - name: Shop with EF Core and RabbitMQ
+    href: ../../samples/Shop/README.md
   - name: Aspire
     href: ../../samples/Aspire/README.md
   - name: Access log

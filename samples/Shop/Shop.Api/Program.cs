@@ -1,0 +1,44 @@
+using Mesh;
+using Mesh.Configuration;
+using Microsoft.EntityFrameworkCore;
+using Shop;
+using Shop.Brokers;
+using Shop.Catalog;
+using Shop.Orders;
+
+var builder = WebApplication.CreateBuilder(args);
+var database = builder.Configuration.GetConnectionString("shop")!;
+var broker = new Uri(builder.Configuration.GetConnectionString("broker")!);
+
+builder.Services.AddDbContext<ShopDb>(options => options
+    .UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure())
+    .UseMeshOutbox()); // lets endpoints send messages in their own transaction
+builder.Services.Configure<OrderOptions>(builder.Configuration.GetSection("Orders"));
+builder.AddMesh(mesh => mesh
+    .UsePostgresCluster(database)
+    .UseDbContext<ShopDb>() // lets services write tables in their commit
+    .AddService<IStock, StockService>()
+    .AddService<IOrder, OrderService>()
+    .AddWorkflow<IFulfillment, FulfillmentWorkflow>()
+    .AddService<IEventForwarder, EventForwarder>(forwarder =>
+    {
+        forwarder.MessageOrder = MessageOrder.Strict;
+        forwarder.MessageAttempts = ServiceSettings.UnlimitedAttempts;
+        forwarder.MaxRetryDelay = TimeSpan.FromSeconds(10);
+        forwarder.BackgroundTimeout = TimeSpan.FromSeconds(10);
+    }));
+
+builder.Services.AddSingleton<IBroker>(_ => broker.Scheme == "nats" ? new NatsBroker(broker) : new RabbitMqBroker(broker));
+builder.Services.AddHostedService<PaymentConsumer>();
+
+var app = builder.Build();
+await using (var scope = app.Services.CreateAsyncScope())
+{
+    await scope.ServiceProvider.GetRequiredService<ShopDb>().Database.MigrateAsync();
+}
+
+app.UseMeshProblemDetails();
+app.MapMesh("/mesh"); // health checks, metrics and the dashboard
+app.MapCatalog();
+app.MapOrders();
+app.Run();

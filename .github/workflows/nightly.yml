@@ -24,8 +24,8 @@ jobs:
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards
           - bank replicas events alerts
-          - applications upgrades
-          - containers systemd release
+          - applications brokers upgrades
+          - containers compose systemd release
           - kubernetes
     steps:
       - uses: actions/checkout@v5

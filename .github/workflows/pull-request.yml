@@ -30,7 +30,7 @@ jobs:
           - slow
           - compat faults
           - packages previous
-          - docs site
+          - docs site brokers
           - dashboard ipv6 containers
     steps:
       - uses: actions/checkout@v5

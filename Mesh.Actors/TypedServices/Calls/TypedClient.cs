@@ -65,9 +65,16 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken) =>
         client.SendAsync(service, key, payload, options, cancellationToken);
 
-    public override ValueTask<RequestResult> SendQueryAsync(
-        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken) =>
-        SendQuery!(service, query, options, cancellationToken);
+    public override async ValueTask<RequestResult> SendQueryAsync(
+        string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken)
+    {
+        if (CallChain.Current?.EarlierCalls is { } earlierCalls) // the query must find the changes that its sender has seen
+        {
+            await earlierCalls.CommitAsync().ConfigureAwait(false);
+        }
+
+        return await SendQuery!(service, query, options, cancellationToken).ConfigureAwait(false);
+    }
 
     public override ValueTask SendMessagesAsync(
         Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Mesh.Configuration;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,6 +18,9 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         ValueTask<int> AddAfter(int seconds);
 
         ValueTask<int> Add();
+
+        /// <summary>Also publishes a transient event of that size.</summary>
+        ValueTask<int> AddAndAnnounce(int bytes);
 
         /// <summary>Returns the count that a read-only call through <see cref="IMesh"/> sees.</summary>
         ValueTask<int> AskCommitted();
@@ -82,6 +86,36 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         Assert.Equal(Enumerable.Range(1, 200), (await Task.WhenAll(calls)).Order());
     }
 
+    /// <summary>The deadline of a later call could leave the commit in doubt, and nobody would repeat the first call.</summary>
+    [Fact]
+    public async Task Call_NotIdempotent_CommitsAlone()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>());
+        var once = cluster.Get<ILikes>("post", new() { Idempotent = false });
+
+        Assert.Equal(0, await CountSharingCallsAsync(cluster, () => once.AddAfter(1), cluster.Get<ILikes>("post").Add));
+    }
+
+    [Fact]
+    public async Task Call_LargeTransientEvents_EndsItsBatch()
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>().AddTransientTopic<Announcement>());
+        var likes = cluster.Get<ILikes>("post");
+
+        var sharingCalls = await CountSharingCallsAsync(
+            cluster, [() => likes.AddAfter(1), .. Enumerable.Repeat(() => likes.AddAndAnnounce(40_000), 8)]);
+
+        Assert.InRange(sharingCalls, 0, 2);
+    }
+
+    [Theory]
+    [InlineData(typeof(Likes), true)]
+    [InlineData(typeof(TracedLikes), true)]
+    [InlineData(typeof(ReportedLikes), false)]
+    [InlineData(typeof(LazilyReportedLikes), false)]
+    public void Auto_FieldOfTheService_AllowsSharingUnlessItHoldsAClient(Type service, bool expected) =>
+        Assert.Equal(expected, ServiceClass.Read(BuiltInFeatures.All, typeof(ILikes), service).Class!.ActsOnlyThroughMesh);
+
     private static async Task<List<Task<int>>> QueueAsync(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
     {
         var started = new List<Task<int>>();
@@ -92,6 +126,16 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         }
 
         return started;
+    }
+
+    private async Task<long> CountSharingCallsAsync(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
+    {
+        await cluster.Get<ILikes>("post").Add();
+        var started = await QueueAsync(cluster, calls);
+        _clock.Advance(TimeSpan.FromSeconds(1));
+        await Task.WhenAll(started);
+        var store = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<NodeStore>();
+        return store.Health.Commits.SharingCalls.Sum(service => service.Value);
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>
@@ -107,7 +151,27 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         public int Count { get; init; }
     }
 
-    internal sealed class Likes(IState<LikeCount> state, MeshKey key, IMesh mesh, TimeProvider clock) : ILikes
+    public sealed record Announcement(string Text);
+
+    internal sealed class TracedLikes(IState<LikeCount> state, MeshKey key, IMesh mesh, IEvents events, TimeProvider clock)
+        : Likes(state, key, mesh, events, clock)
+    {
+        public static ActivitySource Source { get; } = new("likes");
+    }
+
+    internal sealed class ReportedLikes(IState<LikeCount> state, MeshKey key, IMesh mesh, IEvents events, TimeProvider clock)
+        : Likes(state, key, mesh, events, clock)
+    {
+        public static HttpClient Http { get; } = new();
+    }
+
+    internal sealed class LazilyReportedLikes(IState<LikeCount> state, MeshKey key, IMesh mesh, IEvents events, TimeProvider clock)
+        : Likes(state, key, mesh, events, clock)
+    {
+        public Lazy<HttpClient> Http { get; } = new();
+    }
+
+    internal class Likes(IState<LikeCount> state, MeshKey key, IMesh mesh, IEvents events, TimeProvider clock) : ILikes
     {
         public async ValueTask<int> AddAfter(int seconds)
         {
@@ -119,6 +183,12 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         {
             state.Value = state.Value with { Count = state.Value.Count + 1 };
             return Count();
+        }
+
+        public ValueTask<int> AddAndAnnounce(int bytes)
+        {
+            events.Publish(new Announcement(new('x', bytes)));
+            return Add();
         }
 
         public ValueTask<int> AskCommitted() => mesh.Get<ILikes>(key.Value).Count();

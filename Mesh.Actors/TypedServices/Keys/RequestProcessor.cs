@@ -29,9 +29,12 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         context.Service.Class is null || context.Participants is not null ? SharedCommits.Off : context.Served.Definition.SharedCommits;
 
     /// <summary>Runs a method that may change the key. The key's queue allows one such method at a time.</summary>
+    /// <remarks>
+    /// A call without an ID starts no batch. Another call's deadline could leave its commit in doubt, and it cannot be repeated.
+    /// </remarks>
     public ValueTask<Reply> WriteAsync(Request request, CancellationToken cancellationToken) => _batch is { } batch
         ? batch.JoinAsync(request, cancellationToken)
-        : RunAsync(request, mayStartBatch: request.Kind == RequestKind.Call, cancellationToken);
+        : RunAsync(request, mayStartBatch: request is { Kind: RequestKind.Call, AttemptsId: not null }, cancellationToken);
 
     private async ValueTask<Reply> RunAsync(Request request, bool mayStartBatch, CancellationToken cancellationToken)
     {

@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using System.Diagnostics.Metrics;
+using System.Reflection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 
@@ -8,6 +11,9 @@ namespace Mesh.TypedServices;
 /// </summary>
 internal static class HarmlessParameters
 {
+    private const BindingFlags DeclaredFields =
+        BindingFlags.Instance | BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
     /// <summary><see cref="IMesh"/> is among them because its calls wait for the commit of the earlier calls.</summary>
     private static readonly Type[] Types =
     [
@@ -17,4 +23,14 @@ internal static class HarmlessParameters
 
     public static bool Contains(Type type, KeyFeatures features) => features.FindBinding(type) is { ActsOnlyThroughCommit: true }
         || Types.Contains(type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type);
+
+    /// <summary>Whether a class has a disposable field, which may be a client such as a static <c>HttpClient</c>.</summary>
+    public static bool HasClientField(Type? service, KeyFeatures features) => service is not null
+        && (service.GetFields(DeclaredFields).Any(field => IsClient(field.FieldType, features))
+            || HasClientField(service.BaseType, features));
+
+    private static bool IsClient(Type type, KeyFeatures features) =>
+        !Contains(type, features) && type != typeof(ActivitySource) && type != typeof(Meter)
+        && (type.IsAssignableTo(typeof(IDisposable)) || type.IsAssignableTo(typeof(IAsyncDisposable))
+            || type.GenericTypeArguments.Any(argument => IsClient(argument, features)));
 }

@@ -63,9 +63,10 @@ internal sealed record ServiceClass(
     /// <summary>Whether it or one of its dependencies may call other services through the request's <see cref="IMesh"/>.</summary>
     public bool MakesCalls => _assumesCalls || Has(ServiceNeeds.Calls);
 
-    /// <summary>Whether its constructor shows that its methods have no effect before their commit.</summary>
+    /// <summary>Whether its constructor and its fields show that its methods have no effect before their commit.</summary>
     public bool ActsOnlyThroughMesh { get; init; } =
-        Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter.ParameterType, Features));
+        Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter.ParameterType, Features))
+        && !HarmlessParameters.HasClientField(Type, Features);
 
     /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
     public string DeclarationRemedy =>

@@ -5,6 +5,9 @@ namespace Mesh.TypedServices;
 /// <param name="publisher">Sends the events.</param>
 internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher publisher) : WorkPart
 {
+    /// <summary>The events of a batch of calls leave at once, and must fit into <see cref="TransientQueue.MaxBytes"/>.</summary>
+    private const int MaxSharedBytes = 32 * 1024;
+
     private readonly List<(TopicKey To, byte[] Json)> _events = [];
     private int _bytes;
 
@@ -23,6 +26,10 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
     {
         work.Target.AfterCommit(PublishAll);
         work.Target.AfterUnknownOutcome(ReportGaps);
+        if (_bytes > MaxSharedBytes)
+        {
+            work.Target.EndBatch();
+        }
     }
 
     private void Add(in TopicKey to, byte[] json)

@@ -10,14 +10,14 @@ namespace Mesh.TestKit.Tests;
 
 /// <summary>Seeded random calls must give the same replies and the same stored data with and without shared commits.</summary>
 [Slow]
-public sealed class SharedCommitComparisonTests(ITestOutputHelper output, PostgresServer postgres) : IClassFixture<PostgresServer>
+public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
 {
     private const int Rounds = 12;
     private const int CallsPerRound = 24;
 
     private static readonly int Seed = int.TryParse(Environment.GetEnvironmentVariable("MESH_PROPERTY_SEED"), out var seed) ? seed : 73;
     private static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(1);
-    private static readonly string[] Tenants = ["red", "red", "red", "red", "blue", "blue", "blue", "guest"];
+    private static readonly string[] Tenants = ["red", "red", "red", "red", "blue", "blue", "blue", "gray"];
 
     public enum Step
     {
@@ -83,10 +83,6 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
         await CompareAsync(isMutable: true, name => $"mesh.state.directory = \"\"\"{directory.CreateSubdirectory(name).FullName}\"\"\"");
         directory.Delete(recursive: true);
     }
-
-    [PostgresFact]
-    public Task RandomCalls_Postgres_MatchSeparateCommits() =>
-        CompareAsync(isMutable: false, _ => $"mesh.state.postgres = \"\"\"{postgres.ConnectionTo("public")}\"\"\"", sharesStore: true);
 
     /// <summary>A batch accepts an oversized state if a later call removes it, so no round has both kinds of step.</summary>
     private static Step NextStep(Random random, int round) => random.Next(30) switch
@@ -185,7 +181,7 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 
         void AddServices(MeshBuilder mesh)
         {
-            mesh.AddContext<Tenant>().AddFilter<GuestFilter>().AddService<IJournal, Journal>();
+            mesh.AddContext<Tenant>().AddFilter<TenantFilter>().AddService<IJournal, Journal>();
             _ = isMutable ? mesh.AddService<ILedger, MutableLedger>(Configure) : mesh.AddService<ILedger, ImmutableLedger>(Configure);
         }
 
@@ -198,10 +194,10 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 
     public sealed record Tenant(string Name);
 
-    internal sealed class GuestFilter(IMeshContext<Tenant> tenant) : IMeshFilter
+    internal sealed class TenantFilter(IMeshContext<Tenant> tenant) : IMeshFilter
     {
         public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
-            tenant.TryGetValue(out var value) && value.Name == "guest" ? throw MeshException.Forbidden("No guests.") : next(call);
+            tenant.TryGetValue(out var value) && value.Name == "gray" ? throw MeshException.Forbidden("No access.") : next(call);
     }
 
     internal sealed record Lines

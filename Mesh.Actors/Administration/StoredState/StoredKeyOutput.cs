@@ -111,13 +111,13 @@ internal static class StoredKeyOutput
 
     public static byte[] GetArguments(StoredReminder reminder) => JsonMarshal.GetRawUtf8Value(reminder.Arguments).ToArray();
 
-    private static IEnumerable<OutputPart> DescribeSchedules(IReadOnlyDictionary<string, StoredReminder> reminders) =>
+    private static IEnumerable<OutputPart> DescribeSchedules(ImmutableSortedDictionary<string, StoredReminder> reminders) =>
         from reminder in reminders
         let schedule = reminder.Value.ParseCall()?.Schedule
         where schedule is not null
         select Output.LineOf($"The reminder {reminder.Key} repeats: {StoredJson.OneLine(schedule)}");
 
-    private static IEnumerable<OutputPart> TableOf(IReadOnlyDictionary<string, StoredReminder> reminders) => reminders.Count == 0
+    private static IEnumerable<OutputPart> TableOf(ImmutableSortedDictionary<string, StoredReminder> reminders) => reminders.Count == 0
         ? []
         : Output.Table(
             [new("REMINDER"), new("DUE (UTC)"), new("CALL"), new("TRIES", ToTheRight: true)],

@@ -259,7 +259,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         try
         {
             await ((Task?)_beginning ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await (_transaction?.DisposeAsync() ?? default).ConfigureAwait(false);
+            if (_transaction is { } transaction)
+            {
+                await transaction.DisposeAsync().ConfigureAwait(false);
+            }
+
             await _scope.DisposeAsync().ConfigureAwait(false);
         }
         catch (Exception exception) // the application's services may throw anything, and the call's outcome is already decided

@@ -32,7 +32,7 @@ public sealed class ConversationService(
 
     public async ValueTask WriteReply(long number, CancellationToken cancellationToken)
     {
-        var prompt = await history.Entries()
+        var prompt = await history.Entries(cancellationToken: cancellationToken)
             .Where(entry => entry.Key < number)
             .Select(entry => new ChatMessage(entry.Key % 2 == 1 ? ChatRole.User : ChatRole.Assistant, entry.Value))
             .ToListAsync(cancellationToken);

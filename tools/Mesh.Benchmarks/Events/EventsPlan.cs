@@ -28,7 +28,10 @@ internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int R
         {
             await pass();
             var compiled = (await cluster.AskAllAsync<CompiledMethods>(new CountCompiled(), Burst.Patience)).Sum(count => count.Count);
-            if (compiled - before <= LoadedCluster.QuietMethods || watch.Elapsed >= WarmUp)
+
+            // The first passes have so few events that the compiler can be quiet before it has optimized anything.
+            var isQuiet = compiled - before <= LoadedCluster.QuietMethods && watch.Elapsed >= WarmUp * 0.75;
+            if (isQuiet || watch.Elapsed >= WarmUp)
             {
                 return compiled - before;
             }

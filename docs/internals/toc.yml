@@ -11,6 +11,10 @@
     href: benchmarks/typed.md
   - name: Stored state
     href: benchmarks/durable.md
+  - name: One busy key
+    href: benchmarks/busy-key.md
+  - name: The application's tables
+    href: benchmarks/outbox.md
   - name: Soak test
     href: benchmarks/soak.md
   - name: Replica mode

@@ -19,7 +19,7 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
         where TContext : DbContext => _contexts[typeof(TContext)] = static services => services
         .AddScoped<DbContextSession<TContext>>()
         .ConfigureDbContext<TContext>(options => options
-            .AddInterceptors(TableInterceptor.Instance)
+            .AddInterceptors(TableInterceptor.Instance, RawSqlTagger.Instance)
             .ReplaceService<IExecutionStrategy, MeshExecutionStrategy>());
 
     public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)
@@ -52,9 +52,9 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
             return TableFeature.DescribeMissingContext(service.Class, meshDb);
         }
 
-        return services.GetRequiredService<ServiceRegistrations>().Find(context) is null or { Lifetime: ServiceLifetime.Singleton }
-            ? $"{TypeNames.Of(meshDb)} needs a context for each request, but {TypeNames.Of(context)} is not registered, or is a singleton. "
-                + "Register it with AddDbContext or AddDbContextPool."
+        return services.GetRequiredService<ServiceRegistrations>().Find(context) is not { Lifetime: ServiceLifetime.Scoped }
+            ? $"{TypeNames.Of(meshDb)} needs one context for each request, but {TypeNames.Of(context)} is not registered, or is not "
+                + "scoped. Register it with AddDbContext or AddDbContextPool, and keep the default lifetime."
             : null;
     }
 

@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
@@ -14,11 +15,16 @@ namespace Mesh.EntityFrameworkCore.Tables;
 /// </remarks>
 internal abstract class DbContextSession(DbContext context) : ITableSession, IAsyncDisposable
 {
+    private const int MaxSaves = 10;
+
     private TablePart? _part;
+    private MeshExecutionStrategy? _strategy;
     private DbConnection? _observedConnection;
     private AutoTransactionBehavior _autoTransactions;
     private IDbContextTransaction? _transaction;
+    private EntityEntry? _unacceptedInsert;
     private bool _hasOpened;
+    private bool _hasSaved;
 
     /// <summary>Whether EF Core is about to open the connection.</summary>
     public bool IsOpening { get; set; }
@@ -52,7 +58,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             $"Cannot use {name} in a key's commit, because it does not get its options from the container. Register it with AddDbContext, "
             + $"and pass the DbContextOptions<{name}> of its constructor to the base class.");
         part.UseSession(this);
-        (_part, strategy.Session) = (part, this);
+        (_part, _strategy, strategy.Session) = (part, strategy, this);
+        context.SavedChanges += OnSaved;
 
         // SaveChanges must not begin and commit a transaction of its own.
         _autoTransactions = context.Database.AutoTransactionBehavior;
@@ -70,12 +77,21 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
     }
 
+    /// <summary>Begins the transaction after <c>OpenConnection</c>, because the statements that follow can bypass EF Core.</summary>
+    public Task OnOpenedByApplicationAsync(CancellationToken cancellationToken) =>
+        Part.CanWrite ? Part.GetAsync(cancellationToken).AsTask() : Task.CompletedTask;
+
     /// <summary>Begins the transaction before a command that may write.</summary>
     public async ValueTask OnExecutingAsync(DbCommand command, CommandSource source, CancellationToken cancellationToken)
     {
         // A raw query can have RETURNING or FOR UPDATE. Where writes are refused, a plain SELECT is still allowed.
-        var isRead = source is CommandSource.LinqQuery or CommandSource.ValueGenerator
-            || (source == CommandSource.FromSqlQuery && !Part.CanWrite && IsSelect(command.CommandText));
+        var isRead = source switch
+        {
+            CommandSource.ValueGenerator => true,
+            CommandSource.LinqQuery => !Part.CanWrite || !command.CommandText.Contains(RawSqlTagger.Tag, StringComparison.Ordinal),
+            CommandSource.FromSqlQuery => !Part.CanWrite && IsSelect(command.CommandText),
+            _ => false,
+        };
         if (!isRead)
         {
             command.Transaction = await Part.GetAsync(cancellationToken).ConfigureAwait(false);
@@ -97,21 +113,26 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
-        if (!HasChanges)
+        // An override or an interceptor can publish the domain events of an unchanged entity, and can add rows after a save.
+        var mustSave = HasChanges || (!_hasSaved && Part.CanWrite && context.ChangeTracker.Entries().Any());
+        for (var saves = 0; mustSave; saves++)
         {
-            return;
-        }
+            if (_unacceptedInsert is { State: EntityState.Added })
+            {
+                throw Part.Refuse(
+                    "Cannot save the context of IMeshDb, because it would insert the same rows again. Call "
+                    + "ChangeTracker.AcceptAllChanges() after SaveChanges(acceptAllChangesOnSuccess: false).");
+            }
 
-        // Nothing continues after a failure of this save, so a savepoint would only cost a round trip.
-        var usesSavepoints = context.Database.AutoSavepointsEnabled;
-        context.Database.AutoSavepointsEnabled = false;
-        try
-        {
-            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            context.Database.AutoSavepointsEnabled = usesSavepoints;
+            if (saves == MaxSaves)
+            {
+                throw Part.Refuse(
+                    $"Cannot save the context of IMeshDb, because it still has changes after {MaxSaves} saves. Make sure that no override "
+                    + "of SaveChanges and no interceptor changes an entity after every save.");
+            }
+
+            await SaveOnceAsync(cancellationToken).ConfigureAwait(false);
+            mustSave = HasChanges;
         }
     }
 
@@ -125,7 +146,12 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
         _observedConnection.StateChange -= OnStateChange;
         _observedConnection = null;
-        MeshExecutionStrategy.Find(context)!.Session = null;
+        context.SavedChanges -= OnSaved;
+        if (_strategy!.Session == this) // if the method has disposed of a pooled context, another request may have it
+        {
+            _strategy.Session = null;
+        }
+
         context.Database.AutoTransactionBehavior = _autoTransactions;
         if (_transaction is not null)
         {
@@ -150,6 +176,33 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         return false;
+    }
+
+    private async ValueTask SaveOnceAsync(CancellationToken cancellationToken)
+    {
+        // A savepoint costs round trips. Only an override can continue after a failure of this save, for example to resolve a conflict.
+        var usesSavepoints = context.Database.AutoSavepointsEnabled;
+        context.Database.AutoSavepointsEnabled = usesSavepoints && OverridesSave();
+        try
+        {
+            await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            context.Database.AutoSavepointsEnabled = usesSavepoints;
+        }
+    }
+
+    private bool OverridesSave() =>
+        new Func<CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext)
+        || new Func<bool, CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext);
+
+    private void OnSaved(object? sender, SavedChangesEventArgs saved)
+    {
+        _hasSaved = true;
+        _unacceptedInsert = saved.AcceptAllChangesOnSuccess
+            ? null
+            : context.ChangeTracker.Entries().FirstOrDefault(entry => entry.State == EntityState.Added);
     }
 
     /// <summary>Statements that bypass EF Core before the transaction has begun would be committed by themselves.</summary>

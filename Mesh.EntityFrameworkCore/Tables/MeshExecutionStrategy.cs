@@ -22,7 +22,7 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
 
     public TResult Execute<TState, TResult>(
         TState state, Func<DbContext, TState, TResult> operation, Func<DbContext, TState, ExecutionResult<TResult>>? verifySucceeded) =>
-        Session is null ? _configured.Execute(state, operation, verifySucceeded) : operation(current.Context, state);
+        Session is null ? _configured.Execute(state, operation, verifySucceeded) : Run(Session, state, operation);
 
     public Task<TResult> ExecuteAsync<TState, TResult>(
         TState state,
@@ -30,5 +30,30 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
         Func<DbContext, TState, CancellationToken, Task<ExecutionResult<TResult>>>? verifySucceeded,
         CancellationToken cancellationToken = default) => Session is null
         ? _configured.ExecuteAsync(state, operation, verifySucceeded, cancellationToken)
-        : operation(current.Context, state, cancellationToken);
+        : RunAsync(Session, state, operation, cancellationToken);
+
+    // EF Core passes the DatabaseFacade as the state only where the application opens the connection, or begins a transaction.
+    private TResult Run<TState, TResult>(DbContextSession session, TState state, Func<DbContext, TState, TResult> operation)
+    {
+        var result = operation(current.Context, state);
+        if (state is DatabaseFacade)
+        {
+            session.OnOpenedByApplicationAsync(CancellationToken.None).GetAwaiter().GetResult();
+        }
+
+        return result;
+    }
+
+    private async Task<TResult> RunAsync<TState, TResult>(
+        DbContextSession session, TState state, Func<DbContext, TState, CancellationToken, Task<TResult>> operation,
+        CancellationToken cancellationToken)
+    {
+        var result = await operation(current.Context, state, cancellationToken).ConfigureAwait(false);
+        if (state is DatabaseFacade)
+        {
+            await session.OnOpenedByApplicationAsync(cancellationToken).ConfigureAwait(false);
+        }
+
+        return result;
+    }
 }

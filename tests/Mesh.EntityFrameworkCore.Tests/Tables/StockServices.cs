@@ -17,7 +17,7 @@ public sealed class Line
     public string? LateCode { get; init; }
 }
 
-public sealed class StockDb(DbContextOptions<StockDb> options) : DbContext(options)
+public class StockDb(DbContextOptions<StockDb> options) : DbContext(options)
 {
     public const string Schema = """
         create schema runtime;

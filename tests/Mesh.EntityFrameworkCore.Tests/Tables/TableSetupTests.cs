@@ -97,6 +97,35 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
         await stock.AssertStoredAsync(key, count: 0, rows: 0);
     }
 
+    [PostgresFact]
+    public async Task SaveOverride_RetriesAfterAConflict_StoresEachRowOnce()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var stock = await StockCluster.StartAsync(
+            database, services => services.AddDbContext<StockDb>(options => options.UseNpgsql(database)).AddScoped<StockDb, RetryingDb>());
+        var key = stock.Scripts.Add(run =>
+        {
+            run.AddLine();
+            run.Db.Remove(new Line { Id = int.MaxValue, Key = "already deleted" });
+            return Task.CompletedTask;
+        });
+
+        await stock.Get(key).Change();
+
+        await stock.AssertStoredAsync(key, count: 1, rows: 1);
+    }
+
+    [PostgresFact]
+    public async Task Start_ContextIsTransient_IsRefused()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+
+        var refusal = await Assert.ThrowsAsync<MeshConfigurationException>(() => StockCluster.StartAsync(
+            database, services => services.AddDbContext<StockDb>(options => options.UseNpgsql(database), ServiceLifetime.Transient)));
+
+        Mentions.Any(refusal.Faults, "not scoped");
+    }
+
     [Fact]
     public async Task Start_StoreIsNotPostgres_IsRefused()
     {
@@ -166,6 +195,22 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
                 {
                     throw MeshException.Refused("database", "The database has failed.");
                 }
+            }
+        }
+    }
+
+    public sealed class RetryingDb(DbContextOptions<StockDb> options) : StockDb(options)
+    {
+        public override async Task<int> SaveChangesAsync(CancellationToken cancellationToken = default)
+        {
+            try
+            {
+                return await base.SaveChangesAsync(cancellationToken);
+            }
+            catch (DbUpdateConcurrencyException conflict)
+            {
+                await conflict.Entries.Single().ReloadAsync(cancellationToken);
+                return await base.SaveChangesAsync(cancellationToken);
             }
         }
     }

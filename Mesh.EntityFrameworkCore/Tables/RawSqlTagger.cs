@@ -1,0 +1,28 @@
+using System.Linq.Expressions;
+using System.Reflection;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Query;
+
+namespace Mesh.EntityFrameworkCore.Tables;
+
+/// <summary>Tags each query that contains raw SQL, because that SQL may write or lock rows.</summary>
+/// <remarks>EF Core reports raw SQL as a LINQ query if it has a query filter, or an operator such as <c>Single</c>.</remarks>
+internal sealed class RawSqlTagger : ExpressionVisitor, IQueryExpressionInterceptor
+{
+    public const string Tag = "Mesh: raw SQL";
+
+    private static readonly MethodInfo TagWith =
+        new Func<IQueryable<object>, string, IQueryable<object>>(EntityFrameworkQueryableExtensions.TagWith).Method
+            .GetGenericMethodDefinition();
+
+    public static RawSqlTagger Instance { get; } = new();
+
+    public Expression QueryCompilationStarting(Expression queryExpression, QueryExpressionEventData eventData) => Visit(queryExpression);
+
+    // Both types are internal to EF Core.
+    protected override Expression VisitExtension(Expression node) =>
+        node is QueryRootExpression root && root.GetType().Name is "FromSqlQueryRootExpression" or "SqlQueryRootExpression"
+            ? Expression.Call(TagWith.MakeGenericMethod(root.ElementType), root, Expression.Constant(Tag))
+            : base.VisitExtension(node);
+}

@@ -17,13 +17,17 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 {
     private const int MaxSaves = 10;
 
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
+
     private TablePart? _part;
     private MeshExecutionStrategy? _strategy;
+    private IConcurrencyDetector? _detector;
     private DbConnection? _observedConnection;
     private AutoTransactionBehavior _autoTransactions;
     private IDbContextTransaction? _transaction;
     private EntityEntry? _unacceptedInsert;
-    private bool _hasOpened;
+    private int _opens;
+    private volatile bool _isBeginningSave;
     private bool _hasSaved;
 
     /// <summary>Whether EF Core is about to open the connection.</summary>
@@ -59,6 +63,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             + $"and pass the DbContextOptions<{name}> of its constructor to the base class.");
         part.UseSession(this);
         (_part, _strategy, strategy.Session) = (part, strategy, this);
+        _detector = context.GetService<IConcurrencyDetector>();
         context.SavedChanges += OnSaved;
 
         // SaveChanges must not begin and commit a transaction of its own.
@@ -71,15 +76,28 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     /// <summary>Begins the transaction before EF Core looks for it, so that a failed save rolls back to a savepoint.</summary>
     public async ValueTask OnSavingAsync(CancellationToken cancellationToken)
     {
-        if (HasChanges)
+        if (!HasChanges)
+        {
+            return;
+        }
+
+        _isBeginningSave = true;
+        try
         {
             await Part.GetAsync(cancellationToken).ConfigureAwait(false);
+        }
+        finally
+        {
+            _isBeginningSave = false;
         }
     }
 
     /// <summary>Begins the transaction after <c>OpenConnection</c>, because the statements that follow can bypass EF Core.</summary>
-    public Task OnOpenedByApplicationAsync(CancellationToken cancellationToken) =>
-        Part.CanWrite ? Part.GetAsync(cancellationToken).AsTask() : Task.CompletedTask;
+    public Task OnOpenedByApplicationAsync(CancellationToken cancellationToken)
+    {
+        _opens++;
+        return Part.CanWrite ? Part.GetAsync(cancellationToken).AsTask() : Task.CompletedTask;
+    }
 
     /// <summary>Begins the transaction before a command that may write.</summary>
     public async ValueTask OnExecutingAsync(DbCommand command, CommandSource source, CancellationToken cancellationToken)
@@ -101,7 +119,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     public async ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {
         await Connection.OpenAsync(cancellationToken).ConfigureAwait(false); // the method of DatabaseFacade would retry
-        _hasOpened = true;
+        _opens++;
         return Connection.DbConnection;
     }
 
@@ -113,6 +131,14 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
+        if (IsOperationRunning())
+        {
+            var refusal = Part.Refuse(
+                "Cannot store the method's changes, because the method has returned while its context was in use. Await each operation.");
+            await WaitForOperationAsync(cancellationToken).ConfigureAwait(false);
+            throw refusal;
+        }
+
         // An override or an interceptor can publish the domain events of an unchanged entity, and can add rows after a save.
         var mustSave = HasChanges || (!_hasSaved && Part.CanWrite && context.ChangeTracker.Entries().Any());
         for (var saves = 0; mustSave; saves++)
@@ -144,6 +170,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             return;
         }
 
+        await WaitForOperationAsync(CancellationToken.None).ConfigureAwait(false);
         _observedConnection.StateChange -= OnStateChange;
         _observedConnection = null;
         context.SavedChanges -= OnSaved;
@@ -158,7 +185,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             await _transaction.DisposeAsync().ConfigureAwait(false);
         }
 
-        if (_hasOpened)
+        // EF Core counts the calls that open the connection. A pooled context would keep a connection that the method has left open.
+        for (; _opens > 0; _opens--)
         {
             await Connection.CloseAsync().ConfigureAwait(false);
         }
@@ -176,6 +204,33 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         return false;
+    }
+
+    /// <summary>An operation that the method has not awaited must not continue without the session, and commit by itself.</summary>
+    private async ValueTask WaitForOperationAsync(CancellationToken cancellationToken)
+    {
+        while (IsOperationRunning())
+        {
+            await Task.Delay(PollInterval, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private bool IsOperationRunning()
+    {
+        try
+        {
+            if (!_isBeginningSave)
+            {
+                _detector!.EnterCriticalSection().Dispose();
+                return false;
+            }
+        }
+        catch (InvalidOperationException)
+        {
+            // Another operation is in the critical section.
+        }
+
+        return true;
     }
 
     private async ValueTask SaveOnceAsync(CancellationToken cancellationToken)

@@ -77,7 +77,7 @@ public sealed class TableHabitTests(StockFixture fixture)
         });
         await AssertPartOfTheCommitAsync(run =>
         {
-            run.Db.Database.OpenConnection();
+            run.Db.Database.OpenConnection(); // never closed
             return InsertAsync(run);
         });
 
@@ -133,7 +133,7 @@ public sealed class TableHabitTests(StockFixture fixture)
             run.AddLine();
             return run.Db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
         },
-        "AcceptAllChanges");
+        "same rows again");
 
     [PostgresFact]
     public Task SaveWithoutAccepting_ThenAccepting_StoresTheRowOnce() => AssertPartOfTheCommitAsync(async run =>
@@ -142,6 +142,15 @@ public sealed class TableHabitTests(StockFixture fixture)
         await run.Db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
         run.Db.ChangeTracker.AcceptAllChanges();
     });
+
+    [PostgresFact]
+    public Task Write_IsNotAwaited_IsRefused() => AssertRefusedAsync(
+        run =>
+        {
+            _ = run.Db.Database.ExecuteSqlAsync($"insert into lines (key) select {run.Key} from pg_sleep(1)");
+            return Task.CompletedTask;
+        },
+        "Await each operation");
 
     [PostgresFact]
     public Task Savepoint_RolledBackAfterAnError_KeepsTheEarlierRow() => AssertPartOfTheCommitAsync(async run =>

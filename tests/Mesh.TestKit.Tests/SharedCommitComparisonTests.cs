@@ -1,5 +1,8 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Contracts;
+using Mesh.Hosting;
+using Mesh.Services;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +13,7 @@ namespace Mesh.TestKit.Tests;
 
 /// <summary>Seeded random calls must give the same replies and the same stored data with and without shared commits.</summary>
 [Slow]
-public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
+public sealed class SharedCommitComparisonTests(ITestOutputHelper output, PostgresServer postgres) : IClassFixture<PostgresServer>
 {
     private const int Rounds = 12;
     private const int CallsPerRound = 24;
@@ -84,6 +87,10 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
         directory.Delete(recursive: true);
     }
 
+    [PostgresFact]
+    public Task RandomCalls_Postgres_MatchSeparateCommits() =>
+        CompareAsync(isMutable: false, _ => $"mesh.state.postgres = \"\"\"{postgres.ConnectionTo("public")}\"\"\"", sharesStore: true);
+
     /// <summary>A batch accepts an oversized state if a later call removes it, so no round has both kinds of step.</summary>
     private static Step NextStep(Random random, int round) => random.Next(30) switch
     {
@@ -107,6 +114,9 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
         }
     }
 
+    /// <summary>Watches the key's queue, because on a busy machine <c>Settle</c> can return before a call has arrived there.</summary>
+    private static void WaitUntil(Func<bool> condition) => Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromMinutes(1)));
+
     private static long CountSharingCalls(MeshTestCluster cluster) =>
         cluster.Nodes.Sum(node => node.Services.GetRequiredService<NodeStore>().Health.Commits.SharingCalls.Sum(service => service.Value));
 
@@ -128,23 +138,28 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
         await using var cluster = await MeshTestCluster.StartAsync(
             nodes: 2, clock, AddServices, new() { Hocon = hocon, Timeout = TimeSpan.FromMinutes(1) });
         var ledger = cluster.Get<ILedger>(key);
-        await ledger.Fire(0); // Settle does not wait until a node that has just started may claim keys
+        await ledger.Fire(0); // activates the key
+        var host = cluster.OwnerOf<ILedger>(key).Services.GetRequiredService<MeshRuntime>().Services.All.OfType<KeyedHost>()
+            .Single(service => service.Definition.Name == "ledger");
         for (var round = 0; round < Rounds; round++)
         {
             var hold = ledger.Hold();
-            await cluster.Settle();
-            var calls = new List<(string Name, Task<string> Answer)>();
+            WaitUntil(() => host.Activations.GetValueOrDefault(key) is { Handler.AwaitsStore: false } active
+                && active.GetRunning() is { Kind: RequestKind.Call });
+            var (calls, ids) = (new List<(string Name, Task<string> Answer)>(), new HashSet<string>());
             for (var index = 0; index < CallsPerRound; index++)
             {
-                // A repeated ID comes with the same arguments or with others, and from any tenant.
+                // An ID of an earlier round comes with the same arguments or with others, and from any tenant.
                 var id = random.Next(6) == 0 ? $"id-{random.Next(Rounds)}" : null;
+                id = id is not null && ids.Add(id) ? id : null;
+                var queued = CountQueued();
                 Step[] steps = id is null
                     ? [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => NextStep(random, round))]
                     : [Step.Append];
                 var (number, tenant) = (random.Next(id is null ? 12 : 2), Tenants[random.Next(Tenants.Length)]);
                 var call = cluster.WithContext(new Tenant(tenant)).Get<ILedger>(key, new() { RequestId = id }).Run(steps, number);
                 calls.Add(($"{round}.{index} {tenant} {id} {string.Join('+', steps)} {number}", DescribeAsync(call)));
-                await cluster.Settle();
+                WaitUntil(() => CountQueued() > queued || calls[^1].Answer.IsCompleted);
             }
 
             lines.Add($"while held: {await ledger.Show()}");
@@ -168,6 +183,8 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output)
         }
 
         return (lines, sharingCalls);
+
+        int CountQueued() => host.Activations[key].GetWaiting(int.MaxValue).Count(call => call.Kind == RequestKind.Call);
 
         async Task RecordAsync()
         {

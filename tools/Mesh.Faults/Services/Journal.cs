@@ -80,9 +80,9 @@ internal sealed class Mirror(IState<Numbers> state, IMeshTransaction meshTransac
         var transaction = (NpgsqlTransaction)await meshTransaction.GetAsync();
         await using var command =
             new NpgsqlCommand("insert into app.lines values ($1, 'mirror', $2, $3)", transaction.Connection, transaction)
-        {
-            Parameters = { new() { Value = Guid.NewGuid() }, new() { Value = key.Value }, new() { Value = number } },
-        };
+            {
+                Parameters = { new() { Value = Guid.NewGuid() }, new() { Value = key.Value }, new() { Value = number } },
+            };
         await command.ExecuteNonQueryAsync();
     }
 }

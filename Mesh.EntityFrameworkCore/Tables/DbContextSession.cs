@@ -19,16 +19,19 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
+    /// <summary>The session that is opening its connection for the transaction. Connection interceptors run in that flow.</summary>
+    private static readonly AsyncLocal<DbContextSession?> Opener = new();
+
     private TablePart? _part;
     private MeshExecutionStrategy? _strategy;
     private IConcurrencyDetector? _detector;
     private DbConnection? _observedConnection;
     private AutoTransactionBehavior _autoTransactions;
     private IDbContextTransaction? _transaction;
+    private SecondContextCheck? _secondContexts;
     private EntityEntry? _unacceptedInsert;
     private int _opens;
     private volatile bool _isBeginningSave;
-    private bool _hasSaved;
 
     /// <summary>Whether EF Core is about to open the connection.</summary>
     public bool IsOpening { get; set; }
@@ -71,6 +74,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
         _observedConnection = context.Database.GetDbConnection();
         _observedConnection.StateChange += OnStateChange;
+        _secondContexts = SecondContextCheck.Start(this);
     }
 
     /// <summary>Begins the transaction before EF Core looks for it, so that a failed save rolls back to a savepoint.</summary>
@@ -110,7 +114,9 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             CommandSource.FromSqlQuery => !Part.CanWrite && IsSelect(command.CommandText),
             _ => false,
         };
-        if (!isRead)
+
+        // A statement of a connection interceptor cannot wait for the transaction, because the transaction waits for the interceptor.
+        if (!isRead && Opener.Value != this)
         {
             command.Transaction = await Part.GetAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -118,6 +124,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     public async ValueTask<DbConnection> OpenAsync(CancellationToken cancellationToken)
     {
+        Opener.Value = this;
         await Connection.OpenAsync(cancellationToken).ConfigureAwait(false); // the method of DatabaseFacade would retry
         _opens++;
         return Connection.DbConnection;
@@ -139,8 +146,16 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             throw refusal;
         }
 
+        var hasChanges = HasChanges;
+        if (hasChanges && !OverridesAsyncSave() && OverridesSyncSave())
+        {
+            throw Part.Refuse(
+                $"Cannot save the context of IMeshDb, because {context.GetType().Name} overrides SaveChanges but not SaveChangesAsync, "
+                + "which Mesh calls. Override SaveChangesAsync too, or call SaveChanges at the end of the method.");
+        }
+
         // An override or an interceptor can publish the domain events of an unchanged entity, and can add rows after a save.
-        var mustSave = HasChanges || (!_hasSaved && Part.CanWrite && context.ChangeTracker.Entries().Any());
+        var mustSave = hasChanges || (Part.CanWrite && context.ChangeTracker.Entries().Any());
         for (var saves = 0; mustSave; saves++)
         {
             if (_unacceptedInsert is { State: EntityState.Added })
@@ -170,6 +185,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             return;
         }
 
+        _secondContexts?.Stop();
         await WaitForOperationAsync(CancellationToken.None).ConfigureAwait(false);
         _observedConnection.StateChange -= OnStateChange;
         _observedConnection = null;
@@ -237,7 +253,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     {
         // A savepoint costs round trips. Only an override can continue after a failure of this save, for example to resolve a conflict.
         var usesSavepoints = context.Database.AutoSavepointsEnabled;
-        context.Database.AutoSavepointsEnabled = usesSavepoints && OverridesSave();
+        context.Database.AutoSavepointsEnabled = usesSavepoints && OverridesAsyncSave();
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
@@ -248,17 +264,17 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
     }
 
-    private bool OverridesSave() =>
+    private bool OverridesSyncSave() =>
+        new Func<int>(context.SaveChanges).Method.DeclaringType != typeof(DbContext)
+        || new Func<bool, int>(context.SaveChanges).Method.DeclaringType != typeof(DbContext);
+
+    private bool OverridesAsyncSave() =>
         new Func<CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext)
         || new Func<bool, CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext);
 
-    private void OnSaved(object? sender, SavedChangesEventArgs saved)
-    {
-        _hasSaved = true;
-        _unacceptedInsert = saved.AcceptAllChangesOnSuccess
-            ? null
-            : context.ChangeTracker.Entries().FirstOrDefault(entry => entry.State == EntityState.Added);
-    }
+    private void OnSaved(object? sender, SavedChangesEventArgs saved) => _unacceptedInsert = saved.AcceptAllChangesOnSuccess
+        ? null
+        : context.ChangeTracker.Entries().FirstOrDefault(entry => entry.State == EntityState.Added);
 
     /// <summary>Statements that bypass EF Core before the transaction has begun would be committed by themselves.</summary>
     private void OnStateChange(object sender, StateChangeEventArgs change)

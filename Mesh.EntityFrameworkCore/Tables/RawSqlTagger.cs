@@ -23,6 +23,19 @@ internal sealed class RawSqlTagger : ExpressionVisitor, IQueryExpressionIntercep
     // Both types are internal to EF Core.
     protected override Expression VisitExtension(Expression node) =>
         node is QueryRootExpression root && root.GetType().Name is "FromSqlQueryRootExpression" or "SqlQueryRootExpression"
-            ? Expression.Call(TagWith.MakeGenericMethod(root.ElementType), root, Expression.Constant(Tag))
+            ? AddTag(root, root.ElementType)
             : base.VisitExtension(node);
+
+    // The application's tags stay first, because its interceptors can look for them at the start of the SQL.
+    protected override Expression VisitMethodCall(MethodCallExpression node)
+    {
+        var visited = base.VisitMethodCall(node);
+        return visited != node && node.Method.DeclaringType == typeof(EntityFrameworkQueryableExtensions)
+            && node.Method.Name is nameof(EntityFrameworkQueryableExtensions.TagWith)
+            ? AddTag(node, node.Method.GetGenericArguments()[0])
+            : visited;
+    }
+
+    private static MethodCallExpression AddTag(Expression query, Type elementType) =>
+        Expression.Call(TagWith.MakeGenericMethod(elementType), query, Expression.Constant(Tag));
 }

@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>
-/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and refuses the application's own transactions. It does
+/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and refuses the application's own transactions. It changes
 /// nothing for a context outside of a key's method.
 /// </summary>
 internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInterceptor, IDbConnectionInterceptor, IDbTransactionInterceptor
@@ -126,6 +126,10 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         if (FindSession(eventData.Context) is { } session)
         {
             await session.OnExecutingAsync(eventData.Command, eventData.CommandSource, cancellationToken).ConfigureAwait(false);
+        }
+        else
+        {
+            SecondContextCheck.OnExecuting(eventData);
         }
 
         return result;

@@ -1,0 +1,47 @@
+using System.Collections.Concurrent;
+using Mesh.Contracts;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace Mesh.EntityFrameworkCore.Tables;
+
+/// <summary>Warns if a call that has <see cref="IMeshDb{TContext}"/> writes through another context, which commits by itself.</summary>
+/// <remarks>It only warns, because an application can do that on purpose, for example to record a failed attempt.</remarks>
+internal sealed partial class SecondContextCheck(CallChain call, DbContextSession session, ThrottledLog log)
+{
+    private static readonly ConcurrentDictionary<CallChain, SecondContextCheck> Running = new();
+
+    /// <summary>Watches the current call until <see cref="Stop"/>. Returns null if no call is current.</summary>
+    public static SecondContextCheck? Start(DbContextSession session) => CallChain.Own is { } own
+        ? Running[own] = new(own, session, session.Part.Services.GetRequiredService<NodeStore>().Log)
+        : null;
+
+    /// <summary>Called for each command of a context that has no session.</summary>
+    public static void OnExecuting(CommandEventData eventData)
+    {
+        if (eventData.CommandSource
+                is CommandSource.SaveChanges or CommandSource.ExecuteUpdate or CommandSource.ExecuteDelete or CommandSource.ExecuteSqlRaw
+            && CallChain.Own is { } own && Running.TryGetValue(own, out var check))
+        {
+            check.OnWriting(eventData);
+        }
+    }
+
+    public void Stop() => Running.TryRemove(KeyValuePair.Create(call, this));
+
+    [LoggerMessage(2782, LogLevel.Warning, "Table changes are outside of a key's commit: a call to '{Service}' writes through a second "
+        + "context ({Context}), which commits by itself. Those changes remain if the method fails, and are repeated if it runs again. "
+        + "Write through the context of IMeshDb instead")]
+    private static partial void SecondContextWrites(ILogger logger, string service, string? context);
+
+    private void OnWriting(CommandEventData eventData)
+    {
+        if (eventData.Command.Transaction is not { } transaction || transaction != session.Transaction)
+        {
+            SecondContextWrites(log.Of(call.Service), call.Service, eventData.Context?.GetType().Name);
+        }
+    }
+}

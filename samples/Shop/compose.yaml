@@ -10,7 +10,8 @@ x-replica: &replica
   restart: on-failure # a node that loses its cluster exits, and must be restarted
   stop_grace_period: 30s # time for a node to finish its requests and hand over its keys
   environment:
-    ConnectionStrings__shop: Host=database;Database=shop;Username=shop;Password=shop;Maximum Pool Size=20
+    # By default, PostgreSQL prefers a schema with the user's name. EF Core would miss its history once the schema `shop` exists.
+    ConnectionStrings__shop: Host=database;Database=shop;Username=shop;Password=shop;Search Path=public;Maximum Pool Size=20
     ConnectionStrings__broker: amqp://shop:shop@broker
     MESH_GATEWAY_ANONYMOUS: "on"
 

@@ -69,7 +69,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         _detector = context.GetService<IConcurrencyDetector>();
         context.SavedChanges += OnSaved;
 
-        // SaveChanges must not begin and commit a transaction of its own.
+        // SaveChanges must not begin and commit a separate transaction.
         _autoTransactions = context.Database.AutoTransactionBehavior;
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
         _observedConnection = context.Database.GetDbConnection();

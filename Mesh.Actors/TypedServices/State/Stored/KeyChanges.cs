@@ -133,7 +133,7 @@ internal sealed class KeyChanges<T>(
         _previous = this,
     };
 
-    /// <summary>Prepares this copy for a commit of its own, after the copies that it continues have been committed.</summary>
+    /// <summary>Prepares this copy for a separate commit, after the earlier calls of its batch are committed.</summary>
     /// <remarks>Their commit may have renewed the key's expiry. Their entries are written again, which changes nothing.</remarks>
     public void ContinueAfter(LoadedState<T> committed)
     {

@@ -175,6 +175,11 @@ internal sealed class WorkflowDriver(
                 : true;
         }
 
+        if (status.TimeoutAt is { } timeoutAt)
+        {
+            plan.Add(timeoutAt, "the timeout");
+        }
+
         foreach (var open in status.Open)
         {
             await ExamineAsync(open, plan, mustEnd).ConfigureAwait(false);
@@ -189,6 +194,10 @@ internal sealed class WorkflowDriver(
         {
             case { Kind: WorkflowOperationKind.Step, IsRunning: true, DueAt: { } leaseEnd }:
                 ExamineRunningStep(open.Name, leaseEnd, plan);
+                break;
+            case { Limit: { } limit, DueAt: { } asksAgainAt }:
+                plan.Add(asksAgainAt, open.Name);
+                ExamineLimit(limit, plan);
                 break;
             case { DueAt: { } due }:
                 plan.Add(due, open.Name);
@@ -228,6 +237,27 @@ internal sealed class WorkflowDriver(
         if (next is { } due)
         {
             plan.Add(due, name);
+        }
+    }
+
+    /// <summary>An ask, a release or a grant may be on its way, and the limit wakes when its rate allows the next grant.</summary>
+    private void ExamineLimit(string limit, Plan plan)
+    {
+        if (!plan.Examined.Add($"{LimitStatus.Service}/{limit}"))
+        {
+            return;
+        }
+
+        var (tables, receivers) =
+            (cluster.Database.Tables, Operations.SelectMany(node => node.Services).Append(LimitStatus.Service).ToHashSet());
+        if (!plan.IgnoresOverdue && tables.AllMail.Any(message => !message.Mail.IsParked && receivers.Contains(message.Key.Service)))
+        {
+            plan.Busy ??= $"The limit '{limit}' has not received all its messages.";
+        }
+
+        if (tables.Read(new(LimitStatus.Service, limit))?.Stored.Wake is { } wake)
+        {
+            plan.Add(wake, limit);
         }
     }
 

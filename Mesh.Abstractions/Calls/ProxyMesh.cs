@@ -54,7 +54,7 @@ internal abstract class ProxyMesh : IMesh, ICallSender
     public MeshQuery<TState> Query<TContract, TState>(string service)
         where TContract : class
         where TState : class => NameSyntax.IsValid(service)
-            ? new(new QuerySender(this, typeof(TContract), service, Context), new())
+            ? new(CreateQuerySender(typeof(TContract), typeof(TState), service), new())
             : throw new ArgumentException($"The service name \"{service}\" is invalid. It must be {NameSyntax.Description}.", nameof(service));
 
     public IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, CancellationToken cancellation = default)
@@ -99,6 +99,9 @@ internal abstract class ProxyMesh : IMesh, ICallSender
     /// <summary>Sends a <see cref="QueryDocument"/> as JSON.</summary>
     public abstract ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken);
+
+    private QuerySender CreateQuerySender(Type contract, Type result, string service) =>
+        new(this, contract, service, Context) { IsForView = QueryView.FindType(contract) == result };
 
     private T CreateProxy<T>(string? service, string key, in RequestOptions options)
         where T : class => ContractProxy.For<T>(this, service, key, options with { Context = Context });

@@ -14,6 +14,8 @@ internal sealed class QuerySender(ProxyMesh mesh, Type contract, string service,
 
     public JsonSerializerOptions Json => mesh.Json;
 
+    public bool IsForView { get; init; }
+
     public async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
     {
         var current = RequestContext.Merge(AmbientContext.Current, context);

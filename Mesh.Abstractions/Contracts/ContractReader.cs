@@ -145,7 +145,8 @@ internal sealed class ContractReader
                 Format = Format,
                 On = on,
                 Attributes = attributes,
-                IsInternal = attributes.OfType<MeshInternalAttribute>().Any(),
+                IsInternal = attributes.OfType<MeshInternalAttribute>().Any()
+                    || attributes.OfType<InternalUnlessAttribute>().Any(hidden => !attributes.Any(hidden.Permission.IsInstanceOfType)),
             };
     }
 

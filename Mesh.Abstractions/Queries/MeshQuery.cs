@@ -49,14 +49,15 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
 
     /// <summary>Adds conditions on members that have <see cref="IndexedAttribute"/>.</summary>
     /// <param name="predicate">
-    /// Comparisons of members with values, combined with <c>&amp;&amp;</c>. The supported operators are <c>==</c>, <c>&lt;</c>,
-    /// <c>&lt;=</c>, <c>&gt;</c>, <c>&gt;=</c>, <c>!= null</c> and <c>StartsWith</c>, which compares ordinally.
+    /// Comparisons of members with values, combined with <c>&amp;&amp;</c>. The supported operators are <c>==</c>, <c>!=</c>,
+    /// <c>&lt;</c>, <c>&lt;=</c>, <c>&gt;</c>, <c>&gt;=</c>, <c>values.Contains(member)</c> and <c>StartsWith</c>, which compares
+    /// ordinally.
     /// </param>
     /// <exception cref="ArgumentException">No index could answer the predicate.</exception>
     public MeshQuery<TState> Where(Expression<Func<TState, bool>> predicate)
     {
         ArgumentNullException.ThrowIfNull(predicate);
-        var conditions = new QueryTranslator(predicate.Parameters[0], _sender.Json).Translate(predicate.Body);
+        var conditions = CreateTranslator(predicate).Translate(predicate.Body);
         return With(_query with { Where = [.. _query.Where ?? [], .. conditions] });
     }
 
@@ -103,7 +104,7 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
         var json = await SendAsync(query, cancellationToken).ConfigureAwait(false);
         using var result = JsonDocument.Parse(json, new JsonDocumentOptions { MaxDepth = 1_024 });
         var items = result.RootElement.GetProperty("items");
-        if (FindMembersIfAllMissing(items) is { } members)
+        if (!_sender.IsForView && FindMembersIfAllMissing(items) is { } members)
         {
             // Only the node can tell an unrelated type from members that these keys have not stored yet. It refuses the former.
             await SendAsync(query with { Limit = 1, ExpectedMembers = members }, cancellationToken).ConfigureAwait(false);
@@ -133,6 +134,9 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
         while (token is not null);
     }
 
+    private QueryTranslator CreateTranslator(LambdaExpression lambda) =>
+        new(lambda.Parameters[0], _sender.Json, _sender.IsForView ? QueryView.Prefix : "");
+
     private MeshQuery<TState> With(QueryDocument query) => new(_sender, query, _matchesNoKey);
 
     private MeshQuery<TState> WithOrder(string member, bool isDescending) =>
@@ -140,6 +144,7 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
 
     private async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
     {
+        query = _sender.IsForView ? query with { Where = [.. query.Where ?? [], QueryView.IsPresent] } : query;
         try
         {
             return await _sender.SendAsync(query, cancellationToken).ConfigureAwait(false);
@@ -173,7 +178,7 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
     private string GetName(LambdaExpression member)
     {
         ArgumentNullException.ThrowIfNull(member);
-        return new QueryTranslator(member.Parameters[0], _sender.Json).GetMemberName(member.Body);
+        return CreateTranslator(member).GetMemberName(member.Body);
     }
 
     private KeyValuePair<string, TState> ReadItem(JsonElement item)
@@ -181,7 +186,8 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
         var key = item.GetProperty("key").GetString()!;
         try
         {
-            var state = JsonSerializer.Deserialize(JsonMarshal.GetRawUtf8Value(item.GetProperty("state")), _sender.Json.TypeOf<TState>());
+            var json = _sender.IsForView ? item.GetProperty("state").GetProperty(QueryView.Member) : item.GetProperty("state");
+            var state = JsonSerializer.Deserialize(JsonMarshal.GetRawUtf8Value(json), _sender.Json.TypeOf<TState>());
             return new(key, state ?? throw new JsonException("The stored state is null."));
         }
         catch (Exception exception) when (InvalidValue.Caused(exception))

@@ -93,7 +93,11 @@ internal static class QueryOperators
     public const string Greater = "gt";
     public const string GreaterOrEqual = "ge";
     public const string StartsWith = "startsWith";
-
-    /// <summary>Valid only with the value null.</summary>
     public const string NotEqual = "ne";
+
+    /// <summary>Its value is an array.</summary>
+    public const string In = "in";
+
+    /// <summary>Its value is an array.</summary>
+    public const string NotIn = "notIn";
 }

@@ -1,3 +1,4 @@
+using System.Collections;
 using System.Linq.Expressions;
 using System.Reflection;
 using System.Text.Json;
@@ -8,7 +9,8 @@ namespace Mesh.TypedServices;
 /// <summary>Translates the lambdas of a query into conditions. The node that runs the query checks that the members are indexed.</summary>
 /// <param name="state">The lambda's parameter.</param>
 /// <param name="json">The JSON options of the state.</param>
-internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerOptions json)
+/// <param name="prefix">Precedes the name of each member.</param>
+internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerOptions json, string prefix = "")
 {
     /// <summary>Returns the conditions of a predicate. Captured variables are read now.</summary>
     /// <exception cref="ArgumentException">No index can answer the predicate.</exception>
@@ -16,6 +18,9 @@ internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerO
     {
         BinaryExpression { NodeType: ExpressionType.AndAlso } both => [.. Translate(both.Left), .. Translate(both.Right)],
         BinaryExpression comparison => [TranslateComparison(comparison)],
+        MethodCallExpression { Method.Name: nameof(IList.Contains) } call => [TranslateContains(call, QueryOperators.In)],
+        UnaryExpression { NodeType: ExpressionType.Not, Operand: MethodCallExpression { Method.Name: nameof(IList.Contains) } call } =>
+            [TranslateContains(call, QueryOperators.NotIn)],
         MethodCallExpression call => [TranslateStartsWith(call)],
         UnaryExpression { NodeType: ExpressionType.Not } not => [TranslateFlag(not.Operand, value: false)],
         _ => [TranslateFlag(predicate, value: true)],
@@ -23,11 +28,12 @@ internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerO
 
     /// <summary>Returns the name of the member that an expression selects.</summary>
     /// <exception cref="ArgumentException">The expression is not a member of the state.</exception>
-    public string GetMemberName(Expression selector) => QueryDocument.GetMemberName((FindMember(selector) ?? throw Unsupported(selector)).Member, json);
+    public string GetMemberName(Expression selector) => GetName(FindMember(selector) ?? throw Unsupported(selector));
 
     private static ArgumentException Unsupported(Expression expression) => new(
-        $"No index can answer the query expression {expression}. Compare an [Indexed] member of the state with a value by using ==, <, <=, >, "
-        + ">=, != null or StartsWith, and combine conditions with &&. For anything else, index a computed property.");
+        $"No index can answer the query expression {expression}. Compare an [Indexed] member of the state with a value by using ==, !=, "
+        + "<, <=, >, >=, StartsWith or values.Contains(member), and combine conditions with &&. For anything else, index a computed "
+        + "property.");
 
     private static string? GetOperator(ExpressionType comparison, bool isMirrored) => comparison switch
     {
@@ -41,6 +47,20 @@ internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerO
     };
 
     private static JsonElement SerializeExactly(object? value) => JsonSerializer.SerializeToElement(value, QueryCondition.ExactJson);
+
+    /// <summary>Collections have no common way to show their comparer, so this asks for an element in another case.</summary>
+    private static bool IgnoresCase(IEnumerable values)
+    {
+        if (values is not ICollection<string> texts || values is IList)
+        {
+            return false;
+        }
+
+        var elements = new HashSet<string>(texts, StringComparer.Ordinal);
+        return elements.OfType<string>()
+            .SelectMany(text => new[] { text.ToUpperInvariant(), text.ToLowerInvariant() })
+            .Any(variant => !elements.Contains(variant) && texts.Contains(variant));
+    }
 
     private static Type WithoutNullable(Type type) => Nullable.GetUnderlyingType(type) ?? type;
 
@@ -64,9 +84,44 @@ internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerO
         var isMirrored = FindMember(left) is null;
         var member = FindMember(isMirrored ? right : left) ?? throw Unsupported(comparison);
         var name = GetOperator(comparison.NodeType, isMirrored) ?? throw Unsupported(comparison);
-        var value = Evaluate(isMirrored ? left : right, comparison);
-        return name == QueryOperators.NotEqual && value is not null ? throw Unsupported(comparison) : Create(member, name, value);
+        return Create(member, name, Evaluate(isMirrored ? left : right, comparison));
     }
+
+    private QueryCondition TranslateContains(MethodCallExpression call, string name)
+    {
+        var isOfLinq = call.Method.DeclaringType == typeof(Enumerable) || call.Method.DeclaringType == typeof(MemoryExtensions);
+        var (source, item) = call switch
+        {
+            { Object: { } collection, Arguments: [var only] } => (collection, only),
+            { Arguments: [var collection, var only] } when isOfLinq => (collection, only),
+            { Arguments: [var collection, var only, ConstantExpression { Value: null }] } when isOfLinq =>
+                (collection, only), // no comparer
+            _ => throw Unsupported(call),
+        };
+
+        // C# 14 converts an array to a span, which cannot be evaluated.
+        source = source is MethodCallExpression { Method.Name: "op_Implicit", Arguments: [var array] } ? array : source;
+        if (source.Type.IsByRefLike || FindMember(item) is not { } member
+            || Evaluate(source, call) is not (IEnumerable values and not string))
+        {
+            throw Unsupported(call);
+        }
+
+        if (WithoutNullable(member.Type) == typeof(DateTime) || IgnoresCase(values))
+        {
+            throw new ArgumentException(
+                $"No index can answer the query expression {call}. Contains supports neither DateTime nor a set that ignores case. Use a "
+                + "range or a DateTimeOffset, or index a computed property that is in upper case.");
+        }
+
+        var parts = values.Cast<object?>().Select(value => Create(member, name, value)).ToArray();
+        return new(GetName(member), name, SerializeExactly(parts.Select(part => part.Value)))
+        {
+            Exact = parts.Any(part => part.Exact is not null) ? SerializeExactly(parts.Select(part => part.Exact ?? part.Value)) : null,
+        };
+    }
+
+    private string GetName(MemberExpression member) => prefix + QueryDocument.GetMemberName(member.Member, json);
 
     private QueryCondition TranslateStartsWith(MethodCallExpression call)
     {
@@ -94,8 +149,7 @@ internal sealed class QueryTranslator(ParameterExpression state, JsonSerializerO
     {
         // The compiler compares enums as integers.
         var operand = value is not null && WithoutNullable(member.Type) is { IsEnum: true } type ? Enum.ToObject(type, value) : value;
-        var memberName = QueryDocument.GetMemberName(member.Member, json);
-        var condition = new QueryCondition(memberName, name, JsonSerializer.SerializeToElement(operand, json));
+        var condition = new QueryCondition(GetName(member), name, JsonSerializer.SerializeToElement(operand, json));
         if (operand is DateTime time)
         {
             // C# compares what the clock shows, and ignores the kind. The node needs the offset for stored local times.

@@ -2,7 +2,8 @@ namespace Mesh.Workflows;
 
 /// <summary>The base of a workflow's contract. Each key of the service is one instance of the workflow.</summary>
 /// <remarks>
-/// Every other method of the contract is a signal. A signal takes one value, whose type no other signal of the contract has.
+/// Each method that the contract declares is a signal, or a request if it has a result. It takes one value, whose type no other method of
+/// the contract has. The contract can also extend <see cref="IWorkflowView{TView}"/> and <see cref="IWorkflowControl{TInput}"/>.
 /// </remarks>
 /// <typeparam name="TInput">The input of an instance, of at most 128 KiB as JSON.</typeparam>
 /// <typeparam name="TResult">The result of an instance, of at most 128 KiB as JSON.</typeparam>

@@ -12,12 +12,22 @@ internal interface IWorkflowOperations
     /// <summary>The sorted names of the workflows that this node offers.</summary>
     IReadOnlyList<string> Services { get; }
 
+    /// <summary>The sorted names of the limits that this node defines.</summary>
+    IReadOnlyList<string> Limits { get; }
+
     /// <summary>The number of steps that wait or run on this node, or whose outcome it has yet to report.</summary>
     int ActiveSteps { get; }
 
     /// <summary>Lists instances, newest first.</summary>
     Task<MeshQueryPage<WorkflowInfo>> ListAsync(
         string service, WorkflowPhase? phase, string? keyPrefix, int limit, string? continuationToken, CancellationToken cancellationToken);
+
+    /// <summary>
+    /// Lists the running instances with a step that is being retried, newest first. No index knows them, so a page can be short or empty
+    /// and still have a continuation token.
+    /// </summary>
+    Task<MeshQueryPage<WorkflowInfo>> ListRetryingAsync(
+        string service, string? keyPrefix, int limit, string? continuationToken, CancellationToken cancellationToken);
 
     /// <summary>Counts the instances in a phase.</summary>
     Task<long> CountAsync(string service, WorkflowPhase phase, CancellationToken cancellationToken);
@@ -35,4 +45,10 @@ internal interface IWorkflowOperations
 
     /// <summary>Ends an instance without running its code. Returns its status afterward.</summary>
     Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken);
+
+    /// <summary>Continues a failed instance from its failed operations. Returns its status afterward.</summary>
+    Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken);
+
+    /// <summary>Returns the counts of a limit, with up to a number of its holders and as many of its waiters.</summary>
+    Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken);
 }

@@ -18,8 +18,8 @@ public static class WorkflowExtensions
     /// <param name="workflow">The instance.</param>
     /// <param name="cancellationToken">Cancels the wait, but not the instance.</param>
     /// <exception cref="MeshException">
-    /// The exception with which the workflow has failed. Otherwise, the code is <c>not-started</c>, <c>workflow-cancelled</c> or
-    /// <c>workflow-terminated</c>, or the call was refused.
+    /// The exception with which the workflow has failed. Otherwise, the code is <c>not-started</c>, <c>workflow-cancelled</c>,
+    /// <c>workflow-terminated</c> or <c>workflow-timed-out</c>, or the call was refused.
     /// </exception>
     public static async Task<TResult> GetResultAsync<TInput, TResult>(
         this IWorkflow<TInput, TResult> workflow, CancellationToken cancellationToken = default)

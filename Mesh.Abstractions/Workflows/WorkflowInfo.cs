@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace Mesh.Workflows;
@@ -19,7 +20,15 @@ public sealed record WorkflowInfo
     [JsonPropertyName("endedAt")]
     public DateTimeOffset? EndedAt { get; init; }
 
-    /// <summary>Why the instance is blocked, or why it has ended without a result; otherwise null.</summary>
+    /// <summary>
+    /// Why the instance is blocked, or why it has ended without a result. For a running instance, the last error of a step that is being
+    /// retried. Otherwise null.
+    /// </summary>
     [JsonPropertyName("reason")]
     public string? Reason { get; init; }
+
+    /// <summary>The instance's <see cref="IWorkflowView{TView}">view</see>; null if it has none.</summary>
+    [JsonPropertyName("view")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? View { get; init; }
 }

@@ -21,6 +21,6 @@ public enum WorkflowPhase
     /// <summary>The method has ended because the instance was cancelled.</summary>
     Cancelled,
 
-    /// <summary>An operator has ended the instance, without running its code.</summary>
+    /// <summary>An operator, a caller or the timeout has ended the instance, without running its code.</summary>
     Terminated,
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 
 namespace Mesh.Workflows;
 
@@ -29,6 +30,14 @@ public sealed record WorkflowStatus<TResult>
 
     /// <summary>The method names of the signals that have arrived, and that the workflow has not received.</summary>
     public IReadOnlyList<string> UnreceivedSignals { get; init; } = [];
+
+    /// <summary>The instance's <see cref="IWorkflowView{TView}">view</see>; null if it has none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? View { get; init; }
+
+    /// <summary>When the instance is terminated unless it has ended; null if it has no timeout, or has ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? TimeoutAt { get; init; }
 }
 
 /// <summary>An operation that a workflow instance is waiting for.</summary>
@@ -46,7 +55,9 @@ public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, 
     /// <summary>Whether the operation has ended, and its outcome waits until a blocked instance continues.</summary>
     public bool HasEnded { get; init; }
 
-    /// <summary>When a wait ends, when a step is tried again, or when the lease of a running step expires; otherwise null.</summary>
+    /// <summary>
+    /// When a wait ends, when a step is tried again or asks its limit again, or when the lease of a running step expires; otherwise null.
+    /// </summary>
     public DateTimeOffset? DueAt { get; init; }
 
     /// <summary>The number of attempts of a step that have failed.</summary>
@@ -54,6 +65,14 @@ public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, 
 
     /// <summary>The error of the latest failed attempt; null if there is none.</summary>
     public WorkflowError? LastError { get; init; }
+
+    /// <summary>The latest checkpoint of a step; null if there is none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonElement? Checkpoint { get; init; }
+
+    /// <summary>The limit whose slot the step holds if it is running, and otherwise waits for; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Limit { get; init; }
 }
 
 /// <summary>An entry in the history of a workflow instance.</summary>

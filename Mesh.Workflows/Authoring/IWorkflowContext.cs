@@ -131,6 +131,36 @@ public interface IWorkflowContext
     Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
         where T : class;
 
+    /// <summary>Returns the oldest request of a type that has not been received, and waits for one if there is none.</summary>
+    /// <remarks>A request that has no answer when the instance or the round of a loop ends is refused.</remarks>
+    /// <typeparam name="TRequest">The parameter type of a method of the contract that has a result.</typeparam>
+    /// <typeparam name="TResult">The result of that method, of at most 128 KiB as JSON.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task<IWorkflowRequest<TRequest, TResult>> ReceiveRequestAsync<TRequest, TResult>(
+        string name, CancellationToken cancellationToken = default)
+        where TRequest : class => ReceiveRequestAsync<TRequest, TResult>(name, Timeout.InfiniteTimeSpan, cancellationToken)!;
+
+    /// <summary>Returns the oldest request of a type that has not been received, or null if none arrives in time.</summary>
+    /// <typeparam name="TRequest">The parameter type of a method of the contract that has a result.</typeparam>
+    /// <typeparam name="TResult">The result of that method, of at most 128 KiB as JSON.</typeparam>
+    /// <param name="name">The name of the operation.</param>
+    /// <param name="timeout">
+    /// The longest wait, or <see cref="Timeout.InfiniteTimeSpan"/>. With zero, only a request that has already arrived is returned.
+    /// </param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    Task<IWorkflowRequest<TRequest, TResult>?> ReceiveRequestAsync<TRequest, TResult>(
+        string name, TimeSpan timeout, CancellationToken cancellationToken = default)
+        where TRequest : class => throw new NotSupportedException($"{GetType()} does not implement ReceiveRequestAsync.");
+
+    /// <summary>Sets the view of the instance. The next commit stores a copy of it, without an entry in the history.</summary>
+    /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>
+    /// <param name="view">The view, of at most 32 KiB as JSON.</param>
+    void SetView<TView>(TView view)
+        where TView : class
+    {
+    }
+
     /// <summary>Returns a key of a service or of another workflow, to call it or to send it a message.</summary>
     /// <typeparam name="T">The contract of the service, which must use a store.</typeparam>
     /// <param name="key">The key.</param>

@@ -8,4 +8,10 @@ public sealed class WorkflowOptions
 
     /// <summary>The maximum number of steps that run on one node at the same time, from 1 to 100,000 (<c>steps</c>).</summary>
     public int? MaxConcurrentSteps { get; set; }
+
+    /// <summary>
+    /// The time after which a run is terminated with <c>workflow-timed-out</c>, of at most 3,650 days. Nothing is compensated. It applies
+    /// to runs that start afterward without a timeout of their own. The default is none.
+    /// </summary>
+    public TimeSpan? Timeout { get; set; }
 }

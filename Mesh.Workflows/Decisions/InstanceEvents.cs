@@ -17,6 +17,15 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public static Instance Resume(Instance instance) =>
         instance with { BlockedIn = null, Open = instance.Open.ConvertAll(open => open with { SuspendedIn = null }) };
 
+    /// <summary>Whether a start begins a run, because there is none or because it replaces one that has ended.</summary>
+    public static bool MayStart(Instance instance, WorkflowRestart restart) => instance.Phase switch
+    {
+        WorkflowPhase.NotStarted => true,
+        WorkflowPhase.Running or WorkflowPhase.Blocked => false,
+        WorkflowPhase.Completed => restart == WorkflowRestart.IfEnded,
+        _ => restart is WorkflowRestart.IfEnded or WorkflowRestart.IfUnsuccessful,
+    };
+
     /// <summary>Whether further outcomes fit into the state. Outcomes wait there only while the method cannot see them.</summary>
     public static bool HasRoomForOutcomes(Instance instance, int bytes) =>
         instance.Open.Sum(open => open.Outcome?.Bytes ?? 0) is var waiting
@@ -25,13 +34,14 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     /// <exception cref="MeshException">The signals that wait have grown too large.</exception>
     public void CheckWaitingSignals(Instance instance)
     {
-        if (instance.Signals.Count > WorkflowLimits.MaxWaitingSignals
-            || instance.Signals.Sum(signal => signal.Value?.Bytes ?? 0) > WorkflowLimits.MaxWaitingBytes)
+        var requests = instance.Requests ?? [];
+        var bytes = instance.Signals.Sum(signal => signal.Value?.Bytes ?? 0) + requests.Sum(request => request.ReplyTo?.Key.Length ?? 0);
+        if (Math.Max(instance.Signals.Count, requests.Count) > WorkflowLimits.MaxWaitingSignals || bytes > WorkflowLimits.MaxWaitingBytes)
         {
             throw MeshException.Refused(
                 "too-many-signals",
-                $"{Name} has too many signals that it has not received; the maximum is {WorkflowLimits.MaxWaitingSignals} signals and "
-                + $"{WorkflowLimits.MaxWaitingBytes} bytes. Send the signal again later.");
+                $"{Name} has too many signals that it has not received, or requests that it has not answered; the maximum is "
+                + $"{WorkflowLimits.MaxWaitingSignals} signals and {WorkflowLimits.MaxWaitingBytes} bytes. Send the signal again later.");
         }
     }
 
@@ -55,17 +65,42 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         }
     }
 
-    public Instance Start(string id, RawJson? input) =>
-        new() { Id = id, Phase = WorkflowPhase.Running, StartedAt = now, LastEventAt = now, InputHash = HashInput(input), LastNumber = 1 };
+    /// <summary>Returns a new run, which takes nothing over from an earlier one.</summary>
+    public Instance Start(Instance earlier, string id, RawJson? input, TimeSpan? timeout)
+    {
+        var isRestart = earlier.Phase != WorkflowPhase.NotStarted;
+        return new()
+        {
+            Id = isRestart && !definition.Applies(WorkflowRule.RunsAreSeparate) ? earlier.Id : id,
+            Phase = WorkflowPhase.Running,
+            StartedAt = now,
+            LastEventAt = now,
+            InputHash = HashInput(input),
+            LastNumber = 1,
+            Restarts = isRestart ? earlier.Restarts + 1 : 0,
+            Timeout = timeout,
+            TimeoutAt = timeout is { } time ? WorkflowLimits.Add(now, time) : null,
+        };
+    }
 
-    public Instance Signal(Instance instance, string method, RawJson? value)
+    /// <summary>Adds a signal, or a request if there is one.</summary>
+    public Instance Signal(Instance instance, string method, RawJson? value, OpenRequest? request = null)
     {
         var isAwaited = instance.Open.Any(open => open.Target == method);
-        instance = Stamp(instance);
+        instance = Stamp(request is null ? instance : instance with { Requests = (instance.Requests ?? []).Add(request) });
         return isAwaited || definition.Applies(WorkflowRule.SignalsAreStored)
-            ? instance with { Signals = instance.Signals.Add(new(method, value, instance.LastEventAt)) }
+            ? instance with { Signals = instance.Signals.Add(new(method, value, instance.LastEventAt) { Request = request?.Id }) }
             : instance;
     }
+
+    public Instance Terminate(Instance instance, string who, string? reason)
+    {
+        var message = $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}";
+        return instance.End(WorkflowPhase.Terminated, now, result: null, StoredError.Create("workflow-terminated", message));
+    }
+
+    public Instance TimeOut(Instance instance) => instance.End(
+        WorkflowPhase.Terminated, now, result: null, new(StoredError.TimedOutCode, $"The workflow did not end within {instance.Timeout}."));
 
     public Instance Cancel(Instance instance)
     {
@@ -115,13 +150,13 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
 
         if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: true } && error?.Code == ChildWatch.DuplicateCode)
         {
-            return instance with { Open = instance.Open.Replace(operation, operation.Suspend(definition.Build, error)) };
+            return instance.Replace(operation, operation.Suspend(definition.Build, error));
         }
 
         var answered = operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null
             ? operation with { IsChildStarted = true }
             : End(operation.WithoutAttempt(), new(instance.LastEventAt, value, error));
-        return instance with { Open = instance.Open.Replace(operation, answered) };
+        return instance.Replace(operation, answered);
     }
 
     private Instance Stamp(Instance instance) => instance.LastEventAt < now ? instance with { LastEventAt = now } : instance;

@@ -110,6 +110,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             if (HasEnded(execution))
             {
                 _open.Clear();
+                TakeView(execution);
                 return CreateResult(execution, hasEnded: true);
             }
 
@@ -145,10 +146,20 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             // A dropped operation stays open until the instance ends, because a replay asks for it again.
             var open = _open[operation.Name];
-            _open[operation.Name] = IsDropped(execution, operation) ? open with { Due = null } : Begin(execution, open, operation);
+            _open[operation.Name] = IsDropped(execution, operation) ? open.WithoutAttempt() : Begin(execution, open, operation);
         }
 
+        TakeView(execution);
         return CreateResult(execution);
+    }
+
+    /// <summary>A method that is catching up has not reached its latest view, so only a turn that advances takes the view.</summary>
+    private void TakeView(Execution execution)
+    {
+        if (execution.Output.View is { } view && view != _instance.View)
+        {
+            _instance = _instance with { View = view };
+        }
     }
 
     private void TakeSignal(Execution execution, string receive, WaitingSignal signal)
@@ -172,7 +183,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
     private static bool IsCommitDue(Execution execution, int events) =>
         Math.Max(events, Math.Max(execution.History.AddedCount, execution.MessageCount)) >= WorkflowLimits.EventsPerTurn
-        || Math.Max(execution.History.AddedBytes, execution.MessageBytes) >= WorkflowLimits.BytesPerTurn;
+        || Math.Max(execution.History.AddedBytes + execution.Output.AnswerBytes, execution.MessageBytes) >= WorkflowLimits.BytesPerTurn;
 
     /// <summary>Makes the stored operations match those that the method waits for.</summary>
     private void Synchronize(Execution execution)
@@ -235,6 +246,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             return isToBeCancelled ? Cancel(execution, open) : open;
         }
 
+        open = Slots.DropIfChanged(open, operation.Step?.Options);
         if (open.SuspendedIn == definition.Build || open.Due > facts.Now)
         {
             return open;
@@ -248,6 +260,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             return open with { Attempt = replyTo.Id, SuspendedIn = null, Target = operation.Target, IsVoid = operation.CanCatchUp };
         }
 
+        if (operation.Step!.Options is { Limit: not null } options && open.Slot is not { IsGranted: true })
+        {
+            return Slots.Ask(open, options, definition.Settings, facts);
+        }
+
         if (_attempts.Count >= facts.StepCapacity)
         {
             return open with
@@ -258,7 +275,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
         var begun = Leases.Begin(open with { IsVoid = operation.CanCatchUp }, facts.CreateId(), facts.Now);
-        _attempts.Add(new(begun.Attempt!, open.Name, open.Failures + 1, begun.Runs, operation.Step!, origin));
+        _attempts.Add(
+            new(begun.Attempt!, open.Name, open.Failures + 1, begun.Runs, operation.Step, origin) { Checkpoint = open.Checkpoint });
         return begun;
     }
 
@@ -280,7 +298,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     private TurnResult CreateResult(Execution execution, bool hasEnded = false)
     {
         var (history, settings) = (execution.History, definition.Settings);
-        CheckLimits(history, execution.MessageBytes, execution.MessageCount);
+        CheckLimits(history, Math.Max(execution.MessageBytes, history.AddedBytes + execution.Output.AnswerBytes), execution.MessageCount);
         var messages = execution.TakeMessages();
         foreach (var service in messages.Select(message => message.To.Service).Distinct())
         {
@@ -313,6 +331,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Execution = hasEnded ? null : execution,
             History = history.TakeChanges(),
             Messages = messages,
+            Answers = execution.Output.TakeAnswers(),
             Attempts = _attempts,
             HasMore = _hasMore,
             Lost = _lost,
@@ -322,7 +341,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         };
     }
 
-    private void CheckLimits(History history, long messageBytes, int messageCount)
+    private void CheckLimits(History history, long outputBytes, int messageCount)
     {
         var settings = definition.Settings;
         if (history.Count > settings.MaxEntries || history.Bytes > settings.MaxHistoryBytes)
@@ -334,7 +353,8 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
                 + "continue, and put repeated work into LoopAsync.");
         }
 
-        var openBytes = _open.Values.Sum(open => Encoding.UTF8.GetByteCount(open.Name) + Encoding.UTF8.GetByteCount(open.Target ?? ""));
+        var openBytes = _open.Values.Sum(
+            open => Encoding.UTF8.GetByteCount(open.Name) + Encoding.UTF8.GetByteCount(open.Target ?? open.Slot?.Partition ?? ""));
         if (_open.Count > WorkflowLimits.MaxOpenOperations || openBytes > WorkflowLimits.MaxOpenBytes)
         {
             throw new WorkflowFaultException(
@@ -345,7 +365,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         }
 
         if (Math.Max(history.AddedCount, messageCount) > WorkflowLimits.EventsPerTurn + WorkflowLimits.MaxEntriesPerEvent
-            || Math.Max(history.AddedBytes, messageBytes) > WorkflowLimits.BytesPerTurn + WorkflowLimits.MaxBytesPerEvent)
+            || outputBytes > WorkflowLimits.BytesPerTurn + WorkflowLimits.MaxBytesPerEvent)
         {
             throw new WorkflowFaultException(
                 "limit-exceeded",

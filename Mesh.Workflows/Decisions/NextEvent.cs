@@ -82,7 +82,7 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
                 && outcome.Error?.Code == StoredError.CancelledCode,
         },
         { Kind: WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive } =>
-            operation.ToEntry(new(at > operation.StartedAt ? at : operation.StartedAt, signal?.Value)),
+            operation.ToEntry(new(at > operation.StartedAt ? at : operation.StartedAt, signal?.Value)) with { Request = signal?.Request },
         _ => operation.ToEntry(new(at, Error: new("cancelled", "The operation was cancelled."))) with { IsCancelled = true },
     };
 }

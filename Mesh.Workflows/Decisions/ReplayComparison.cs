@@ -53,7 +53,7 @@ internal static class ReplayComparison
     {
         foreach (var open in turn.Instance.Open)
         {
-            yield return ($"the operation '{open.Name}'", (open.Kind, open.Target, open.Due));
+            yield return ($"the operation '{open.Name}'", (open.Kind, open.Target, open.Due, open.Slot?.Limit, open.Slot?.Partition));
         }
 
         foreach (var message in turn.Messages)
@@ -67,6 +67,12 @@ internal static class ReplayComparison
             yield return ($"the outcome of '{entry.Name}'", entry);
         }
 
+        foreach (var answer in turn.Answers.Where(answer => turn.Instance.Requests?.Exists(request => request.Id == answer.Id) == true))
+        {
+            yield return ("the answer to a request", answer);
+        }
+
+        yield return ("the view", turn.Instance.View);
         yield return ("the result", (turn.Instance.Phase, turn.Instance.Result, turn.Instance.Error?.Code));
     }
 }

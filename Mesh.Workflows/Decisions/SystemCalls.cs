@@ -24,6 +24,8 @@ internal static class SystemCalls
         var members = JsonNode.Parse(parent.ToJson())!;
         members["parentId"] = watch.ParentId;
         members["operation"] = watch.Operation;
+        members["parent"] = watch.Parent;
+        members["isRestart"] = watch.IsRestart;
         var arguments = JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["parent"] = members });
         return new StoredCall("$watch", arguments).ToMessage(ParseTarget(child));
     }

@@ -12,6 +12,9 @@ internal sealed record TurnResult(Instance Instance)
 
     public IReadOnlyList<OutgoingMessage> Messages { get; init; } = [];
 
+    /// <summary>The method's answers to requests.</summary>
+    public IReadOnlyList<RequestAnswer> Answers { get; init; } = [];
+
     /// <summary>The attempts to begin after the commit.</summary>
     public IReadOnlyList<StepAttempt> Attempts { get; init; } = [];
 
@@ -47,4 +50,8 @@ internal readonly record struct TurnFacts(
     bool IsDraining,
     Func<string, string, bool> HasAttempt,
     Func<string> CreateId,
-    Func<string, string?> ValidateReceiver);
+    Func<string, string?> ValidateReceiver)
+{
+    /// <summary>Returns an increasing number, which orders the steps that ask a limit within one millisecond.</summary>
+    public Func<uint> NextNumber { get; init; } = static () => 0;
+}

@@ -32,6 +32,11 @@ internal static class WakeTime
             }
         }
 
+        if (instance.TimeoutAt < due)
+        {
+            (due, mayBeEarly) = (instance.TimeoutAt.Value, false);
+        }
+
         // Each step would otherwise move the reminder by a few milliseconds, which costs the store an index update.
         return mayBeEarly && current < due && current > now + (WorkflowLimits.MinLease / 2) ? current.Value : due;
     }

@@ -19,7 +19,8 @@ internal static class IgnoredMembers
             {
                 yield return (member, "a workflow has no activation hooks. Move its code into RunAsync or into a step.");
             }
-            else if (shape.Signals.Any(signal => signal.Name == method.Name && GetSignature(signal).SequenceEqual(GetSignature(method))))
+            else if (shape.Signals.Any(signal =>
+                signal.Info.Name == method.Name && GetSignature(signal.Info).SequenceEqual(GetSignature(method))))
             {
                 yield return (
                     member,

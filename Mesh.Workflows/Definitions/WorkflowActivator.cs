@@ -48,6 +48,9 @@ internal sealed class WorkflowActivator
     /// <summary>Returns the node's send filters; null outside of a node.</summary>
     public Func<IMeshSendFilter[]>? GetSendFilters { get; init; }
 
+    /// <summary>The filters around each attempt, outermost first.</summary>
+    public IReadOnlyList<IStepFilter> StepFilters { get; init; } = [];
+
     public IServiceProvider RootServices => _provider;
 
     /// <summary>Whether the container has a type. It has every <see cref="IEnumerable{T}"/>, so those do not count.</summary>

@@ -8,7 +8,8 @@ namespace Mesh.Workflows;
 /// <summary>All that is known of one workflow before any instance runs. Immutable.</summary>
 internal sealed class WorkflowDefinition
 {
-    private readonly FrozenDictionary<Type, string> _signals;
+    private readonly FrozenDictionary<Type, (string Name, Type? Result)> _signals;
+    private readonly FrozenDictionary<string, string> _signalsByMethod;
     private readonly Regex? _retired;
     private readonly Regex? _retiredBySetting;
 
@@ -20,8 +21,13 @@ internal sealed class WorkflowDefinition
         Run = typeof(WorkflowDefinition).GetMethod(nameof(RunAsync), BindingFlags.NonPublic | BindingFlags.Instance)!
             .MakeGenericMethod(shape.Input, shape.Result)
             .CreateDelegate<Func<object, IWorkflowContext, RawJson?, CancellationToken, Task<RawJson?>>>(this);
-        _signals = shape.Signals.ToFrozenDictionary(
-            signal => WorkflowShape.GetValueParameter(signal).ParameterType, signal => contract.Methods.Single(method => method.Info == signal).Name);
+        var signals = shape.Signals
+            .Select(signal => (Method: signal, contract.Methods.Single(method => method.Info == signal.Info).Name))
+            .OrderBy(signal => signal.Method.Start is not null)
+            .ToArray();
+        _signals = signals.DistinctBy(signal => signal.Method.Value)
+            .ToFrozenDictionary(signal => signal.Method.Value, signal => (signal.Name, signal.Method.Result));
+        _signalsByMethod = signals.ToFrozenDictionary(signal => signal.Name, signal => _signals[signal.Method.Value].Name);
         _retired = CreatePattern(shape.Class.GetCustomAttributes<RetiredAttribute>().Select(attribute => attribute.Name));
         _retiredBySetting = CreatePattern(settings.Retired.Where(entry => entry.Service == Service).Select(entry => entry.Name));
     }
@@ -46,12 +52,19 @@ internal sealed class WorkflowDefinition
 
     public string Service => Contract.Name;
 
-    /// <summary>Returns the name of the signal method that takes a type; null if there is none.</summary>
-    public string? FindSignal(Type type) => _signals.GetValueOrDefault(type);
+    /// <summary>Returns the name of the signal or the request that takes a type; null if there is none.</summary>
+    public string? FindSignal(Type type) => _signals.GetValueOrDefault(type).Name;
+
+    /// <summary>Returns the result of the request that takes a type; null if there is no such request.</summary>
+    public Type? FindRequestResult(Type type) => _signals.GetValueOrDefault(type).Result;
+
+    /// <summary>Returns the name of the signal that a method delivers; null if the method is one of Mesh's own.</summary>
+    public string? FindSignalOfMethod(string method) =>
+        Contract.Find(method) is { } found ? _signalsByMethod.GetValueOrDefault(found.Name) : null;
 
     /// <summary>Whether a stored method name is a signal's name, or one of its former names.</summary>
     public bool IsSignal(string? storedName, string? signal) =>
-        storedName == signal || (storedName is not null && signal is not null && Contract.Find(storedName)?.Name == signal);
+        storedName == signal || (storedName is not null && signal is not null && FindSignalOfMethod(storedName) == signal);
 
     public bool IsRetired(string name) => IsRetiredInCode(name) || _retiredBySetting?.IsMatch(name) == true;
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.Workflows;
 
-/// <summary>Log events about workflows: 2540 to 2569 of <c>docs/reference/log-events.md</c>.</summary>
+/// <summary>Log events about workflows: 2540 to 2599 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class WorkflowLog
 {
     [LoggerMessage(2540, LogLevel.Error, "Workflow blocked: key '{Key}' of '{Service}' cannot continue. {Why}")]
@@ -73,4 +73,23 @@ internal static partial class WorkflowLog
 
     [LoggerMessage(2554, LogLevel.Warning, "Signal dropped: '{Signal}' arrived after key '{Key}' of '{Service}' had ended")]
     public static partial void SignalDropped(this ILogger log, string signal, string key, string service);
+
+    [LoggerMessage(2555, LogLevel.Warning, "Workflow timed out: key '{Key}' of '{Service}' was terminated after {Timeout}")]
+    public static partial void WorkflowTimedOut(this ILogger log, string key, string service, TimeSpan? timeout);
+
+    [LoggerMessage(2556, LogLevel.Information, "Workflow retried: key '{Key}' of '{Service}' continues after it had failed with {Code}")]
+    public static partial void WorkflowRetried(this ILogger log, string key, string service, string? code);
+
+    [LoggerMessage(
+        2557,
+        LogLevel.Warning,
+        "Limit not defined: steps wait for '{Limit}', but the node that owns it has no settings for it. Call AddLimit on all nodes")]
+    public static partial void LimitNotDefined(this ILogger log, string limit);
+
+    [LoggerMessage(
+        2558,
+        LogLevel.Warning,
+        "Slot reclaimed: '{Step}' in key '{Key}' of '{Service}' held a slot of '{Limit}' without needing it. "
+        + "A message was dropped or parked")]
+    public static partial void SlotReclaimed(this ILogger log, string step, string key, string service, string limit);
 }

@@ -20,6 +20,12 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>How long the workflow's own code can run between two waits.</summary>
     public TimeSpan MethodTimeout { get; init; }
 
+    /// <inheritdoc cref="WorkflowOptions.Timeout"/>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>The names of the limits that this node defines.</summary>
+    public ImmutableHashSet<string> Limits { get; init; } = [];
+
     /// <summary>Null for <c>auto</c>.</summary>
     public bool? AlwaysReplay { get; init; }
 
@@ -48,7 +54,7 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     }
 
     public WorkflowSettings With(WorkflowOptions options) =>
-        this with { KeepFor = options.KeepFor ?? KeepFor, Steps = options.MaxConcurrentSteps ?? Steps };
+        this with { KeepFor = options.KeepFor ?? KeepFor, Steps = options.MaxConcurrentSteps ?? Steps, Timeout = options.Timeout };
 
     public bool Applies(WorkflowRule rule) => (DisabledRules & rule) == 0;
 

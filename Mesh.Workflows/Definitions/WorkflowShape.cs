@@ -10,10 +10,16 @@ namespace Mesh.Workflows;
 /// <param name="Result">The type of the result.</param>
 internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type Result)
 {
-    /// <summary>The methods that the contract adds to those of <see cref="IWorkflow{TInput, TResult}"/>.</summary>
-    public IEnumerable<MethodInfo> Signals => Contract.GetInterfaces().Prepend(Contract)
-        .Where(part => !IsWorkflowInterface(part))
-        .SelectMany(part => part.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly));
+    private static readonly Type[] OwnInterfaces = [typeof(IWorkflow<,>), typeof(IWorkflowView<>), typeof(IWorkflowControl<>)];
+
+    /// <summary>The methods that the contract adds to those of Mesh's interfaces.</summary>
+    public IEnumerable<SignalMethod> Signals => Contract.GetInterfaces().Prepend(Contract)
+        .Where(part => !OwnInterfaces.Any(own => Is(part, own)))
+        .SelectMany(part => part.GetMethods(BindingFlags.Public | BindingFlags.Instance | BindingFlags.DeclaredOnly))
+        .Select(method => new SignalMethod(method));
+
+    /// <summary>The type of the view; null if the contract has none.</summary>
+    public Type? View { get; } = QueryView.FindType(Contract);
 
     public ConstructorInfo? Constructor => Class.GetConstructors() is [var only] && !Class.IsAbstract ? only : null;
 
@@ -27,7 +33,12 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
         }
 
         var shape = new WorkflowShape(contract, type, input, result);
-        string[] errors = [.. shape.ValidateClass(), .. shape.ValidateSignals().Select(error => $"{name}.{error}")];
+        string[] errors =
+        [
+            .. shape.ValidateClass(),
+            .. shape.ValidateInterfaces().Select(error => $"{name} {error}"),
+            .. shape.ValidateSignals().Select(error => $"{name}.{error}"),
+        ];
         return (errors.Length == 0 ? shape : null, errors);
     }
 
@@ -40,13 +51,9 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
         return map.TargetMethods[Array.FindIndex(map.InterfaceMethods, method => method.Name == nameof(IWorkflowDefinition<>.RunAsync))];
     }
 
-    /// <summary>Returns the parameter of a signal that has its value.</summary>
-    public static ParameterInfo GetValueParameter(MethodInfo signal) => GetValueParameters(signal).Single();
+    private static bool Is(Type type, Type definition) => type.IsGenericType && type.GetGenericTypeDefinition() == definition;
 
-    private static IEnumerable<ParameterInfo> GetValueParameters(MethodInfo signal) =>
-        signal.GetParameters().Where(parameter => parameter.ParameterType != typeof(CancellationToken));
-
-    private static bool IsWorkflowInterface(Type type) => type.IsGenericType && type.GetGenericTypeDefinition() == typeof(IWorkflow<,>);
+    private static bool IsWorkflowInterface(Type type) => Is(type, typeof(IWorkflow<,>));
 
     private IEnumerable<string> ValidateClass()
     {
@@ -76,26 +83,69 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
         }
     }
 
+    private IEnumerable<string> ValidateInterfaces()
+    {
+        var parts = Contract.GetInterfaces();
+        if (parts.Count(part => Is(part, typeof(IWorkflowView<>))) > 1)
+        {
+            yield return "has several views. Extend IWorkflowView<TView> once, with one type that has all members.";
+        }
+
+        var controls = parts.Where(part => Is(part, typeof(IWorkflowControl<>))).ToArray();
+        if (controls.Any(control => control.GenericTypeArguments[0] != Input))
+        {
+            yield return $"extends IWorkflowControl with another type than its input. Use IWorkflowControl<{TypeNames.Of(Input)}>.";
+        }
+
+        if (controls.Length == 0 && Contract.IsDefined(typeof(AllowHttpControlAttribute)))
+        {
+            yield return $"has [AllowHttpControl], which has no effect unless it extends IWorkflowControl<{TypeNames.Of(Input)}>.";
+        }
+    }
+
     private IEnumerable<string> ValidateSignals()
     {
-        var seen = new Dictionary<Type, string>();
+        var seen = new List<SignalMethod>();
         foreach (var signal in Signals)
         {
-            if ((signal.ReturnType != typeof(ValueTask) && signal.ReturnType != typeof(Task)) || signal.IsDefined(typeof(ReadOnlyAttribute)))
+            if (ValidateSignal(signal) is { } error)
             {
-                yield return $"{signal.Name}: each method of a workflow's contract is a signal, which must return ValueTask or Task, and "
-                    + "cannot be [ReadOnly]. To show progress, use GetStatusAsync, or send the data to a service.";
+                yield return $"{signal.Info.Name}: {error}";
+                continue;
             }
-            else if (signal.IsGenericMethod || GetValueParameters(signal).ToArray() is not [{ ParameterType: { IsValueType: false, IsByRef: false } type }])
+
+            // A method that starts the instance may deliver the same signal as one that does not.
+            if (seen.Find(other => other.Value == signal.Value && ((other.Start ?? signal.Start) is null || other.Result != signal.Result))
+                is { } first)
             {
-                yield return $"{signal.Name}: a signal must take one value of a class or record, because ReceiveAsync<T> selects it by that "
-                    + "type. Declare a record for it, even an empty one.";
+                yield return $"{signal.Info.Name}: {first.Info.Name} also takes {TypeNames.Of(signal.Value)}. "
+                    + "Give each signal its own type, because ReceiveAsync<T> selects it by that type.";
             }
-            else if (!seen.TryAdd(type, signal.Name))
-            {
-                yield return $"{signal.Name}: {seen[type]} also takes {TypeNames.Of(type)}. Give each signal its own type, because "
-                    + "ReceiveAsync<T> selects it by that type.";
-            }
+
+            seen.Add(signal);
         }
+    }
+
+    private string? ValidateSignal(SignalMethod signal)
+    {
+        var returned = signal.Info.ReturnType;
+        var isTask = returned == typeof(ValueTask) || returned == typeof(Task) || Is(returned, typeof(ValueTask<>))
+            || Is(returned, typeof(Task<>));
+        if (!isTask || signal.Info.IsDefined(typeof(ReadOnlyAttribute)))
+        {
+            return "each method of a workflow's contract is a signal or a request, which must return a ValueTask or a Task, and cannot be "
+                + "[ReadOnly]. To show progress, extend IWorkflowView<TView>.";
+        }
+
+        if (signal.Start is not null && (signal.Parameters is not [var input, _] || input.ParameterType != Input))
+        {
+            return $"a method with [StartsInstance] must take the input, of the type {TypeNames.Of(Input)}, and then its own value.";
+        }
+
+        var hasOneValue = signal.Parameters.Length == (signal.Start is null ? 1 : 2);
+        return !signal.Info.IsGenericMethod && hasOneValue && signal.Value is { IsValueType: false, IsByRef: false }
+            ? null
+            : "a signal must take one value of a class or record, because ReceiveAsync<T> selects it by that type. Declare a record for "
+                + "it, even an empty one.";
     }
 }

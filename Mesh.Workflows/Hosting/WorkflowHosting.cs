@@ -11,10 +11,11 @@ namespace Mesh.Workflows;
 /// <summary>The workflows of one node, and their registrations in the container.</summary>
 internal sealed class WorkflowHosting : IMeshExtension
 {
-    /// <summary>A report is repeated by its sender, so it needs no request ID and no stored reply.</summary>
-    private static readonly RequestOptions ReportOptions = new() { Idempotent = false };
-
     private readonly List<(WorkflowShape Shape, WorkflowOptions Options, Action<IServiceCollection> AddAlias)> _workflows = [];
+
+    public Dictionary<string, LimitSettings> Limits { get; } = [];
+
+    public List<Func<IServiceProvider, IStepFilter>> StepFilters { get; } = [];
 
     public static WorkflowHosting For(MeshBuilder mesh)
     {
@@ -42,6 +43,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         var settings = WorkflowSettings.Read(deployment.Hocon);
         settings = settings with
         {
+            Limits = [.. Limits.Keys],
             ComparesReplays = settings.AlwaysReplay is null && services.Any(service => service.ServiceType == typeof(NodeSubstitutes)),
             DisabledRules = services.LastOrDefault(
                 service => service.ServiceType == typeof(WorkflowRule))?.ImplementationInstance as WorkflowRule? ?? default,
@@ -52,6 +54,8 @@ internal sealed class WorkflowHosting : IMeshExtension
         }
 
         _workflows.ForEach(workflow => workflow.AddAlias(services));
+        services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node, settings.DisabledRules));
+        services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());
@@ -65,7 +69,7 @@ internal sealed class WorkflowHosting : IMeshExtension
             definition,
             runtime.Node,
             provider,
-            (key, payload) => client.SendAsync(definition.Service, key, payload, ReportOptions, CancellationToken.None),
+            (key, payload, options, token) => client.SendAsync(definition.Service, key, payload, options, token),
             provider.GetService<NodeSubstitutes>()?.Pool);
         runtime.ManagedNode.Drain.Add(engine.Steps);
         return engine;
@@ -103,7 +107,13 @@ internal sealed class WorkflowHosting : IMeshExtension
                 log.SettingHasNoEffect(member, why);
             }
 
-            WorkflowMeter.Create(provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services), engines);
+            if (engines.Length == 0 && provider.GetRequiredService<StepFilters>().All.Count > 0)
+            {
+                log.SettingHasNoEffect("AddStepFilter", "this node has no workflow.");
+            }
+
+            var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
+            WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>());
             return Task.CompletedTask;
         }
 

@@ -6,9 +6,11 @@ namespace Mesh.Workflows;
 /// <summary>The metrics of the workflows of a node.</summary>
 internal static class WorkflowMeter
 {
+    private const string LimitLabel = "mesh.limit";
+
     private static readonly WorkflowPhase[] FinalPhases = [WorkflowPhase.Completed, WorkflowPhase.Failed, WorkflowPhase.Cancelled, WorkflowPhase.Terminated];
 
-    public static void Create(Meter meter, IReadOnlyList<WorkflowEngine> engines)
+    public static void Create(Meter meter, IReadOnlyList<WorkflowEngine> engines, NodeLimits limits)
     {
         meter.CreateObservableCounter(
             "mesh.workflows.started", () => Measure(engine => engine.Monitor.Started), "{instance}", "Workflow instances that this node has started.");
@@ -30,6 +32,16 @@ internal static class WorkflowMeter
             "Attempts of steps that have ended.");
         meter.CreateObservableUpDownCounter(
             "mesh.workflows.step.active", () => Measure(engine => engine.Steps.Active), "{attempt}", "Attempts of steps that wait or run on this node.");
+        meter.CreateObservableCounter(
+            "mesh.workflows.limit.grants",
+            () => limits.All.Select(limit => Labels.Of(limit.Value.Grants, LimitLabel, limit.Key)),
+            "{grant}",
+            "Slots that limits have granted on this node.");
+        meter.CreateObservableCounter(
+            "mesh.workflows.limit.wait",
+            () => limits.All.Select(limit => Labels.Of(limit.Value.WaitedSeconds, LimitLabel, limit.Key)),
+            "s",
+            "The total time from the start of a step to its grant.");
 
         IEnumerable<Measurement<long>> Measure(Func<WorkflowEngine, long> read) =>
             engines.Select(engine => Labels.Of(read(engine), Labels.Service, engine.Definition.Service));

@@ -7,12 +7,20 @@ using Mesh.TypedServices;
 namespace Mesh.Workflows;
 
 /// <inheritdoc/>
-internal sealed class WorkflowOperations(IEnumerable<WorkflowEngine> engines, MeshClient client, QueryDispatcher queries, NodeStore store)
+internal sealed class WorkflowOperations(
+    IEnumerable<WorkflowEngine> engines, NodeLimits limits, MeshClient client, QueryDispatcher queries, NodeStore store)
     : IWorkflowOperations
 {
+    /// <summary>The number of pages that one search for retried steps reads at most.</summary>
+    private const int MaxSearchedPages = 20;
+
+    private const int SearchPageSize = 500;
+
     private readonly SortedDictionary<string, WorkflowEngine> _engines = new(engines.ToDictionary(engine => engine.Definition.Service), StringComparer.Ordinal);
 
     public IReadOnlyList<string> Services => [.. _engines.Keys];
+
+    public IReadOnlyList<string> Limits => [.. limits.All.Keys.Order(StringComparer.Ordinal)];
 
     public int ActiveSteps => _engines.Values.Sum(engine => engine.Steps.Active);
 
@@ -23,6 +31,32 @@ internal sealed class WorkflowOperations(IEnumerable<WorkflowEngine> engines, Me
         query = phase is { } wanted ? query.Where(info => info.Phase == wanted) : query;
         query = string.IsNullOrEmpty(keyPrefix) ? query : query.WithKeyPrefix(keyPrefix);
         return await query.GetPageAsync(limit, continuationToken, cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task<MeshQueryPage<WorkflowInfo>> ListRetryingAsync(
+        string service, string? keyPrefix, int limit, string? continuationToken, CancellationToken cancellationToken)
+    {
+        var found = new List<KeyValuePair<string, WorkflowInfo>>();
+        for (var (pages, size) = (0, SearchPageSize); pages < MaxSearchedPages && found.Count < limit; pages++)
+        {
+            var page = await ListAsync(service, WorkflowPhase.Running, keyPrefix, size, continuationToken, cancellationToken)
+                .ConfigureAwait(false);
+            var retrying = page.Items.Index().Where(item => item.Item.Value.Reason is not null).ToArray();
+            if (retrying.Length > limit - found.Count)
+            {
+                size = retrying[limit - found.Count].Index; // a token marks only the end of a page, so this page is read again, but shorter
+                continue;
+            }
+
+            found.AddRange(retrying.Select(item => item.Item));
+            continuationToken = page.ContinuationToken;
+            if (continuationToken is null)
+            {
+                break;
+            }
+        }
+
+        return new(found, continuationToken);
     }
 
     public async Task<long> CountAsync(string service, WorkflowPhase phase, CancellationToken cancellationToken) =>
@@ -43,6 +77,28 @@ internal sealed class WorkflowOperations(IEnumerable<WorkflowEngine> engines, Me
     public Task<WorkflowStatus<JsonElement?>> TerminateAsync(string service, string key, string? reason, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$terminate", new { reason }, isReadOnly: false, cancellationToken);
 
+    public Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken) =>
+        CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$retry", new { }, isReadOnly: false, cancellationToken);
+
+    /// <summary>Deletes an instance that has ended.</summary>
+    public Task DeleteAsync(string service, string key, CancellationToken cancellationToken) =>
+        SendAsync(Find(service).Definition.Service, key, "$delete", [], isReadOnly: false, cancellationToken);
+
+    public async Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken)
+    {
+        if (!limits.All.ContainsKey(name))
+        {
+            throw MeshException.Refused(
+                "unknown-limit",
+                $"{store.NodeName} has no limit '{name}'. Its limits: {string.Join(", ", Limits.DefaultIfEmpty("none"))}.");
+        }
+
+        var reply = await SendAsync(
+            LimitCalls.Service, name, "$status", RawJson.ToArguments("count", count), isReadOnly: true, cancellationToken)
+            .ConfigureAwait(false);
+        return RawJson.FromUtf8(reply.Span).ToRecord<LimitStatus>();
+    }
+
     /// <summary>Starts an instance. The call passes through the application's filters.</summary>
     public Task StartAsync(string service, string key, JsonElement input, CancellationToken cancellationToken) =>
         SendValueAsync(service, key, Find(service).Definition.Contract.Find("start")!, input, cancellationToken);
@@ -50,9 +106,11 @@ internal sealed class WorkflowOperations(IEnumerable<WorkflowEngine> engines, Me
     /// <summary>Sends a signal. The call passes through the application's filters.</summary>
     public Task SignalAsync(string service, string key, string method, JsonElement value, CancellationToken cancellationToken)
     {
-        var contract = Find(service).Definition.Contract;
-        var signals = contract.Methods.Where(known => known is { IsReadOnly: false, Parameters.Length: 1, Name: not "start" }).ToArray();
-        if (contract.Find(method) is not { } found || !signals.Contains(found))
+        var definition = Find(service).Definition;
+        var signals = definition.Contract.Methods
+            .Where(known => known is { Parameters.Length: 1, ResultType: null } && definition.FindSignalOfMethod(known.Name) is not null)
+            .ToArray();
+        if (definition.Contract.Find(method) is not { } found || !signals.Contains(found))
         {
             var names = signals.Select(known => known.Name).DefaultIfEmpty("none");
             throw MeshException.Refused("unknown-signal", $"The workflow '{service}' has no signal '{method}'. Its signals: {string.Join(", ", names)}.");

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using Mesh.Administration;
 using Mesh.Inspection;
 using Mesh.TypedServices;
@@ -18,17 +19,25 @@ internal static class WorkflowOutput
         [
             .. Output.Table(
                 [new("WORKFLOW"), .. phases.Select(phase => new OutputColumn($"{phase}".ToUpperInvariant(), ToTheRight: true))],
-                workflows.Select(row => Row([row.Service, .. row.Counts.Select(count => count.ToString("N0", CultureInfo.InvariantCulture))]))),
+                workflows.Select(row => Row([row.Service, .. row.Counts.Select(count => Format(count))]))),
         ]);
 
     public static Output DescribePage(string service, MeshQueryPage<WorkflowInfo> page)
     {
-        var items = page.Items.Select(item => new { item.Key, item.Value.Phase, item.Value.StartedAt, item.Value.EndedAt, item.Value.Reason }).ToArray();
+        var items = page.Items
+            .Select(item => new ListedInstance(
+                item.Key, item.Value.Phase, item.Value.StartedAt, item.Value.EndedAt, item.Value.Reason, item.Value.View))
+            .ToArray();
+        var columns = items.Any(item => item.View is not null) ? 6 : 5;
+        OutputColumn[] header = [new("KEY"), new("PHASE"), new("STARTED (UTC)"), new("ENDED (UTC)"), new("REASON"), new("VIEW")];
         var table = items.Length == 0
             ? [Output.LineOf($"No instance of {service} matches.")]
             : Output.Table(
-                [new("KEY"), new("PHASE"), new("STARTED (UTC)"), new("ENDED (UTC)"), new("REASON")],
-                items.Select(item => Row(item.Key, $"{item.Phase}", Format(item.StartedAt), Format(item.EndedAt), Shorten(item.Reason))));
+                [.. header[..columns]],
+                items.Select(item => Row(
+                    item.Key, $"{item.Phase}", Format(item.StartedAt), Format(item.EndedAt), Shorten(item.Reason), Shorten(
+                        item.View?.GetRawText()))
+                    [..columns]));
         var more = page.ContinuationToken is { } token ? [Output.LineOf($"There are more instances. Continue with --after={token}")] : Array.Empty<OutputPart>();
         return new(ToNode(new { items, page.ContinuationToken }), [.. table, .. more]);
     }
@@ -46,6 +55,37 @@ internal static class WorkflowOutput
             .. hasMore ? [Output.LineOf($"There are more events. Continue with --after={history[^1].Number}")] : Array.Empty<OutputPart>(),
         ]);
 
+    public static Output DescribeDeletion(string service, string key) =>
+        new(ToNode(new { service, key, isDeleted = true }), [Output.LineOf($"The workflow instance {service}/{key} was deleted.")]);
+
+    public static Output DescribeLimits(IReadOnlyList<LimitStatus> limits) => new(
+        ToNode(limits.Select(limit => new { limit.Name, limit.Settings, limit.HolderCount, limit.WaiterCount })),
+        limits.Count == 0
+            ? [Output.LineOf("This node has no limit.")]
+            : [
+                .. Output.Table(
+                    [new("LIMIT"), new("HOLDERS", ToTheRight: true), new("WAITERS", ToTheRight: true), new("SETTINGS")],
+                    limits.Select(limit => Row(limit.Name, Format(limit.HolderCount), Format(limit.WaiterCount), limit.Settings))),
+            ]);
+
+    public static Output DescribeLimit(LimitStatus limit)
+    {
+        var users = limit.Holders.Select(user => (State: "holds", User: user)).Concat(
+            limit.Waiters.Select(user => (State: "waits", User: user)));
+        return new(
+            ToNode(limit),
+            [
+                .. LabelledText.Parts("Limit", limit.Settings),
+                .. LabelledText.Parts("Holders", Format(limit.HolderCount)),
+                .. LabelledText.Parts("Waiters", Format(limit.WaiterCount)),
+                Output.LineOf(""),
+                .. Output.Table(
+                    [new("STATE"), new("WORKFLOW"), new("KEY"), new("STEP"), new("PARTITION"), new("SINCE (UTC)")],
+                    users.Select(row => Row(
+                        row.State, row.User.Service, row.User.Key, row.User.Step, row.User.Partition ?? "", Format(row.User.Since)))),
+            ]);
+    }
+
     private static IEnumerable<OutputPart> DescribeParts(WorkflowStatus<JsonElement?> status)
     {
         (string Label, string? Value)[] facts =
@@ -53,6 +93,8 @@ internal static class WorkflowOutput
             ("Phase", $"{status.Phase}{(status.IsCancellationRequested && status.Phase.IsActive() ? ", cancellation requested" : "")}"),
             ("Started", $"{Format(status.StartedAt)} UTC"),
             ("Ended", status.EndedAt is null ? null : $"{Format(status.EndedAt)} UTC"),
+            ("Timeout", status.TimeoutAt is null ? null : $"{Format(status.TimeoutAt)} UTC"),
+            ("View", status.View?.GetRawText()),
             ("Result", status.Result?.GetRawText()),
             ("Reason", status.Error is { } error ? $"{error.Code}: {error.Message}" : null),
             ("Signals", status.UnreceivedSignals.Count == 0
@@ -70,11 +112,13 @@ internal static class WorkflowOutput
         var state = open switch
         {
             { IsRunning: true } => "running",
+            { Limit: { } limit } => $"waiting for the limit '{limit}'",
             { HasEnded: true } => "ended; its outcome is kept",
             { DueAt: { } due, Kind: WorkflowOperationKind.Step } => $"next attempt at {Format(due)}",
             { DueAt: { } due } => $"until {Format(due)}",
             _ => "waiting",
         };
+        state = open.Checkpoint is { } checkpoint ? $"{state}; checkpoint {Shorten(checkpoint.GetRawText())}" : state;
         return open.LastError is { } error ? $"{state}; {error.Message}" : state;
     }
 
@@ -91,8 +135,18 @@ internal static class WorkflowOutput
 
     private static string Format(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss", CultureInfo.InvariantCulture) ?? "";
 
+    private static string Format(long count) => count.ToString("N0", CultureInfo.InvariantCulture);
+
     private static string Shorten(string? text) =>
         text is not { Length: > MaxCellChars } ? text ?? "" : $"{text.AsSpan(0, MaxCellChars - (char.IsLowSurrogate(text[MaxCellChars]) ? 1 : 0))}…";
 
     private static JsonNode? ToNode<T>(T value) => JsonSerializer.SerializeToNode(value, ContractJson.Options);
+
+    private sealed record ListedInstance(
+        string Key,
+        WorkflowPhase Phase,
+        DateTimeOffset StartedAt,
+        DateTimeOffset? EndedAt,
+        string? Reason,
+        [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] JsonElement? View);
 }

@@ -11,6 +11,7 @@ namespace Mesh.Workflows;
 internal static class WorkflowPalette
 {
     private const int MaxCount = 1_000;
+    private const int MaxLimitUsers = 200;
 
     private static readonly ArgumentDefinition Service = StoreAccess.Service("the name of the workflow");
     private static readonly ArgumentDefinition Key = ArgumentDefinition.Positional("key", "the key of the instance");
@@ -24,6 +25,7 @@ internal static class WorkflowPalette
             [
                 Service with { Mandatory = false },
                 ArgumentDefinition.Switch("phase", "show only instances in this phase, such as running or blocked", null, "--phase"),
+                ArgumentDefinition.FlagOf("retrying", "show only running instances with a step that is being retried", "--retrying"),
                 ArgumentDefinition.Switch("prefix", "show only keys that start with this text", null, "--prefix"),
                 ArgumentDefinition.Switch("count", $"the maximum number of instances to show, from 1 to {MaxCount}", "50", "-n", "--count"),
                 ArgumentDefinition.Switch("after", "the continuation token that the previous page has printed", null, "--after"),
@@ -65,6 +67,25 @@ internal static class WorkflowPalette
             [Service, Key, ArgumentDefinition.Switch("reason", "the reason, which callers can see in the status", null, "--reason")],
             (operations, context) => ChangeAsync(
                 context, (service, key, token) => operations.TerminateAsync(service, key, context.Arguments.Value("reason"), token))),
+        Command(
+            "retry",
+            "Continues a failed instance from its failed steps, unless it has compensated.",
+            [Service, Key],
+            (operations, context) => ChangeAsync(context, operations.RetryAsync)),
+        Command(
+            "delete",
+            "Deletes an instance that has ended, so that its key can be started again. This cannot be undone.",
+            [Service, Key],
+            DeleteAsync),
+        Command(
+            "limits",
+            "Shows the steps that hold a slot of a limit, and those that wait. Without a limit, counts them for each.",
+            [
+                ArgumentDefinition.Positional("limit", "the name of the limit") with { Mandatory = false },
+                ArgumentDefinition.Switch(
+                    "count", $"the maximum number of holders and of waiters, from 1 to {MaxLimitUsers}", "50", "-n", "--count"),
+            ],
+            ShowLimitsAsync),
     ]);
 
     private static CommandDefinition Command(
@@ -80,9 +101,11 @@ internal static class WorkflowPalette
 
     private static async Task<Output> CountAsync(WorkflowOperations operations, CommandContext context)
     {
-        if ((context.Arguments.Value("phase") ?? context.Arguments.Value("prefix") ?? context.Arguments.Value("after")) is not null)
+        if ((context.Arguments.Value("phase") ?? context.Arguments.Value("prefix") ?? context.Arguments.Value("after")) is not null
+            || context.Arguments.Has("retrying"))
         {
-            throw new CommandFailedException($"--phase, --prefix and --after need a workflow. Name one of these: {string.Join(", ", operations.Services)}.");
+            throw new CommandFailedException(
+                $"--phase, --retrying, --prefix and --after need a workflow. Name one of these: {string.Join(", ", operations.Services)}.");
         }
 
         var counts = new List<(string, long[])>();
@@ -97,10 +120,36 @@ internal static class WorkflowPalette
     private static async Task<Output> ListAsync(WorkflowOperations operations, CommandContext context)
     {
         var (arguments, service) = (context.Arguments, context.Arguments.Required("service"));
-        var page = await operations.ListAsync(
-                service, ParsePhase(arguments.Value("phase")), arguments.Value("prefix"), arguments.CountOf(MaxCount), arguments.Value("after"), context.Cancellation)
-            .ConfigureAwait(false);
-        return WorkflowOutput.DescribePage(service, page);
+        var (phase, prefix, count) = (ParsePhase(arguments.Value("phase")), arguments.Value("prefix"), arguments.CountOf(MaxCount));
+        if (arguments.Has("retrying") && phase is not (null or WorkflowPhase.Running))
+        {
+            throw new CommandFailedException("--retrying shows only running instances. Leave --phase out.");
+        }
+
+        var page = arguments.Has("retrying")
+            ? operations.ListRetryingAsync(service, prefix, count, arguments.Value("after"), context.Cancellation)
+            : operations.ListAsync(service, phase, prefix, count, arguments.Value("after"), context.Cancellation);
+        return WorkflowOutput.DescribePage(service, await page.ConfigureAwait(false));
+    }
+
+    private static async Task<Output> DeleteAsync(WorkflowOperations operations, CommandContext context)
+    {
+        var (service, key) = (context.Arguments.Required("service"), context.Arguments.Required("key"));
+        ThrowIfMissing(service, key, await operations.GetStatusAsync(service, key, context.Cancellation).ConfigureAwait(false));
+        await operations.DeleteAsync(service, key, context.Cancellation).ConfigureAwait(false);
+        return WorkflowOutput.DescribeDeletion(service, key);
+    }
+
+    private static async Task<Output> ShowLimitsAsync(WorkflowOperations operations, CommandContext context)
+    {
+        if (context.Arguments.Value("limit") is { } name)
+        {
+            var count = context.Arguments.CountOf(MaxLimitUsers);
+            return WorkflowOutput.DescribeLimit(await operations.GetLimitAsync(name, count, context.Cancellation).ConfigureAwait(false));
+        }
+
+        var limits = operations.Limits.Select(limit => operations.GetLimitAsync(limit, count: 0, context.Cancellation));
+        return WorkflowOutput.DescribeLimits(await Task.WhenAll(limits).ConfigureAwait(false));
     }
 
     private static async Task<Output> ShowAsync(WorkflowOperations operations, CommandContext context)

@@ -54,6 +54,7 @@ internal sealed class Execution : IDisposable
         }
 
         Recorded = new(current, definition);
+        Output = new(instance);
     }
 
     public WorkflowDefinition Definition { get; }
@@ -74,6 +75,8 @@ internal sealed class Execution : IDisposable
     public History History { get; }
 
     public RecordedOutcomes Recorded { get; }
+
+    public MethodOutput Output { get; }
 
     /// <summary>What the method is waiting for, in the order in which it asked.</summary>
     public OrderedDictionary<string, Operation> Open { get; } = [];
@@ -188,9 +191,11 @@ internal sealed class Execution : IDisposable
         operation.Withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
         operation.Task = completion.Task;
         operation.Run = Runs;
+        operation.After = Recorded.Position;
         operation.Complete = entry =>
         {
             operation.Withdrawal.Unregister();
+            operation.Request = entry.Request;
             if (entry.IsCancelled)
             {
                 completion.SetCanceled(operation.Token);

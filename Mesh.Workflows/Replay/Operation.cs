@@ -32,6 +32,12 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The <see cref="Execution.Runs"/> at which the method asked.</summary>
     public long Run { get; set; }
 
+    /// <summary>The number of the latest recorded entry that the method had seen when it asked.</summary>
+    public long After { get; set; }
+
+    /// <summary>The <see cref="OpenRequest.Id"/> of the request that a receive has got.</summary>
+    public string? Request { get; set; }
+
     /// <summary>Ends a wait when its token is cancelled.</summary>
     public CancellationTokenRegistration Withdrawal { get; set; }
 

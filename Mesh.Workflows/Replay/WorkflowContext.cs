@@ -12,6 +12,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
 {
     private readonly HashSet<string> _ids = []; // of all entries that this context and those within it may have added
     private Dictionary<string, bool>? _changes;
+    private List<ReceivedRequest>? _requests; // of a round
     private bool _hasEnded;
 
     public string Key => execution.Key;
@@ -66,6 +67,54 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
 
     public Task<T?> ReceiveAsync<T>(string name, TimeSpan timeout, CancellationToken cancellationToken = default)
         where T : class => Receive<T?>(name, ToLimit(timeout), cancellationToken);
+
+    public Task<IWorkflowRequest<TRequest, TResult>?> ReceiveRequestAsync<TRequest, TResult>(
+        string name, TimeSpan timeout, CancellationToken cancellationToken = default)
+        where TRequest : class
+    {
+        if (CreateReceive(name, typeof(TRequest), typeof(TResult), ToLimit(timeout), cancellationToken) is not { } receive)
+        {
+            return Never<IWorkflowRequest<TRequest, TResult>?>();
+        }
+
+        return execution.Ask<IWorkflowRequest<TRequest, TResult>?>(receive, value => value is null ? null : Create(value));
+
+        ReceivedRequest<TRequest, TResult> Create(RawJson value)
+        {
+            var request = new ReceivedRequest<TRequest, TResult>(
+                execution, receive.Name, receive.Request, CreateReader<TRequest>(receive.Name)(value));
+            if (outer is not null && Definition.Applies(WorkflowRule.OpenRequestsAreRefused))
+            {
+                (_requests ??= []).Add(request);
+            }
+
+            return request;
+        }
+    }
+
+    public void SetView<TView>(TView view)
+        where TView : class
+    {
+        execution.Scheduler.ThrowIfNotOnTurnThread("The view was set");
+        if (typeof(TView) != Definition.Shape.View || view is null)
+        {
+            var (contract, type) = (TypeNames.Of(Definition.Shape.Contract), TypeNames.Of(Definition.Shape.View ?? typeof(TView)));
+            var remedy = Definition.Shape.View is null
+                ? $"{contract} has no view. Let it extend IWorkflowView<{type}>"
+                : $"the view must be a {type}, and not null. For a derived type, call SetView<{type}>";
+            Fail("invalid-operation", $"SetView has failed: {remedy}.");
+            return;
+        }
+
+        try
+        {
+            execution.Output.View = Values.WriteChecked(view, "The view of", Definition.Service, WorkflowLimits.MaxViewBytes);
+        }
+        catch (WorkflowFaultException fault)
+        {
+            execution.Scheduler.Fail(fault);
+        }
+    }
 
     public IWorkflowTarget<T> To<T>(string key)
         where T : class => new WorkflowTarget<T>(this, execution, MeshRef<T>.DefaultService, _ => key);
@@ -173,6 +222,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     public IReadOnlyCollection<string> End()
     {
         _hasEnded = true;
+        _requests?.ForEach(request => request.OnRoundEnded());
         for (var context = outer; context is not null; context = context.Outer)
         {
             context._ids.ExceptWith(_ids);
@@ -202,16 +252,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
     {
         if (!execution.Scheduler.IsOnTurnThread)
         {
-            var fault = new WorkflowFaultException(
-                "not-deterministic",
-                $"'{name}' was begun inside a step or on another thread. Use IWorkflowContext only in the workflow's own code, and without "
-                + "ConfigureAwait(false) or Task.Run.");
-            if (StepFlow.Current is null)
-            {
-                execution.Scheduler.Fail(fault);
-            }
-
-            throw fault;
+            execution.Scheduler.ThrowIfNotOnTurnThread($"'{name}' was begun");
         }
 
         var error = _hasEnded
@@ -256,23 +297,33 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         return execution.Ask(operation, read ?? (static _ => default!));
     }
 
-    private Task<T> Receive<T>(string name, TimeSpan? timeout, CancellationToken token)
+    private Task<T> Receive<T>(string name, TimeSpan? timeout, CancellationToken token) =>
+        CreateReceive(name, typeof(T), result: null, timeout, token) is { } receive
+            ? execution.Ask(receive, CreateReader<T>(receive.Name))
+            : Never<T>();
+
+    /// <summary>Returns null if the contract has no such signal or request, which fails the turn.</summary>
+    private Operation? CreateReceive(string name, Type value, Type? result, TimeSpan? timeout, CancellationToken token)
     {
         if (Claim(name) is not { } fullName)
         {
-            return Never<T>();
+            return null;
         }
 
-        if (Definition.FindSignal(typeof(T)) is not { } signal)
+        var (signal, declared) = (Definition.FindSignal(value), Definition.FindRequestResult(value));
+        if (signal is not null && declared == result)
         {
-            var (contract, type) = (TypeNames.Of(Definition.Shape.Contract), TypeNames.Of(typeof(T)));
-            Fail(
-                "invalid-operation",
-                $"'{fullName}' waits for {type}, but no method of {contract} takes that type. Add a signal method for it.");
-            return Never<T>();
+            return new(fullName, WorkflowOperationKind.Receive, token) { Target = signal, Duration = timeout };
         }
 
-        return execution.Ask(
-            new(fullName, WorkflowOperationKind.Receive, token) { Target = signal, Duration = timeout }, CreateReader<T>(fullName));
+        var (contract, type) = (TypeNames.Of(Definition.Shape.Contract), TypeNames.Of(value));
+        var remedy = (signal, declared) switch
+        {
+            (null, _) => $"no method of {contract} takes that type. Add a {(result is null ? "signal" : "request")} method for it",
+            (_, null) => $"'{signal}' has no result. Use ReceiveAsync<{type}>",
+            _ => $"'{signal}' has a result. Use ReceiveRequestAsync<{type}, {TypeNames.Of(declared!)}>",
+        };
+        Fail("invalid-operation", $"'{fullName}' waits for {type}, but {remedy}.");
+        return null;
     }
 }

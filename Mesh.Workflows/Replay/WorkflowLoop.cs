@@ -15,6 +15,10 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
         {
             rounds = recorded.Rounds;
             state = await execution.Ask(new(name, WorkflowOperationKind.Loop, CancellationToken.None), Read).ConfigureAwait(true);
+            if (execution.Definition.Applies(WorkflowRule.ViewsSurviveLoops))
+            {
+                execution.Output.RestoreView();
+            }
         }
 
         while (condition(state))

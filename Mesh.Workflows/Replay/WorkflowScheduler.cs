@@ -35,6 +35,29 @@ internal sealed class WorkflowScheduler(bool checksThread, Action<WorkflowFaultE
         }
     }
 
+    /// <param name="what">The start of a sentence, such as "'ship' was begun".</param>
+    /// <exception cref="WorkflowFaultException">
+    /// The caller is not the workflow's method, and therefore cannot be stopped by a task.
+    /// </exception>
+    public void ThrowIfNotOnTurnThread(string what)
+    {
+        if (IsOnTurnThread)
+        {
+            return;
+        }
+
+        var fault = new WorkflowFaultException(
+            "not-deterministic",
+            $"{what} inside a step or on another thread. Use IWorkflowContext only in the workflow's own code, and without "
+            + "ConfigureAwait(false) or Task.Run.");
+        if (StepFlow.Current is null)
+        {
+            Fail(fault);
+        }
+
+        throw fault;
+    }
+
     /// <summary>Runs an action, and then the method until it waits again.</summary>
     /// <exception cref="WorkflowFaultException">The method has broken a rule.</exception>
     public void Run(Action action)

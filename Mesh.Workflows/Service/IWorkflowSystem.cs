@@ -21,6 +21,23 @@ internal interface IWorkflowSystem
     /// <summary>Sends the result to a parent, now or when the instance ends.</summary>
     ValueTask WatchAsync(RawJson parent);
 
+    /// <summary>Takes a <see cref="StepCheckpoint"/>, and returns a <see cref="CheckpointAnswer"/>.</summary>
+    ValueTask<RawJson> CheckpointAsync(RawJson checkpoint);
+
+    /// <summary>Takes a <see cref="SlotGrant"/>.</summary>
+    ValueTask GrantAsync(RawJson grant);
+
+    /// <summary>Takes a <see cref="SignalDelivery"/>, and returns a <see cref="RequestReceipt"/>.</summary>
+    ValueTask<RawJson> RequestAsync(RawJson request);
+
+    /// <summary>Returns the <see cref="RequestReceipt"/> of a request when that has its answer, or after a moment.</summary>
+    [ReadOnly]
+    ValueTask<RawJson> AwaitAnswerAsync(string id, CancellationToken cancellationToken);
+
+    ValueTask<WorkflowStatus<JsonElement?>> RetryAsync();
+
+    ValueTask DeleteAsync();
+
     ValueTask<WorkflowStatus<JsonElement?>> CancelAsync();
 
     ValueTask<WorkflowStatus<JsonElement?>> ResumeAsync();

@@ -1,100 +1,13 @@
-using System.Diagnostics;
-using System.Text;
-using Mesh.Contracts;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
-/// <summary>Handles one request that may change an instance.</summary>
+/// <summary>Handles what steps, limits, services, children and parents tell an instance.</summary>
 internal readonly struct InstanceRequests(WorkflowEngine engine, string key, InstanceStore store)
 {
     private WorkflowDefinition Definition => engine.Definition;
 
     private InstanceEvents Events => new(Definition, key, store.Now);
-
-    public async ValueTask StartAsync<T>(T input)
-    {
-        var json = Write(input, "input");
-        if (store.Instance is { Phase: not WorkflowPhase.NotStarted } existing)
-        {
-            if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
-            {
-                throw MeshException.Refused(
-                    "already-started",
-                    $"The workflow instance {Definition.Service}/{key} already exists with another input. Use a new key for each "
-                    + "instance.");
-            }
-
-            return;
-        }
-
-        var start = new HistoryEntry("start", WorkflowOperationKind.Start, store.Now)
-        {
-            Value = json,
-            Context = AmbientContext.Current is { } context ? new(Encoding.UTF8.GetString(context.Json)) : null,
-            Trace = Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } span ? span.Id : null,
-        };
-        await store.StartAsync(Events.Start(engine.CreateId() + engine.CreateId(), json), start).ConfigureAwait(false);
-    }
-
-    public async ValueTask SignalAsync<T>(T value)
-    {
-        var (instance, method) = (store.Instance, Definition.FindSignal(typeof(T))!);
-        if (instance.EndedAt is not null && (store.IsOneWay || Definition.Contract.Find(method)!.On is not null))
-        {
-            // The sender would never see a refusal, and no retry could succeed.
-            var (monitor, instanceKey) = (engine.Monitor, key);
-            store.AfterCommit(() => monitor.OnSignalDropped(instanceKey, method));
-            return;
-        }
-
-        Events.ThrowIfNotActive(instance);
-        Events.CheckWaitingSignals(await store.AdvanceAsync(Events.Signal(instance, method, Write(value, "signal"))).ConfigureAwait(false));
-    }
-
-    public async ValueTask<Instance> CancelAsync(bool mustExist)
-    {
-        var instance = store.Instance;
-        if (mustExist)
-        {
-            Events.ThrowIfNotStarted(instance);
-        }
-
-        return instance is { IsActive: true, CancelledAt: null }
-            ? await store.AdvanceAsync(Events.Cancel(instance)).ConfigureAwait(false)
-            : instance;
-    }
-
-    public ValueTask<Instance> ResumeAsync()
-    {
-        Events.ThrowIfNotActive(store.Instance);
-        return store.AdvanceAsync(InstanceEvents.Resume(store.Instance));
-    }
-
-    public Instance Terminate(string? reason)
-    {
-        Events.ThrowIfNotActive(store.Instance);
-        var error = StoredError.Create(
-            "workflow-terminated", $"An operator terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}");
-        return store.End(store.Instance.End(WorkflowPhase.Terminated, store.Now, result: null, error));
-    }
-
-    public async ValueTask WakeAsync()
-    {
-        var instance = store.Instance;
-        if (instance.IsActive)
-        {
-            await store.AdvanceAsync(instance).ConfigureAwait(false);
-        }
-        else if (instance.EndedAt + Definition.Settings.KeepFor > store.Now) // keep-for has been raised
-        {
-            store.Update(instance);
-        }
-        else
-        {
-            store.Delete();
-        }
-    }
 
     public async ValueTask<StepReportAnswer> ReportAsync(StepReports reports)
     {
@@ -114,6 +27,35 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         return new(reports.Running.Count == 0 ? [] : [.. reports.Running.Except(wanted)], isPostponed && reports.Ended.Count > 0);
     }
 
+    public CheckpointAnswer Checkpoint(StepCheckpoint checkpoint)
+    {
+        var (instance, answer) = Checkpoints.Store(store.Instance, checkpoint, Definition, store.Now);
+        if (!ReferenceEquals(instance, store.Instance))
+        {
+            store.Update(instance);
+        }
+
+        return answer;
+    }
+
+    public async ValueTask GrantAsync(SlotGrant grant)
+    {
+        var instance = store.Instance;
+        if (instance.Open.Find(open => open.Slot?.Id == grant.Ticket.Id) is not { } step)
+        {
+            store.Send(LimitCalls.CreateRelease(grant.Ticket, grant.IsCheck ? ReleaseCause.Checked : ReleaseCause.Unused));
+        }
+        else if (step.Attempt is null)
+        {
+            var granted = step with { Slot = step.Slot! with { IsGranted = true }, Due = null };
+            await store.AdvanceAsync(instance.Replace(step, granted)).ConfigureAwait(false);
+        }
+        else if (Leases.HasExpired(step, store.Now)) // an instance that catches up does not wake for this lease
+        {
+            await store.AdvanceAsync(instance).ConfigureAwait(false);
+        }
+    }
+
     public async ValueTask AnswerAsync(string id, RawJson? value, StoredError? error)
     {
         var instance = store.Instance;
@@ -131,7 +73,9 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null)
         {
             var replyTo = SystemCalls.CreateReplyAddress(Definition.Service, key, id, WorkflowValues.MaxBytes);
-            store.Send(SystemCalls.CreateWatch(operation.Target!, replyTo, new(instance.Id, operation.Name)));
+            var watch =
+                new ChildWatch(instance.Id, operation.Name) { Parent = $"{Definition.Service}/{key}", IsRestart = instance.Restarts > 0 };
+            store.Send(SystemCalls.CreateWatch(operation.Target!, replyTo, watch));
         }
 
         await store.AdvanceAsync(Events.Answer(instance, operation, value, error)).ConfigureAwait(false);
@@ -140,12 +84,11 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
     public void Watch(ReplyAddress parent, ChildWatch watch)
     {
         var instance = store.Instance;
-        if (watch.Operation is not null && instance.StartedFor is { } first && first != watch)
+        if (watch.Operation is not null && instance.StartedFor is { } first && !first.IsSameOperation(watch))
         {
-            if (first.ParentId == watch.ParentId && OperationNames.AreOfDifferentRounds(first.Operation!, watch.Operation))
+            if (FindDuplicate(first, watch, Definition) is { } why)
             {
-                var message = $"'{watch.Operation}' would not run its child {Definition.Service}/{key}, because '{first.Operation}' has "
-                    + "already used that key. Use NewChild, or put the number of the round into the key.";
+                var message = $"'{watch.Operation}' would not run its child {Definition.Service}/{key}, because {why}";
                 store.Send(parent.CreateFailure(ChildWatch.DuplicateCode, message, default));
                 return;
             }
@@ -175,14 +118,17 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
     }
 
-    /// <summary>Dictionaries and sets can have another order in each process, so equal inputs can have different hashes.</summary>
-    private async ValueTask<bool> HasEquivalentInputAsync<T>(RawJson input) =>
-        await store.ReadInputAsync().ConfigureAwait(false) is { } stored && Definition.Values.AreEquivalent<T>(stored, input);
-
-    private RawJson Write<T>(T value, string what)
+    /// <summary>Returns why an operation must not get the outcome of a child that another operation has started; null if it may.</summary>
+    private static string? FindDuplicate(ChildWatch first, ChildWatch watch, WorkflowDefinition definition)
     {
-        var json = Definition.Values.Write(value)
-            ?? throw MeshException.Refused("bad-arguments", $"The {what} is null. Pass a value of the type {TypeNames.Of(typeof(T))}.");
-        return Definition.Values.Validate(json) is { } error ? throw MeshException.Refused("value-too-large", $"The {what} {error}") : json;
+        if (first.ParentId == watch.ParentId && OperationNames.AreOfDifferentRounds(first.Operation!, watch.Operation!))
+        {
+            return $"'{first.Operation}' has already used that key. Use NewChild, or put the number of the round into the key.";
+        }
+
+        return first.ParentId != watch.ParentId && watch.IsRestart && first.Parent == watch.Parent
+            && definition.Applies(WorkflowRule.RunsAreSeparate)
+            ? "an earlier run of the parent has already used that key. Use NewChild, or delete the child and resume the parent."
+            : null;
     }
 }

@@ -7,8 +7,9 @@ namespace Mesh.Workflows;
 internal sealed class InstanceStore(
     WorkflowEngine engine,
     string key,
-    IState<WorkflowState> state,
+    InstanceCell cell,
     IStateMap<long, RawJson> history,
+    AnswerStore answers,
     WorkflowCommit commit,
     ILocal<Execution> cache)
 {
@@ -21,10 +22,10 @@ internal sealed class InstanceStore(
 
     public IStateMap<long, RawJson> History => history;
 
-    /// <exception cref="PostponedException">A newer version of Mesh has stored the instance.</exception>
-    public Instance Instance => state.Value.Instance is { Format: <= Instance.CurrentFormat } instance
-        ? instance
-        : throw new PostponedException($"{engine.Definition.Service}/{key} was stored by a newer version of Mesh. Upgrade this node.");
+    public AnswerStore Answers => answers;
+
+    /// <inheritdoc cref="InstanceCell{TState}.Value"/>
+    public Instance Instance => cell.Value;
 
     /// <inheritdoc cref="RequestMessages.IsOneWay"/>
     public bool IsOneWay => commit.Messages.IsOneWay;
@@ -33,13 +34,18 @@ internal sealed class InstanceStore(
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
 
-    /// <summary>Stores a new instance with the first entry of its history, and runs its method.</summary>
-    public async ValueTask StartAsync(Instance instance, HistoryEntry start)
+    /// <summary>Stores a new run with the first entry of its history, and runs its method.</summary>
+    public async ValueTask<Instance> StartAsync(Instance instance, HistoryEntry start)
     {
+        if (instance.Restarts > 0)
+        {
+            history.Clear();
+        }
+
         var json = RawJson.FromRecord(start);
         history.Set(instance.LastNumber, json);
         HistoryRow[] rows = [new(instance.LastNumber, start, json.Bytes)];
-        Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+        return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
     }
 
     /// <summary>Returns the input of the instance; null if the history is damaged.</summary>
@@ -56,6 +62,11 @@ internal sealed class InstanceStore(
     /// <summary>Gives the method the events of an instance, and stores what follows.</summary>
     public async ValueTask<Instance> AdvanceAsync(Instance instance)
     {
+        if (instance.TimeoutAt <= Now)
+        {
+            return End(new InstanceEvents(engine.Definition, key, Now).TimeOut(instance));
+        }
+
         if (engine.Faults.Find(instance.Id) is { } fault)
         {
             return Apply(CreateTurn(instance).Block(fault));
@@ -85,18 +96,18 @@ internal sealed class InstanceStore(
     /// <summary>Stores a change that the method does not need to see.</summary>
     public void Update(Instance instance)
     {
-        state.Value = WorkflowState.From(instance);
+        Save(instance);
         SetWake(WakeTime.ChooseAfterRenewal(instance, WakeAt, Settings, Now));
     }
 
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
     public void AfterCommit(Action action) => commit.OnCommitted(action);
 
-    public void Delete() => state.DeleteKey();
+    public void Delete() => cell.DeleteKey();
 
     public void Send(Storage.OutgoingMessage message) => commit.Send(message);
 
-    private async ValueTask<List<HistoryRow>> ReadHistoryAsync()
+    public async ValueTask<List<HistoryRow>> ReadHistoryAsync()
     {
         var rows = new List<HistoryRow>();
         await foreach (var (number, json) in history.Entries(limit: int.MaxValue).ConfigureAwait(false))
@@ -111,7 +122,10 @@ internal sealed class InstanceStore(
     private InstanceTurn CreateTurn(Instance instance)
     {
         var steps = engine.Steps;
-        var facts = new TurnFacts(Now, steps.Capacity, steps.IsDraining, steps.Has, engine.CreateId, commit.Messages.ValidateReceiver);
+        var facts = new TurnFacts(Now, steps.Capacity, steps.IsDraining, steps.Has, engine.CreateId, commit.Messages.ValidateReceiver)
+        {
+            NextNumber = engine.NextNumber,
+        };
         return new(engine.Definition, key, instance, facts);
     }
 
@@ -145,6 +159,7 @@ internal sealed class InstanceStore(
 
     private Instance Apply(TurnResult result)
     {
+        result = result.Instance.NeedsExtendedFormat ? Settle(result) : result;
         var (before, after) = (Instance, result.Instance);
         if (result.Execution is { } execution)
         {
@@ -163,7 +178,7 @@ internal sealed class InstanceStore(
             Send(message);
         }
 
-        state.Value = WorkflowState.From(after.IsActive ? after : after with { Parents = [] });
+        Save(after.IsActive ? after : after with { Parents = [] });
         SetWake(WakeTime.Choose(result, WakeAt, Settings, Now));
         commit.OnCommitted(() => OnCommitted(before, result));
         if (Settings.Applies(WorkflowRule.StepsBeginAfterCommit))
@@ -176,6 +191,39 @@ internal sealed class InstanceStore(
         }
 
         return after;
+    }
+
+    /// <summary>Answers requests, and gives back the slots that the turn has not used.</summary>
+    private TurnResult Settle(TurnResult result)
+    {
+        var (instance, answered) = RequestAnswers.Settle(result.Instance, result.Answers, engine.Definition, key);
+        foreach (var (request, outcome) in answered)
+        {
+            answers.Add(request, outcome);
+        }
+
+        if (Settings.Applies(WorkflowRule.UnusedGrantsAreReleased))
+        {
+            instance = Slots.DropUnused(instance, step => Leases.HasExpired(step, Now) && !engine.Steps.Has(key, step.Attempt!));
+        }
+
+        return result with { Instance = instance };
+    }
+
+    private void Save(Instance instance)
+    {
+        var before = Instance;
+        var isExtended = instance.NeedsExtendedFormat;
+        if (isExtended || before.NeedsExtendedFormat)
+        {
+            foreach (var message in Slots.CreateMessages(engine.Definition, key, before, instance))
+            {
+                Send(message);
+            }
+        }
+
+        var raisesFormat = isExtended && instance.Format < Instance.ExtendedFormat && Settings.Applies(WorkflowRule.FeaturesRaiseFormat);
+        cell.Value = raisesFormat ? instance with { Format = Instance.ExtendedFormat } : instance;
     }
 
     private void SetWake(DateTimeOffset due)
@@ -208,7 +256,7 @@ internal sealed class InstanceStore(
 
         if (!after.IsActive)
         {
-            engine.Waiters.OnEnded(after);
+            engine.Ends.OnCommitted(after.Id, after);
         }
     }
 }

@@ -4,7 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;
 
-/// <summary>What a request to a workflow instance adds to its commit, besides the instance and its history.</summary>
+/// <summary>What a request to a workflow instance or a limit adds to its commit, besides its state and its collections.</summary>
 /// <param name="work">The request's unit of work.</param>
 /// <param name="reminders">The reminders of the instance's key.</param>
 /// <param name="transient">Sends transient events; null only in tests.</param>

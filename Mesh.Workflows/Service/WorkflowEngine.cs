@@ -10,25 +10,40 @@ namespace Mesh.Workflows;
 /// </summary>
 internal sealed class WorkflowEngine : IDisposable
 {
+    /// <summary>A report is repeated by its sender, so it needs no request ID and no stored reply.</summary>
+    private static readonly RequestOptions ReportOptions = new() { Idempotent = false };
+
+    private uint _number;
+
     /// <param name="definition">The workflow.</param>
     /// <param name="node">This node.</param>
     /// <param name="provider">Supplies the dependencies of the workflow's class.</param>
-    /// <param name="send">Sends the reports of steps.</param>
+    /// <param name="relay">Sends requests to the workflow's instances.</param>
     /// <param name="pool">Runs the steps; null for the thread pool.</param>
     public WorkflowEngine(
-        WorkflowDefinition definition, NodeContext node, IServiceProvider provider, SendToInstance send, Action<IThreadPoolWorkItem>? pool)
+        WorkflowDefinition definition,
+        NodeContext node,
+        IServiceProvider provider,
+        RelayToInstance relay,
+        Action<IThreadPoolWorkItem>? pool)
     {
         (Definition, Clock) = (definition, node.RequestClock);
         Activator = new(definition, provider, node.ThrottledLog)
         {
             GetSendFilters = provider.GetService<CallPipeline>() is { } pipeline ? pipeline.GetSendFilters : null,
+            StepFilters = provider.GetService<StepFilters>()?.All ?? [],
         };
-        Faults = new(send);
+        Faults = new(SendAsync);
         Replayer = new(definition, Activator, Faults.Add);
         Turns = new(definition.Settings.MethodTimeout, holdsThread: pool is not null);
         Monitor = new(definition.Service, node);
-        Steps = new(definition, node, send, pool, Monitor.OnAttemptEnded);
-        Waiters = new(Clock);
+        Steps = new(definition, node, SendAsync, pool, Monitor.OnAttemptEnded);
+        Ends = new(Clock);
+        Answers = new(Clock);
+        Relay = new(definition, node, relay, () => Steps.IsDraining);
+        NextNumber = () => Interlocked.Increment(ref _number);
+
+        ValueTask<RequestResult> SendAsync(string key, byte[] payload) => relay(key, payload, ReportOptions, CancellationToken.None);
     }
 
     public WorkflowDefinition Definition { get; }
@@ -47,7 +62,16 @@ internal sealed class WorkflowEngine : IDisposable
 
     public StepRunner Steps { get; }
 
-    public EndWaiters Waiters { get; }
+    /// <summary>The callers that wait for the end of an instance, by its ID.</summary>
+    public CommitWaiters<Instance> Ends { get; }
+
+    /// <summary>The callers that wait for the answer to a request, by its ID.</summary>
+    public CommitWaiters<OperationOutcome> Answers { get; }
+
+    public RequestRelay Relay { get; }
+
+    /// <inheritdoc cref="TurnFacts.NextNumber"/>
+    public Func<uint> NextNumber { get; }
 
     /// <summary>Returns a random ID of 64 bits.</summary>
     public Func<string> CreateId { get; init; } = static () => RandomNumberGenerator.GetHexString(16, lowercase: true);
@@ -62,3 +86,6 @@ internal sealed class WorkflowEngine : IDisposable
 /// <summary>Lets the container supply the engine of one contract.</summary>
 /// <typeparam name="TContract">The workflow's contract.</typeparam>
 internal sealed record WorkflowEngine<TContract>(WorkflowEngine Value);
+
+/// <summary>Lets the container supply the node's step filters, outermost first.</summary>
+internal sealed record StepFilters(IReadOnlyList<IStepFilter> All);

@@ -38,9 +38,13 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
     public void OnCommitted(string key, Instance before, TurnResult result)
     {
         var after = result.Instance;
-        if (before.Phase == WorkflowPhase.NotStarted)
+        if (before.Id != after.Id)
         {
             Interlocked.Increment(ref _started);
+        }
+        else if (before.Phase == WorkflowPhase.Failed)
+        {
+            node.ThrottledLog.Of(service).WorkflowRetried(key, service, before.Error?.Code);
         }
 
         foreach (var step in result.Lost)
@@ -103,6 +107,11 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         if (instance is { Phase: WorkflowPhase.Failed, Error: { } error })
         {
             node.ThrottledLog.Of($"{service} {error.Code}").WorkflowFailed(key, service, error.Code, error.Message);
+        }
+
+        if (instance is { Phase: WorkflowPhase.Terminated, Error.Code: StoredError.TimedOutCode })
+        {
+            node.ThrottledLog.Of(service).WorkflowTimedOut(key, service, instance.Timeout);
         }
 
         if (instance.Signals is [var first, ..])

@@ -6,86 +6,179 @@ using Mesh.TypedServices;
 namespace Mesh.Workflows;
 
 /// <summary>The typed service whose keys are the instances of a workflow. A generated subclass adds the signals of the contract.</summary>
-[SuppressMessage("Performance", "CA1852", Justification = "A class derives from it at run time.")]
-internal class WorkflowService<TContract, TInput, TResult> : IWorkflow<TInput, TResult>, IWorkflowSystem
+internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<TInput, TResult>, IWorkflowControl<TInput>, IWorkflowSystem
     where TContract : class
+    where TState : InstanceState, new()
 {
-    private static readonly InstanceView OperatorView = new(showsCauses: true);
+    private static readonly InstanceDisplay ForOperators = new(showsCauses: true);
 
     private readonly WorkflowEngine _engine;
+    private readonly string _key;
     private readonly InstanceStore _store;
-    private readonly InstanceRequests _requests;
 
     public WorkflowService(
         MeshKey key,
-        IState<WorkflowState> state,
+        IState<TState> state,
         [MeshCollection(HistoryEntry.Collection)] IStateMap<long, RawJson> history,
+        [MeshCollection(OpenRequest.Collection)] IStateMap<string, RawJson> answers,
         WorkflowCommit commit,
         ILocal<Execution> execution,
         WorkflowEngine<TContract> engine)
     {
-        _engine = engine.Value;
-        _store = new(_engine, key.Value, state, history, commit, execution);
-        _requests = new(_engine, key.Value, _store);
+        (_engine, _key) = (engine.Value, key.Value);
+        var cell = new InstanceCell<TState>(state, Definition.Service, _key);
+        _store = new(_engine, _key, cell, history, new(_engine, answers, commit), commit, execution);
     }
 
-    private static InstanceView CallerView => new(ThrownText.IsWhole);
+    protected WorkflowDefinition Definition => _engine.Definition;
 
-    public ValueTask StartAsync(TInput input) => _requests.StartAsync(input);
+    protected Instance Instance => _store.Instance;
 
-    public async ValueTask CancelAsync() => await _requests.CancelAsync(mustExist: true).ConfigureAwait(false);
+    private static InstanceDisplay ForCallers => new(ThrownText.IsWhole);
 
-    public ValueTask<WorkflowStatus<TResult>> GetStatusAsync() => new(ShowToCaller(_store.Instance));
+    private InstanceLife Life => new(_engine, _key, _store);
 
-    public async ValueTask<WorkflowStatus<TResult>> WaitAsync(CancellationToken cancellationToken = default) => ShowToCaller(
-        _store.Instance.IsActive
-            ? await _engine.Waiters.WaitAsync(_store.Instance, cancellationToken).ConfigureAwait(false)
-            : _store.Instance);
+    private InstanceInbox Inbox => new(_engine, _key, _store);
+
+    private InstanceRequests Requests => new(_engine, _key, _store);
+
+    public ValueTask StartAsync(TInput input) => Life.StartAsync(input);
+
+    public ValueTask CancelAsync() => Life.CancelForCallerAsync();
+
+    public ValueTask<WorkflowStatus<TResult>> GetStatusAsync() => new(ShowToCaller(Instance));
+
+    public async ValueTask<WorkflowStatus<TResult>> WaitAsync(CancellationToken cancellationToken = default) =>
+        ShowToCaller(
+            (Instance.IsActive ? await _engine.Ends.WaitAsync(Instance.Id, cancellationToken).ConfigureAwait(false) : null) ?? Instance);
 
     public ValueTask<IReadOnlyList<WorkflowEvent>> GetHistoryAsync(long after = 0, int limit = 100) =>
-        CallerView.ReadHistoryAsync(_store.History, after, limit);
+        ForCallers.ReadHistoryAsync(_store.History, after, limit);
 
-    /// <summary>The body of each signal method that returns <see cref="ValueTask"/>.</summary>
-    public ValueTask SignalAsync<T>(T value) => _requests.SignalAsync(value);
+    /// <summary>The body of each signal method.</summary>
+    /// <param name="value">The signal.</param>
+    /// <param name="starts">Whether the method has <see cref="StartsInstanceAttribute"/>, which the other parameters belong to.</param>
+    /// <param name="input">The input.</param>
+    /// <param name="restart">The attribute's setting.</param>
+    public ValueTask SignalAsync<T>(T value, bool starts, TInput input, WorkflowRestart restart) =>
+        Inbox.AddSignalAsync(CreateDelivery(value, starts, input, restart));
 
-    /// <summary>The body of each signal method that returns <see cref="Task"/>.</summary>
-    public Task SignalAsTask<T>(T value) => _requests.SignalAsync(value).AsTask();
+    /// <summary>The body of each request method.</summary>
+    /// <inheritdoc cref="SignalAsync" path="/param"/>
+    public async ValueTask<TAnswer> AskAsync<T, TAnswer>(T value, bool starts, TInput input, WorkflowRestart restart)
+    {
+        var request = CreateDelivery(value, starts, input, restart);
+        if (RelayedCall.Current is { } call)
+        {
+            var answer = await _engine.Relay.AskAsync(call, request).ConfigureAwait(false);
+            return Definition.Values.ReadChecked<TAnswer>(answer, "The answer to", request.Method);
+        }
 
-    ValueTask IWorkflowSystem.WakeAsync() => _requests.WakeAsync();
+        await Inbox.AddMessageAsync(request).ConfigureAwait(false);
+        return default!; // nobody gets the result of a message whose answer is deferred
+    }
+
+    /// <inheritdoc cref="SignalAsync"/>
+    public Task SignalAsTask<T>(T value, bool starts, TInput input, WorkflowRestart restart) =>
+        SignalAsync(value, starts, input, restart).AsTask();
+
+    /// <inheritdoc cref="AskAsync"/>
+    public Task<TAnswer> AskAsTask<T, TAnswer>(T value, bool starts, TInput input, WorkflowRestart restart) =>
+        AskAsync<T, TAnswer>(value, starts, input, restart).AsTask();
+
+    ValueTask IWorkflowControl<TInput>.StartAsync(TInput input, WorkflowStartOptions options) => Life.StartAsync(input, options);
+
+    async ValueTask IWorkflowControl<TInput>.RetryAsync() => await Life.RetryAsync().ConfigureAwait(false);
+
+    ValueTask IWorkflowControl<TInput>.TerminateAsync(string? reason)
+    {
+        Life.TerminateForCaller(reason);
+        return default;
+    }
+
+    ValueTask IWorkflowControl<TInput>.DeleteAsync() => ((IWorkflowSystem)this).DeleteAsync();
+
+    ValueTask IWorkflowSystem.WakeAsync() => Life.WakeAsync();
 
     async ValueTask<RawJson> IWorkflowSystem.ReportAsync(RawJson reports) =>
-        RawJson.FromRecord(await _requests.ReportAsync(reports.ToRecord<StepReports>()).ConfigureAwait(false));
+        RawJson.FromRecord(await Requests.ReportAsync(reports.ToRecord<StepReports>()).ConfigureAwait(false));
 
     ValueTask IWorkflowSystem.AnswerAsync(string id, string? value, string? code, string? message, string? details) =>
-        _requests.AnswerAsync(
+        Requests.AnswerAsync(
             id, RawJson.FromText(value), code is null ? null : StoredError.Create(code, message ?? code).WithDetails(details));
 
     ValueTask IWorkflowSystem.WatchAsync(RawJson parent)
     {
-        _requests.Watch(parent.ToRecord<ReplyAddress>(), parent.ToRecord<ChildWatch>());
+        Requests.Watch(parent.ToRecord<ReplyAddress>(), parent.ToRecord<ChildWatch>());
+        return default;
+    }
+
+    ValueTask<RawJson> IWorkflowSystem.CheckpointAsync(RawJson checkpoint) =>
+        new(RawJson.FromRecord(Requests.Checkpoint(checkpoint.ToRecord<StepCheckpoint>())));
+
+    ValueTask IWorkflowSystem.GrantAsync(RawJson grant) => Requests.GrantAsync(grant.ToRecord<SlotGrant>());
+
+    async ValueTask<RawJson> IWorkflowSystem.RequestAsync(RawJson request) =>
+        RawJson.FromRecord(await Inbox.AddCallAsync(request.ToRecord<SignalDelivery>()).ConfigureAwait(false));
+
+    async ValueTask<RawJson> IWorkflowSystem.AwaitAnswerAsync(string id, CancellationToken cancellationToken) =>
+        RawJson.FromRecord(new RequestReceipt(id, await _store.Answers.WaitAsync(Instance, id, cancellationToken).ConfigureAwait(false)));
+
+    async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.RetryAsync() =>
+        ShowToOperator(await Life.RetryAsync().ConfigureAwait(false));
+
+    ValueTask IWorkflowSystem.DeleteAsync()
+    {
+        Life.Delete();
         return default;
     }
 
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.CancelAsync() =>
-        ShowToOperator(await _requests.CancelAsync(mustExist: false).ConfigureAwait(false));
+        ShowToOperator(await Life.CancelForSystemAsync().ConfigureAwait(false));
 
     async ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.ResumeAsync() =>
-        ShowToOperator(await _requests.ResumeAsync().ConfigureAwait(false));
+        ShowToOperator(await Life.ResumeAsync().ConfigureAwait(false));
 
     ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.TerminateAsync(string? reason) =>
-        new(ShowToOperator(_requests.Terminate(reason)));
+        new(ShowToOperator(Life.TerminateForOperator(reason)));
 
-    ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.StatusAsync() => new(ShowToOperator(_store.Instance));
+    ValueTask<WorkflowStatus<JsonElement?>> IWorkflowSystem.StatusAsync() => new(ShowToOperator(Instance));
 
     ValueTask<IReadOnlyList<WorkflowEvent>> IWorkflowSystem.HistoryAsync(long after, int limit) =>
-        OperatorView.ReadHistoryAsync(_store.History, after, limit);
+        ForOperators.ReadHistoryAsync(_store.History, after, limit);
 
     private static WorkflowStatus<JsonElement?> ShowToOperator(Instance instance) =>
-        OperatorView.CreateStatus(instance, result => result?.ToElement());
+        ForOperators.CreateStatus(instance, result => result?.ToElement());
 
-    private WorkflowStatus<TResult> ShowToCaller(Instance instance) => CallerView.CreateStatus(instance, ReadResult);
+    private WorkflowStatus<TResult> ShowToCaller(Instance instance) => ForCallers.CreateStatus(instance, ReadResult);
 
     /// <summary>An earlier build may have stored the result, with members that the type has since renamed.</summary>
     private TResult ReadResult(RawJson? result) =>
-        _engine.Definition.Values.ReadChecked<TResult>(result, "The stored result of", _engine.Definition.Service);
+        Definition.Values.ReadChecked<TResult>(result, "The stored result of", Definition.Service);
+
+    private SignalDelivery CreateDelivery<T>(T value, bool starts, TInput input, WorkflowRestart restart) =>
+        new(Definition.FindSignal(typeof(T))!, Definition.Values.WriteArgument(value, "signal"))
+        {
+            Input = starts ? Definition.Values.WriteArgument(input, "input") : null,
+            Restart = restart,
+        };
+}
+
+/// <summary>The service of a workflow that has a view.</summary>
+[SuppressMessage("Performance", "CA1852", Justification = "A class derives from it at run time.")]
+internal class WorkflowServiceWithView<TContract, TInput, TResult, TView>(
+    MeshKey key,
+    IState<WorkflowState<TView>> state,
+    [MeshCollection(HistoryEntry.Collection)] IStateMap<long, RawJson> history,
+    [MeshCollection(OpenRequest.Collection)] IStateMap<string, RawJson> answers,
+    WorkflowCommit commit,
+    ILocal<Execution> execution,
+    WorkflowEngine<TContract> engine)
+    : WorkflowService<TContract, TInput, TResult, WorkflowState<TView>>(key, state, history, answers, commit, execution, engine),
+        IWorkflowView<TView>
+    where TContract : class
+    where TView : class
+{
+    ValueTask<TView?> IWorkflowView<TView>.GetViewAsync() =>
+        new(Instance.View is { } view ? Definition.Values.ReadChecked<TView>(view, "The stored view of", Definition.Service) : null);
 }

@@ -24,23 +24,36 @@ internal static class WorkflowServiceTypes
         var type = Known.GetOrAdd(shape, static shape => new(() => Create(shape))).Value;
         var (service, errors) = ServiceClass.Read(WorkflowCommit.Features, shape.Contract, type, json);
         var system = ServiceContract.Of(typeof(IWorkflowSystem), json);
-        var bodies = ImmutableDictionary<string, MethodInfo>.Empty.Add("start", shape.FindRunMethod());
-        return service is null || system.Contract is null
-            ? (null, [.. errors, .. system.Faults])
-            : (service with
+        if (service is null || system.Contract is null)
+        {
+            return (null, [.. errors, .. system.Faults]);
+        }
+
+        // The attributes of RunAsync, such as [Authorize], apply to every method that can start a run.
+        var (methods, run) = (service.Contract.Methods, shape.FindRunMethod());
+        var requests = shape.Signals.Where(signal => signal.Result is not null).Select(signal => signal.Info).ToHashSet();
+        return (
+            service with
             {
                 Contract = service.Contract.WithSystemMethods(system.Contract),
-                MethodBodies = bodies,
+                MethodBodies = methods.Where(method => StartsRun(method, shape)).ToImmutableDictionary(method => method.Name, _ => run),
+                RelayedMethods = [.. methods.Where(method => requests.Contains(method.Info)).Select(method => method.Name)],
                 ActsOnlyThroughMesh = true, // the method is deterministic, and steps start after the commit
-            }, []);
+            },
+            []);
     }
+
+    private static bool StartsRun(ContractMethod method, WorkflowShape shape) => method.Info.IsDefined(typeof(StartsInstanceAttribute))
+        || (method.Name is "start" or "startWith" or "retry" && !shape.Signals.Any(signal => signal.Info == method.Info));
 
     /// <summary>The class gets the name and the attributes of the workflow's class, for <c>pbm</c> and for filters.</summary>
     private static Type Create(WorkflowShape shape)
     {
-        var parent = typeof(WorkflowService<,,>).MakeGenericType(shape.Contract, shape.Input, shape.Result);
+        var parent = (shape.View is null ? typeof(WorkflowService<,,,>) : typeof(WorkflowServiceWithView<,,,>))
+            .MakeGenericType(shape.Contract, shape.Input, shape.Result, shape.View ?? typeof(WorkflowState));
         var assembly = AssemblyBuilder.DefineDynamicAssembly(new($"Mesh.Workflows.Generated{Guid.NewGuid():N}"), AssemblyBuilderAccess.Run);
-        Type[] used = [parent, .. shape.Contract.GetInterfaces(), .. shape.Signals.Select(signal => WorkflowShape.GetValueParameter(signal).ParameterType)];
+        var signalTypes = shape.Signals.SelectMany(signal => new[] { signal.Value, signal.Info.ReturnType });
+        Type[] used = [parent, .. shape.Contract.GetInterfaces(), .. signalTypes];
         foreach (var name in used.SelectMany(FindParts).Select(type => type.Assembly.GetName().Name).Distinct())
         {
             assembly.SetCustomAttribute(new(typeof(IgnoresAccessChecksToAttribute).GetConstructors()[0], [name]));
@@ -56,7 +69,7 @@ internal static class WorkflowServiceTypes
         DefineConstructor(type, parent.GetConstructors()[0]);
         foreach (var signal in shape.Signals)
         {
-            DefineSignal(type, parent, signal);
+            DefineSignal(type, parent, shape.Input, signal);
         }
 
         return type.CreateType();
@@ -81,18 +94,34 @@ internal static class WorkflowServiceTypes
         code.Emit(OpCodes.Ret);
     }
 
-    private static void DefineSignal(TypeBuilder type, Type parent, MethodInfo signal)
+    private static void DefineSignal(TypeBuilder type, Type parent, Type input, SignalMethod signal)
     {
         const MethodAttributes Implementation = MethodAttributes.Private | MethodAttributes.Virtual | MethodAttributes.NewSlot | MethodAttributes.Final;
-        var value = WorkflowShape.GetValueParameter(signal);
-        var body = signal.ReturnType == typeof(Task) ? nameof(WorkflowService<,,>.SignalAsTask) : nameof(WorkflowService<,,>.SignalAsync);
-        var method = type.DefineMethod(signal.Name, Implementation, signal.ReturnType, [.. signal.GetParameters().Select(parameter => parameter.ParameterType)]);
+        var (info, isTask) = (signal.Info, signal.Info.ReturnType.IsAssignableTo(typeof(Task)));
+        var body = signal.Result is { } result
+            ? parent.GetMethod(isTask ? nameof(WorkflowService<,,,>.AskAsTask) : nameof(WorkflowService<,,,>.AskAsync))!
+                .MakeGenericMethod(signal.Value, result)
+            : parent.GetMethod(isTask ? nameof(WorkflowService<,,,>.SignalAsTask) : nameof(WorkflowService<,,,>.SignalAsync))!
+                .MakeGenericMethod(signal.Value);
+        var method = type.DefineMethod(
+            info.Name, Implementation, info.ReturnType, [.. info.GetParameters().Select(parameter => parameter.ParameterType)]);
         var code = method.GetILGenerator();
         code.Emit(OpCodes.Ldarg_0);
-        code.Emit(OpCodes.Ldarg, (short)(value.Position + 1));
-        code.Emit(OpCodes.Call, parent.GetMethod(body)!.MakeGenericMethod(value.ParameterType));
+        code.Emit(OpCodes.Ldarg, (short)(signal.Parameters[^1].Position + 1));
+        code.Emit(signal.Start is null ? OpCodes.Ldc_I4_0 : OpCodes.Ldc_I4_1);
+        if (signal.Start is null)
+        {
+            code.Emit(OpCodes.Ldloc, code.DeclareLocal(input)); // the default value
+        }
+        else
+        {
+            code.Emit(OpCodes.Ldarg, (short)(signal.Parameters[0].Position + 1));
+        }
+
+        code.Emit(OpCodes.Ldc_I4, (int)(signal.Start?.Restart ?? default));
+        code.Emit(OpCodes.Call, body);
         code.Emit(OpCodes.Ret);
-        type.DefineMethodOverride(method, signal);
+        type.DefineMethodOverride(method, info);
     }
 
     private static void CopyAttributes(IEnumerable<CustomAttributeData> attributes, Action<CustomAttributeBuilder> add)

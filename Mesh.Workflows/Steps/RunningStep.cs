@@ -9,11 +9,13 @@ namespace Mesh.Workflows;
 /// <param name="definition">The workflow.</param>
 /// <param name="node">This node.</param>
 /// <param name="reporter">Knows the lease of the attempt.</param>
+/// <param name="send">Sends the checkpoints.</param>
 /// <param name="onEnded">Receives the report.</param>
 [SuppressMessage("Reliability", "CA1001", Justification = "The token source has no timer, and an abandoned step may still use its token.")]
 internal sealed class RunningStep(
-    StepAttempt attempt, WorkflowDefinition definition, NodeContext node, StepReporter reporter, Action<RunningStep, StepReport> onEnded)
-    : IThreadPoolWorkItem
+    StepAttempt attempt, WorkflowDefinition definition, NodeContext node, StepReporter reporter, SendToInstance send,
+    Action<RunningStep, StepReport> onEnded)
+    : IThreadPoolWorkItem, IAttemptControl
 {
     /// <summary>How long a step has to react to its token after a timeout or a drain.</summary>
     public static readonly TimeSpan ReactionTime = TimeSpan.FromSeconds(1);
@@ -21,10 +23,20 @@ internal sealed class RunningStep(
     private readonly CancellationTokenSource _stop = new();
     private int _hasBegun; // also set if the attempt is stopped before it begins
     private int _hasEnded;
-    private volatile bool _hasTimedOut;
+    private volatile bool _isStopped;
+    private string? _timeoutCause;
     private ITimer? _timer;
+    private ITimer? _checkpointTimer;
 
     public StepAttempt Attempt => attempt;
+
+    public CancellationToken Token => _stop.Token;
+
+    public IStepCheckpoints Checkpoints => field ??= new AttemptCheckpoints(this, definition, node, send);
+
+    public bool IsStopped => _isStopped;
+
+    public string? TimeoutCause => Volatile.Read(ref _timeoutCause);
 
     public bool HasEnded => Volatile.Read(ref _hasEnded) == 1;
 
@@ -47,6 +59,7 @@ internal sealed class RunningStep(
     /// <summary>Cancels the step's token. An attempt that has not begun ends at once.</summary>
     public void Stop()
     {
+        _isStopped = true;
         if (Interlocked.Exchange(ref _hasBegun, 1) == 0)
         {
             attempt.Origin.Workflow.Release();
@@ -64,28 +77,55 @@ internal sealed class RunningStep(
         if (!HasEnded)
         {
             node.ThrottledLog.Of(definition.Service).StepAbandoned(attempt.Name, attempt.Origin.Key, definition.Service);
-            End(_hasTimedOut ? attempt.CreateTimeout(definition, node.ThrottledLog) : new(attempt.Id, StepEnding.Interrupted));
+            End(attempt.CreateStopped(definition, node.ThrottledLog, TimeoutCause));
         }
     }
 
+    public void OnCheckpointBegun() => SetCheckpointTimer(Timeout.InfiniteTimeSpan);
+
+    public void OnCheckpointEnded() => SetCheckpointTimer(attempt.Body.Options.CheckpointTimeout ?? Timeout.InfiniteTimeSpan);
+
     private async Task RunAsync()
     {
-        using var timer = _timer = node.RequestClock.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        using var timer = _timer = CreateTimer(_ => OnTimer());
+        using var checkpointTimer = _checkpointTimer = attempt.Body.Options.CheckpointTimeout is { } time
+            ? CreateTimer(_ => TimeOut(
+                $"The step stored no checkpoint for {time}. If it needs more time, raise StepOptions.CheckpointTimeout."))
+            : null;
         timer.Change(attempt.Body.Options.Timeout, Timeout.InfiniteTimeSpan);
-        var report = await attempt.RunAsync(definition, node, () => _hasTimedOut, _stop.Token).ConfigureAwait(false);
+        OnCheckpointEnded();
+        var report = await attempt.RunAsync(definition, node, this).ConfigureAwait(false);
         attempt.Origin.Workflow.Release();
         End(report);
     }
 
+    private ITimer CreateTimer(TimerCallback callback) =>
+        node.RequestClock.CreateTimer(callback, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+
+    private void SetCheckpointTimer(TimeSpan time)
+    {
+        if (!HasEnded)
+        {
+            _checkpointTimer?.Change(time, Timeout.InfiniteTimeSpan);
+        }
+    }
+
     private void OnTimer()
     {
-        if (_hasTimedOut)
+        if (TimeoutCause is null)
+        {
+            TimeOut($"The step did not end within {attempt.Body.Options.Timeout}. If it needs more time, raise StepOptions.Timeout.");
+        }
+        else
         {
             Abandon();
         }
-        else if (!HasEnded)
+    }
+
+    private void TimeOut(string cause)
+    {
+        if (!HasEnded && Interlocked.CompareExchange(ref _timeoutCause, cause, null) is null)
         {
-            _hasTimedOut = true;
             _timer!.Change(ReactionTime, Timeout.InfiniteTimeSpan);
             Stop();
         }

@@ -17,16 +17,17 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
 {
     private static readonly ActivitySource Source = new(MeshTraces.SourceName);
 
+    /// <summary>The progress of earlier attempts.</summary>
+    public RawJson? Checkpoint { get; init; }
+
     /// <summary>See <see cref="StepContext.Id"/>. Other systems store this ID, so its derivation must never change.</summary>
     public string StepId => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
 
     /// <summary>Runs the step's code. Never throws.</summary>
     /// <param name="definition">The workflow.</param>
     /// <param name="node">This node.</param>
-    /// <param name="hasTimedOut">Whether the timeout has cancelled the token.</param>
-    /// <param name="cancellationToken">The step's token.</param>
-    public async Task<StepReport> RunAsync(
-        WorkflowDefinition definition, NodeContext node, Func<bool> hasTimedOut, CancellationToken cancellationToken)
+    /// <param name="control">Tells whether and why the attempt was stopped.</param>
+    public async Task<StepReport> RunAsync(WorkflowDefinition definition, NodeContext node, IAttemptControl control)
     {
         StepFlow.Current = this;
         var context = AmbientContext.Begin(Origin.Context);
@@ -35,7 +36,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         StepReport report;
         try
         {
-            report = new(Id, StepEnding.Succeeded) { Value = await RunInScopeAsync(cancellationToken).ConfigureAwait(false) };
+            report = new(Id, StepEnding.Succeeded) { Value = await RunInScopeAsync(definition.Service, control).ConfigureAwait(false) };
         }
         catch (WorkflowFaultException fault)
         {
@@ -45,9 +46,9 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         {
             report = new(Id, StepEnding.Failed) { Error = StoredError.FromRefusal(refusal, definition.Values.Json) };
         }
-        catch (Exception exception) when (cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (control.IsStopped)
         {
-            report = hasTimedOut() ? CreateTimeout(definition, node.ThrottledLog, exception) : new(Id, StepEnding.Interrupted);
+            report = CreateStopped(definition, node.ThrottledLog, control.TimeoutCause, exception);
         }
         catch (Exception exception)
         {
@@ -60,20 +61,30 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         return report;
     }
 
-    public StepReport CreateTimeout(WorkflowDefinition definition, ThrottledLog log, Exception? exception = null)
-    {
-        var cause = new TimeoutException(
-            $"The step did not end within {Body.Options.Timeout}. If it needs more time, raise StepOptions.Timeout.", exception);
-        return CreateFailure(definition, log, "timed out", cause);
-    }
+    /// <summary>Returns the report of an attempt that was stopped. It counts as failed only if it has timed out.</summary>
+    public StepReport CreateStopped(WorkflowDefinition definition, ThrottledLog log, string? timeoutCause, Exception? exception = null) =>
+        timeoutCause is null
+            ? new(Id, StepEnding.Interrupted)
+            : CreateFailure(definition, log, "timed out", new TimeoutException(timeoutCause, exception));
 
-    private async Task<RawJson?> RunInScopeAsync(CancellationToken cancellationToken)
+    private async Task<RawJson?> RunInScopeAsync(string service, IAttemptControl control)
     {
         var scope = new AttemptScope(Origin.Workflow, Origin.Key);
         await using (scope.ConfigureAwait(false))
         {
-            var step = new StepContext(StepId, Number, cancellationToken) { Run = Run, Services = scope.Services };
-            return await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false);
+            var step =
+                new StepContext(StepId, Number, control.Token) { Run = Run, Services = scope.Services, Checkpoints = control.Checkpoints };
+            var filters = Origin.Workflow.Activator.StepFilters;
+            if (filters.Count == 0)
+            {
+                return await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false);
+            }
+
+            // The step's services are resolved after the filters, which may first select a tenant in the scope.
+            var call = new StepCall(service, Origin.Key, Name, step) { Options = Body.Options };
+            var filtered = new FilteredStep(
+                filters, call, async () => await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false), () => control.IsStopped);
+            return await filtered.RunAsync().ConfigureAwait(false);
         }
     }
 
@@ -103,6 +114,31 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
                 .AddTag("mesh.workflow.step", Name)
                 .AddTag("mesh.workflow.attempt", Number)
             : null;
+}
+
+/// <summary>What a step's code needs of the object that watches its attempt. Thread-safe.</summary>
+internal interface IAttemptControl
+{
+    StepAttempt Attempt { get; }
+
+    CancellationToken Token { get; }
+
+    IStepCheckpoints Checkpoints { get; }
+
+    /// <summary>Whether the attempt was told to stop. Its token is cancelled a moment later.</summary>
+    bool IsStopped { get; }
+
+    /// <summary>Says which timeout has stopped the attempt; null if none has.</summary>
+    string? TimeoutCause { get; }
+
+    bool HasEnded { get; }
+
+    void Stop();
+
+    /// <summary>Stops the time of <see cref="StepOptions.CheckpointTimeout"/>, because a slow store is not the step's fault.</summary>
+    void OnCheckpointBegun();
+
+    void OnCheckpointEnded();
 }
 
 /// <summary>What the steps of an instance need of its execution.</summary>

@@ -1,4 +1,3 @@
-using System.Text;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -38,10 +37,27 @@ internal sealed record StepReport(string Attempt, StepEnding Ending)
 /// <param name="Running">The attempts whose leases are to be renewed.</param>
 internal sealed record StepReports(IReadOnlyList<StepReport> Ended, IReadOnlyList<string> Running)
 {
-    public byte[] ToPayload() => TypedCall.ToPayload("$report", Encoding.UTF8.GetBytes($"{{\"reports\":{RawJson.FromRecord(this).Text}}}"));
+    public byte[] ToPayload() => TypedCall.ToPayload("$report", RawJson.ToArguments("reports", this));
 }
 
 /// <summary>The owner's answer to <see cref="StepReports"/>.</summary>
 /// <param name="Stop">The running attempts that must stop.</param>
 /// <param name="IsPostponed">Whether the instance had no room for the ended attempts. Their leases were renewed instead.</param>
 internal sealed record StepReportAnswer(IReadOnlyList<string> Stop, bool IsPostponed);
+
+/// <summary>The progress of an attempt. Repeating it is harmless.</summary>
+/// <param name="Attempt">The ID of the attempt.</param>
+/// <param name="Number">Increases within the attempt.</param>
+/// <param name="Value">The progress.</param>
+internal sealed record StepCheckpoint(string Attempt, long Number, RawJson? Value);
+
+/// <summary>The owner's answer to a <see cref="StepCheckpoint"/>.</summary>
+internal enum CheckpointAnswer
+{
+    Continue,
+
+    /// <summary>The attempt is cancelled, or is no longer the current one.</summary>
+    Stop,
+
+    NoRoom,
+}

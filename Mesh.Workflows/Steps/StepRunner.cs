@@ -19,6 +19,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     private readonly NodeContext _node;
     private readonly Action<IThreadPoolWorkItem> _pool;
     private readonly Action<StepEnding> _onEnded;
+    private readonly SendToInstance _send;
     private readonly StepReporter _reporter;
     private volatile bool _isDraining;
     private int _running;
@@ -30,7 +31,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     /// <param name="onEnded">Called for each attempt.</param>
     public StepRunner(WorkflowDefinition definition, NodeContext node, SendToInstance send, Action<IThreadPoolWorkItem>? pool, Action<StepEnding> onEnded)
     {
-        (_definition, _node, _onEnded) = (definition, node, onEnded);
+        (_definition, _node, _send, _onEnded) = (definition, node, send, onEnded);
         _pool = pool ?? (static item => WorkPool.Queue(item, preferLocal: false));
         _reporter = new(definition, node, send, Stop);
     }
@@ -58,7 +59,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
             return;
         }
 
-        var step = new RunningStep(attempt, _definition, _node, _reporter, OnEnded);
+        var step = new RunningStep(attempt, _definition, _node, _reporter, _send, OnEnded);
         bool isDraining;
         lock (_lock)
         {

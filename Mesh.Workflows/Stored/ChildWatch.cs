@@ -10,6 +10,14 @@ namespace Mesh.Workflows;
 /// <param name="Operation">The name of the operation.</param>
 internal sealed record ChildWatch(string? ParentId, string? Operation)
 {
-    /// <summary>The child's answer to a later round of a loop, which blocks the parent.</summary>
+    /// <summary>The child's answer to a later round of a loop or to a later run, which blocks the parent.</summary>
     public const string DuplicateCode = "duplicate-child";
+
+    /// <summary>The parent's <c>service/key</c>. Release 1.4 does not send it.</summary>
+    public string? Parent { get; init; }
+
+    /// <summary>Whether the parent has replaced an earlier run.</summary>
+    public bool IsRestart { get; init; }
+
+    public bool IsSameOperation(ChildWatch other) => ParentId == other.ParentId && Operation == other.Operation;
 }

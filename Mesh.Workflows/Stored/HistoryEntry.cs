@@ -26,6 +26,15 @@ internal sealed record HistoryEntry(string Name, WorkflowOperationKind Kind, Dat
 
     public int Failures { get; init; }
 
+    /// <summary>For a failed step, what a retry of the instance continues from.</summary>
+    public int Runs { get; init; }
+
+    /// <inheritdoc cref="Runs"/>
+    public RawJson? Checkpoint { get; init; }
+
+    /// <inheritdoc cref="WaitingSignal.Request"/>
+    public string? Request { get; init; }
+
     /// <summary>For an operation that was caught up, the number of the entry after which a replay expects it.</summary>
     public long? LateAfter { get; init; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
@@ -7,11 +8,15 @@ namespace Mesh.Workflows;
 /// <remarks>A stored format. Every commit writes all of it, so nothing in it may grow with the age of the instance.</remarks>
 internal sealed record Instance
 {
-    public const int CurrentFormat = 1;
+    /// <summary>The only format that releases 1.3 and 1.4 load. They postpone every call to an instance of a later format.</summary>
+    public const int FirstFormat = 1;
+
+    /// <summary>The format of a run that has used a view, a request, a restart, a timeout, a checkpoint or a limit.</summary>
+    public const int ExtendedFormat = 2;
 
     public static Instance None { get; } = new();
 
-    public int Format { get; init; } = CurrentFormat;
+    public int Format { get; init; } = FirstFormat;
 
     /// <summary>Random, so that the steps of a key that is started again have new IDs.</summary>
     public string Id { get; init; } = "";
@@ -63,11 +68,35 @@ internal sealed record Instance
     /// <summary>The first operation of a parent that has waited for this instance.</summary>
     public ChildWatch? StartedFor { get; init; }
 
+    /// <summary>The number of earlier runs under this key, since it was last deleted.</summary>
+    public long Restarts { get; init; }
+
+    /// <summary>The time that the run has, after its start and after each retry.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    public DateTimeOffset? TimeoutAt { get; init; }
+
+    /// <summary>The requests that have no answer, whether or not the method has received them; null if there never was one.</summary>
+    public ImmutableList<OpenRequest>? Requests { get; init; }
+
+    /// <summary>When the answers that had expired were last removed.</summary>
+    public DateTimeOffset? AnswersPrunedAt { get; init; }
+
+    /// <summary>Stored beside the instance, where queries see it.</summary>
+    [JsonIgnore]
+    public RawJson? View { get; init; }
+
+    /// <summary>Whether the instance has anything that a node of the <see cref="FirstFormat"/> would drop or ignore.</summary>
+    public bool NeedsExtendedFormat => View is not null || Restarts > 0 || Timeout is not null || Requests is not null
+        || Open.Exists(static open => open.Slot is not null || open.Checkpoint is not null);
+
     public bool IsActive => Phase.IsActive();
 
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
     public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) =>
         this with { Phase = phase, EndedAt = now, Result = result, Error = error, BlockedAt = null, BlockedIn = null, Open = [] };
+
+    public Instance Replace(OpenOperation before, OpenOperation after) => this with { Open = Open.Replace(before, after) };
 
     public Instance Block(StoredError reason, DateTimeOffset now, string? blockedIn = null) =>
         this with { Phase = WorkflowPhase.Blocked, Error = reason, BlockedAt = BlockedAt ?? now, BlockedIn = blockedIn };
@@ -77,4 +106,8 @@ internal sealed record Instance
 /// <param name="Method">The name of the contract's method.</param>
 /// <param name="Value">The argument.</param>
 /// <param name="At">When it arrived.</param>
-internal sealed record WaitingSignal(string Method, RawJson? Value, DateTimeOffset At);
+internal sealed record WaitingSignal(string Method, RawJson? Value, DateTimeOffset At)
+{
+    /// <summary>The <see cref="OpenRequest.Id"/> if the signal is a request; otherwise null.</summary>
+    public string? Request { get; init; }
+}

@@ -43,10 +43,23 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>The outcome, from its arrival until the method has seen it.</summary>
     public OperationOutcome? Outcome { get; init; }
 
+    /// <summary>The latest progress of a step, from any of its attempts.</summary>
+    public RawJson? Checkpoint { get; init; }
+
+    /// <summary>The number of that checkpoint within the current attempt, so that a delayed earlier one cannot replace it.</summary>
+    public long CheckpointNumber { get; init; }
+
+    /// <summary>
+    /// The ticket with which a step waits for a limit, or runs. A commit that adds a ticket asks the limit, and a commit that removes one
+    /// releases it.
+    /// </summary>
+    public SlotTicket? Slot { get; init; }
+
     /// <summary>Whether neither an attempt is in progress nor an outcome has arrived.</summary>
     public bool IsIdle => Attempt is null && Outcome is null;
 
-    public OpenOperation WithoutAttempt() => this with { Attempt = null, AttemptAt = null, Due = null };
+    public OpenOperation WithoutAttempt() =>
+        this with { Attempt = null, AttemptAt = null, Due = null, CheckpointNumber = 0, Slot = null };
 
     public OpenOperation Suspend(string build, StoredError reason) =>
         WithoutAttempt() with { Outcome = null, Lapses = 0, IsChildStarted = false, SuspendedIn = build, LastError = reason };
@@ -61,6 +74,8 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
         Failures = Failures,
         IsVoid = IsVoid,
         LateAfter = LateAfter,
+        Runs = outcome.Error is null ? 0 : Runs,
+        Checkpoint = outcome.Error is null ? null : Checkpoint,
     };
 }
 

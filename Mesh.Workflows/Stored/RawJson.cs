@@ -26,6 +26,12 @@ internal sealed record RawJson(string Text)
 
     public static RawJson FromRecord<T>(T record) => new(JsonSerializer.Serialize(record, Options));
 
+    /// <summary>Returns the arguments of a system method that takes one record.</summary>
+    public static byte[] ToArguments<T>(string parameter, T record) =>
+        Encoding.UTF8.GetBytes($"{{\"{parameter}\":{FromRecord(record).Text}}}");
+
+    public static RawJson FromUtf8(ReadOnlySpan<byte> json) => new(Encoding.UTF8.GetString(json));
+
     public T ToRecord<T>() => JsonSerializer.Deserialize<T>(Text, Options)!;
 
     public JsonElement ToElement() => JsonElement.Parse(Text, new() { MaxDepth = Options.MaxDepth });

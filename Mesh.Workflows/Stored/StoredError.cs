@@ -9,6 +9,7 @@ namespace Mesh.Workflows;
 internal sealed record StoredError(string Code, string Message)
 {
     public const string CancelledCode = "workflow-cancelled";
+    public const string TimedOutCode = "workflow-timed-out";
 
     private const int MaxMessageChars = 2_000;
     private const int MaxCauseChars = 500;

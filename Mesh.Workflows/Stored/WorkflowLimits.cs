@@ -23,6 +23,14 @@ internal static class WorkflowLimits
 
     public const int MaxParents = 20;
 
+    /// <summary>Every commit writes the view.</summary>
+    public const int MaxViewBytes = 32 * 1024;
+
+    public const int MaxCheckpointBytes = 16 * 1024;
+
+    /// <summary>The size of the checkpoints of all open steps.</summary>
+    public const int MaxOpenCheckpointBytes = 128 * 1024;
+
     /// <summary>The number of consecutive expired leases that block an instance, because the step may be what crashes the nodes.</summary>
     public const int MaxLapses = 3;
 
@@ -53,6 +61,11 @@ internal static class WorkflowLimits
     /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
     public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
 
+    public static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(3_650);
+
+    /// <summary>How long after the arrival of a request its caller can fetch the answer.</summary>
+    public static readonly TimeSpan KeepAnswersFor = TimeSpan.FromDays(1);
+
     public static readonly TimeSpan MinLease = TimeSpan.FromSeconds(10);
 
     public static readonly TimeSpan MaxLease = TimeSpan.FromMinutes(1);
@@ -64,6 +77,9 @@ internal static class WorkflowLimits
     /// Returns when a step tries again whose node could not begin it. The pause grows, so that a backlog does not flood the store.
     /// </summary>
     public static TimeSpan GetBusyRetry(TimeSpan waited) => TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 2, 1, 60));
+
+    /// <summary>Returns when a step asks its limit again. The pause grows, because a long queue has very many such steps.</summary>
+    public static TimeSpan GetAskAgainAfter(TimeSpan waited) => TimeSpan.FromMinutes(Math.Clamp(waited.TotalMinutes, 10, 24 * 60));
 
     /// <summary>Rounds a time down to the precision of reminders.</summary>
     public static DateTimeOffset Truncate(DateTimeOffset time) => DateTimeOffset.FromUnixTimeMilliseconds(time.ToUnixTimeMilliseconds());

@@ -2,7 +2,7 @@ namespace Mesh.Workflows;
 
 /// <summary>The rules behind the guarantees of workflows. A test can switch one off, to check that its scenario then fails.</summary>
 [Flags]
-internal enum WorkflowRule
+internal enum WorkflowRule : long
 {
     None = 0,
 
@@ -64,4 +64,43 @@ internal enum WorkflowRule
 
     /// <summary>An attempt whose lease may have expired does not begin.</summary>
     StepsBeginWithinLease = 1 << 22,
+
+    /// <summary>A replay that skips the finished rounds of a loop keeps the view that those rounds have set.</summary>
+    ViewsSurviveLoops = 1 << 23,
+
+    /// <summary>An instance that uses a feature which older nodes lack has a format that those nodes do not load.</summary>
+    FeaturesRaiseFormat = 1 << 24,
+
+    /// <summary>A repeated call finds the request that its first attempt has stored.</summary>
+    RequestsAreStoredOnce = 1 << 25,
+
+    /// <summary>The end of an instance or of a round refuses its open requests.</summary>
+    OpenRequestsAreRefused = 1 << 26,
+
+    /// <summary>Each run has its own ID, and with it its own step IDs and children.</summary>
+    RunsAreSeparate = 1 << 27,
+
+    /// <summary>An instance is not retried if it has acted on its failure.</summary>
+    RetriesRespectCompensation = 1 << 28,
+
+    /// <summary>Only the current attempt of a step can store a checkpoint, and only a later one.</summary>
+    OnlyCurrentCheckpointsCount = 1 << 29,
+
+    /// <summary>A step that makes progress is not taken for the cause of crashes.</summary>
+    ProgressResetsLapses = 1 << 30,
+
+    /// <summary>Every commit that ends an attempt releases its slot.</summary>
+    EndedAttemptsRelease = 1L << 31,
+
+    /// <summary>An instance that cannot use a grant releases it.</summary>
+    UnusedGrantsAreReleased = 1L << 32,
+
+    /// <summary>A limit asks its old holders whether they still need their slots.</summary>
+    HoldersAreChecked = 1L << 33,
+
+    /// <summary>A step that waits long asks its limit again.</summary>
+    WaitersAskAgain = 1L << 34,
+
+    /// <summary>A caller that waits for an answer does not delay the handover of the key.</summary>
+    RequestsYieldToHandover = 1L << 35,
 }

@@ -6,7 +6,7 @@ namespace Mesh.Workflows;
 
 /// <summary>The state of a workflow's key. Its first members repeat those of the instance that <see cref="WorkflowInfo"/> shows.</summary>
 [HiddenFromQueries("instance")]
-internal sealed record WorkflowState
+internal abstract record InstanceState
 {
     [Indexed]
     [JsonPropertyName("phase")]
@@ -26,12 +26,15 @@ internal sealed record WorkflowState
     [JsonConverter(typeof(InstanceConverter))]
     public Instance Instance { get; init; } = Instance.None;
 
-    public static WorkflowState From(Instance instance) => new()
+    /// <summary>Returns the instance with what is stored beside it.</summary>
+    public virtual Instance Load() => Instance;
+
+    public virtual InstanceState Store(Instance instance) => this with
     {
         Phase = instance.Phase,
         StartedAt = instance.StartedAt,
         EndedAt = instance.EndedAt,
-        Reason = instance.Error?.Message,
+        Reason = (instance.Error ?? instance.Open.Find(static open => open.LastError is not null)?.LastError)?.Message,
         Instance = instance,
     };
 
@@ -43,4 +46,26 @@ internal sealed record WorkflowState
         public override void Write(Utf8JsonWriter writer, Instance value, JsonSerializerOptions options) =>
             JsonSerializer.Serialize(writer, value, RawJson.Options);
     }
+}
+
+/// <summary>The state of a workflow without a view.</summary>
+internal sealed record WorkflowState : InstanceState;
+
+/// <summary>The state of a workflow with a view.</summary>
+internal sealed record WorkflowState<TView> : InstanceState, IStateWithView<TView>
+{
+    [JsonPropertyName(QueryView.Member)]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public RawJson? View { get; init; }
+
+    [Indexed]
+    [JsonPropertyName(QueryView.PresenceMember)]
+    [JsonIgnore]
+    public bool HasView => View is not null;
+
+    public string? GetViewJson() => View?.Text;
+
+    public override Instance Load() => Instance.View == View ? Instance : Instance with { View = View };
+
+    public override InstanceState Store(Instance instance) => (WorkflowState<TView>)base.Store(instance) with { View = instance.View };
 }

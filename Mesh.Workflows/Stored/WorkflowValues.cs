@@ -58,11 +58,11 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
             type, static (type, json) => new JsonTypeCheck(json, type.Assembly).FaultsOf(type, "it").FirstOrDefault(), json);
 
     /// <summary>Returns why a value cannot be stored, as the end of a sentence about the value; null if it can.</summary>
-    public string? Validate(RawJson? value)
+    public string? Validate(RawJson? value, int maxBytes = MaxBytes)
     {
-        if (value is { Bytes: > MaxBytes })
+        if (value?.Bytes > maxBytes)
         {
-            return $"has {value.Bytes} bytes as JSON; the maximum is {MaxBytes}. Store the data elsewhere, and pass its ID.";
+            return $"has {value.Bytes} bytes as JSON; the maximum is {maxBytes}. Store the data elsewhere, and pass its ID.";
         }
 
         var maxDepth = json.MaxDepth == 0 ? DefaultMaxDepth : json.MaxDepth;
@@ -77,8 +77,9 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
     /// <param name="value">The value.</param>
     /// <param name="what">The start of a sentence about the value, such as "The result of".</param>
     /// <param name="name">The name that completes it.</param>
+    /// <param name="maxBytes">The maximum size.</param>
     /// <exception cref="WorkflowFaultException">The value cannot be stored.</exception>
-    public RawJson? WriteChecked<T>(T value, string what, string name)
+    public RawJson? WriteChecked<T>(T value, string what, string name, int maxBytes = MaxBytes)
     {
         RawJson? written;
         try
@@ -90,12 +91,25 @@ internal sealed class WorkflowValues(JsonSerializerOptions json)
             throw new WorkflowFaultException("unwritable-value", $"{what} '{name}' cannot be serialized as JSON.", exception);
         }
 
-        return Validate(written) is { } error ? throw new WorkflowFaultException("value-too-large", $"{what} '{name}' {error}") : written;
+        return Validate(written, maxBytes) is { } error
+            ? throw new WorkflowFaultException("value-too-large", $"{what} '{name}' {error}")
+            : written;
+    }
+
+    /// <summary>Serializes an argument of a caller.</summary>
+    /// <param name="value">The value.</param>
+    /// <param name="what">What the value is, such as "input".</param>
+    /// <exception cref="MeshException">The value cannot be stored.</exception>
+    public RawJson WriteArgument<T>(T value, string what)
+    {
+        var written = Write(value)
+            ?? throw MeshException.Refused("bad-arguments", $"The {what} is null. Pass a value of the type {TypeNames.Of(typeof(T))}.");
+        return Validate(written) is { } error ? throw MeshException.Refused("value-too-large", $"The {what} {error}") : written;
     }
 
     public T Read<T>(RawJson? value) => JsonSerializer.Deserialize(value?.Text ?? "null", json.TypeOf<T>())!;
 
-    /// <inheritdoc cref="WriteChecked"/>
+    /// <inheritdoc cref="WriteChecked" path="/param[not(@name='maxBytes')]"/>
     /// <summary>Deserializes a recorded value for the workflow's own code.</summary>
     /// <exception cref="WorkflowFaultException">The value does not fit the type.</exception>
     public T ReadChecked<T>(RawJson? value, string what, string name)

@@ -151,7 +151,8 @@ public abstract class IndexContract : StoreTest
         foreach (var (prefix, sortsByNumber, isDescending) in Enumerable.Range(0, 8).Select(bits => (bits % 2 == 0 ? "" : "b/", (bits & 2) > 0, bits > 3)))
         {
             var matches = numbers.Where(key => key.Key.StartsWith(prefix, StringComparison.Ordinal) && key.Value is >= 2 and < 9 && key.Value % 3 == 1)
-                .OrderBy(key => sortsByNumber ? key.Value : 0).ThenBy(key => key.Key, StringComparer.Ordinal).Select(key => key.Key).ToArray();
+                .OrderBy(key => sortsByNumber ? key.Value : 0).ThenBy(key => key.Key, StringComparer.Ordinal).Select(key => key.Key)
+                .ToArray();
             var query = new KeyQuery("account", TextRange.WithPrefix(prefix), conditions) { SortIndex = sortsByNumber ? ids[Number] : null, IsDescending = isDescending };
             foreach (var source in conditions.Append(null))
             {
@@ -159,6 +160,37 @@ public abstract class IndexContract : StoreTest
                 Assert.Equal(matches.Length, await Tables.CountAsync(new(query, source), long.MaxValue));
             }
         }
+    }
+
+    [StoreFact]
+    public async Task Query_WithListsOfValues_GivesTheSamePagesInEveryPlan()
+    {
+        await Tables.RegisterAsync("account", [Number, Remainder], Noon);
+        await BuildAsync();
+        var numbers = Enumerable.Range(0, 48).ToDictionary(key => $"k{key:D2}", key => key * 5 % 12);
+        await Task.WhenAll(numbers.Select(key => SetAsync(key.Key, key.Value)));
+        var ids = (await Tables.ListAsync("account")).ToDictionary(index => index.Definition, index => index.Id);
+        IndexRange[] conditions =
+            [IndexRange.FromValues(ids[Number], [[11], [1], [3], [4], [1]]), IndexRange.All(ids[Remainder]) with { Except = [[0], [7]] }];
+
+        foreach (var (sortsByNumber, isDescending) in new[] { (false, false), (false, true), (true, false), (true, true) })
+        {
+            var matches = numbers.Where(key => key.Value is 1 or 4 or 11)
+                .OrderBy(key => sortsByNumber ? key.Value : 0).ThenBy(key => key.Key, StringComparer.Ordinal).Select(key => key.Key)
+                .ToArray();
+            var query = new KeyQuery("account", TextRange.All, conditions)
+            {
+                SortIndex = sortsByNumber ? ids[Number] : null,
+                IsDescending = isDescending,
+            };
+            foreach (var source in conditions.Append(null))
+            {
+                Assert.Equal(isDescending ? matches.Reverse() : matches, await ReadAllAsync(new(query, source)));
+                Assert.Equal(matches.Length, await Tables.CountAsync(new(query, source), long.MaxValue));
+            }
+        }
+
+        Assert.Equal(0, await Store.Indexes.CountAsync(new("account", TextRange.All, [IndexRange.FromValues(ids[Number], [])]), default));
     }
 
     private protected static KeyCommit Commit(KeyVersion before, int number, bool isIndexed) => new()

@@ -26,9 +26,13 @@ public sealed class RegistrationTests
     }
 
     [MeshService("invalid")]
-    internal interface IInvalid : IWorkflow<string, int>
+    internal interface IInvalid : IWorkflow<string, int>, IWorkflowControl<int>
     {
+        [ReadOnly]
         ValueTask<int> Progress();
+
+        [StartsInstance]
+        ValueTask Begin(int input, Approval approval);
 
         ValueTask Approve();
 
@@ -84,6 +88,7 @@ public sealed class RegistrationTests
             [
                 "must implement IWorkflowDefinition<", "takes IState<Stock>, which a workflow cannot use", "IInvalid.Progress: each method", "IInvalid.Approve: a signal must take",
                 "IInvalid.Count: a signal must take", "Pay also takes Payment", "IStock is not the contract of a workflow",
+                "IInvalid.Begin: a method with [StartsInstance]", "IInvalid extends IWorkflowControl with another type",
             ],
             part => Assert.Contains(part, errors, StringComparison.Ordinal));
     }

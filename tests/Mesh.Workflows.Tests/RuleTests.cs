@@ -33,6 +33,23 @@ public sealed class RuleTests(ITestOutputHelper output)
         [WorkflowRule.OneThread] = (typeof(FaultTests), nameof(FaultTests.Await_OfSomethingElse_BlocksInTheFirstRun)),
         [WorkflowRule.SameBuildReplaysExactly] = (typeof(FaultTests), nameof(FaultTests.Replay_OfTheSameBuildThatAddsAStep_Blocks)),
         [WorkflowRule.BatchedReports] = (typeof(StepTests), nameof(StepTests.Steps_ThatEndTogether_ShareCommits)),
+        [WorkflowRule.ViewsSurviveLoops] = (typeof(ViewTests), nameof(ViewTests.View_OfAFinishedRound_SurvivesAReplay)),
+        [WorkflowRule.FeaturesRaiseFormat] =
+            (typeof(ViewTests), nameof(ViewTests.View_ThatADeploymentAdds_IsStoredByTheNextTurnInAFormatThatOlderNodesPostpone)),
+        [WorkflowRule.RequestsAreStoredOnce] = (typeof(RequestTests), nameof(RequestTests.Request_WithARepeatedId_GetsTheSameAnswer)),
+        [WorkflowRule.OpenRequestsAreRefused] = (typeof(RequestTests), nameof(RequestTests.Requests_ThatAreOpenAtTheEnd_AreRefused)),
+        [WorkflowRule.RunsAreSeparate] = (typeof(LifeTests), nameof(LifeTests.Restart_AfterTheEnd_HasItsOwnStepIdsChildrenHistoryAndView)),
+        [WorkflowRule.RetriesRespectCompensation] = (typeof(RetryTests), nameof(RetryTests.Retry_AfterACompensation_IsRefused)),
+        [WorkflowRule.OnlyCurrentCheckpointsCount] =
+            (typeof(CheckpointTests), nameof(CheckpointTests.Checkpoint_OfAnotherAttemptOrOutOfOrder_IsNotStored)),
+        [WorkflowRule.ProgressResetsLapses] =
+            (typeof(CheckpointTests), nameof(CheckpointTests.Step_ThatProgressesBetweenCrashes_IsNotBlocked)),
+        [WorkflowRule.EndedAttemptsRelease] = (typeof(LimitTests), nameof(LimitTests.Slot_HoweverItsAttemptEnds_IsReleasedAtOnce)),
+        [WorkflowRule.UnusedGrantsAreReleased] =
+            (typeof(LimitTests), nameof(LimitTests.Grant_ToABlockedInstance_IsReleasedAndAskedForAgainAfterTheRepair)),
+        [WorkflowRule.HoldersAreChecked] = (typeof(LimitTests), nameof(LimitTests.Slot_WhoseReleaseWasDropped_IsReclaimed)),
+        [WorkflowRule.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
+        [WorkflowRule.RequestsYieldToHandover] = (typeof(RequestTests), nameof(RequestTests.Request_WhoseKeyMoves_DoesNotHoldTheHandover)),
     };
 
     public static TheoryData<string> Rules => [.. Enum.GetNames<WorkflowRule>().Except([nameof(WorkflowRule.None), nameof(WorkflowRule.StepsBeginWithinLease)])];

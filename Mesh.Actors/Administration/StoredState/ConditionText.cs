@@ -17,7 +17,7 @@ internal static partial class ConditionText
         if (matches.Sum(match => match.Length) < (text ?? "").TrimEnd().Length)
         {
             throw BoundQuery.Invalid(
-                "The conditions are invalid. Write MEMBER OPERATOR VALUE with one of =, <, <=, >, >=, ^= (starts with) and != (only with null). "
+                "The conditions are invalid. Write MEMBER OPERATOR VALUE with one of =, !=, <, <=, >, >= and ^= (starts with). "
                 + "Join conditions with \"and\", and put double quotes around a value that contains spaces.");
         }
 

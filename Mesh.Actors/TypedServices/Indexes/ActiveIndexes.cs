@@ -26,6 +26,21 @@ internal sealed class ActiveIndexes
     public bool Replace(string service, IndexedMember member) => _replaced.TryAdd((service, member), true);
 
     /// <summary>Returns the index values that the commit of a state carries.</summary>
-    public IReadOnlyList<IndexValue> GetValues(string service, StateIndexes indexes, object state) =>
-        [.. indexes.Members.Select(member => new IndexValue(Get(service, member), member.GetValue(state)))];
+    public IReadOnlyList<IndexValue> GetValues(string service, StateIndexes indexes, object state)
+    {
+        var values = new List<IndexValue>(indexes.Members.Length);
+        foreach (var member in indexes.Members)
+        {
+            try
+            {
+                values.Add(new(Get(service, member), member.GetValue(state)));
+            }
+            catch (Exception) when (member.IsOfView)
+            {
+                // Another version may have stored the view. The key joins the index's backlog, and the builder logs the cause.
+            }
+        }
+
+        return values;
+    }
 }

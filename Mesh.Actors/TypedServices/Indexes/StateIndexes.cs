@@ -20,7 +20,14 @@ internal sealed class StateIndexes
     private StateIndexes(Type state, JsonSerializerOptions json)
     {
         (State, Json) = (state, json);
-        Members = [.. FindMembers(state).Select(member => new IndexedMember(member, IndexEncoding.Find(GetType(member), json)!, json))];
+        Members = [.. FindMembers(state).Select(member => Create(member, view: null))];
+        if (ViewReader.FindType(state) is { } type)
+        {
+            var reader = new ViewReader(type, json);
+            Members = Members.AddRange(FindMembers(type).Select(member => Create(member, reader)));
+        }
+
+        IndexedMember Create(MemberInfo member, ViewReader? view) => new(member, IndexEncoding.Find(GetType(member), json)!, json, view);
     }
 
     public Type State { get; }
@@ -36,7 +43,20 @@ internal sealed class StateIndexes
         Known.GetOrCreateValue(json).GetOrAdd(state, static (state, json) => new(state, json), json);
 
     /// <summary>Returns an error for each member that cannot be indexed.</summary>
-    public static IEnumerable<string> Validate(Type state)
+    public static IEnumerable<string> Validate(Type state) => ViewReader.FindType(state) is { } view
+        ? ValidateMembers(view, MaxCount - FindMembers(state).Count())
+        : ValidateMembers(state, MaxCount);
+
+    /// <summary>Reads stored state. Constructors and converters may throw anything.</summary>
+    public object ReadState(byte[] json) =>
+        JsonSerializer.Deserialize(json, Json.GetTypeInfo(State)) ?? throw new JsonException("The stored state is null.");
+
+    /// <summary>Finds a member by its name in JSON, in any case.</summary>
+    public IndexedMember? Find(string name) =>
+        Members.FirstOrDefault(member => member.Name == name)
+            ?? Members.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    private static IEnumerable<string> ValidateMembers(Type state, int maxCount)
     {
         var members = FindMembers(state).ToArray();
         foreach (var member in members)
@@ -53,19 +73,11 @@ internal sealed class StateIndexes
             }
         }
 
-        if (members.Length > MaxCount)
+        if (members.Length > maxCount)
         {
-            yield return $"{TypeNames.Of(state)} has {members.Length} members with [Indexed]; the maximum is {MaxCount}.";
+            yield return $"{TypeNames.Of(state)} has {members.Length} members with [Indexed]; the maximum is {maxCount}.";
         }
     }
-
-    /// <summary>Reads stored state. Constructors and converters may throw anything.</summary>
-    public object ReadState(byte[] json) =>
-        JsonSerializer.Deserialize(json, Json.GetTypeInfo(State)) ?? throw new JsonException("The stored state is null.");
-
-    /// <summary>Finds a member by its name in JSON, in any case.</summary>
-    public IndexedMember? Find(string name) =>
-        Members.FirstOrDefault(member => member.Name == name) ?? Members.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private static IEnumerable<MemberInfo> FindMembers(Type state) => state
         .GetMembers(BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static)
@@ -80,16 +92,19 @@ internal sealed class IndexedMember
 {
     private readonly Func<object, object?> _get;
 
-    public IndexedMember(MemberInfo member, IndexEncoding encoding, JsonSerializerOptions json)
+    public IndexedMember(MemberInfo member, IndexEncoding encoding, JsonSerializerOptions json, ViewReader? view = null)
     {
         var version = member.GetCustomAttribute<IndexedAttribute>()!.Version;
         Encoding = encoding;
-        Definition = new(QueryDocument.GetMemberName(member, json), version == 0 ? encoding.Name : $"{encoding.Name} v{version}");
+        IsOfView = view is not null;
+        var name = (IsOfView ? QueryView.Prefix : "") + QueryDocument.GetMemberName(member, json);
+        Definition = new(name, version == 0 ? encoding.Name : $"{encoding.Name} v{version}");
         Replacement = encoding.OperandType.IsEnum ? Definition with { Encoding = $"{Definition.Encoding} {HashEnum(encoding):x8}" } : null;
 
         var state = Expression.Parameter(typeof(object));
         var value = Expression.MakeMemberAccess(Expression.Convert(state, member.DeclaringType!), member);
-        _get = Expression.Lambda<Func<object, object?>>(Expression.Convert(value, typeof(object)), state).Compile();
+        var get = Expression.Lambda<Func<object, object?>>(Expression.Convert(value, typeof(object)), state).Compile();
+        _get = view is null ? get : whole => view.Read(whole) is { } part ? get(part) : null;
     }
 
     /// <summary>The index that all versions of the application share. <see cref="ActiveIndexes"/> tells whether a node uses it.</summary>
@@ -101,6 +116,8 @@ internal sealed class IndexedMember
     public IndexEncoding Encoding { get; }
 
     public string Name => Definition.Member;
+
+    public bool IsOfView { get; }
 
     public object? Read(object state) => _get(state);
 

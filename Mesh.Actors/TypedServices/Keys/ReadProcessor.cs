@@ -129,6 +129,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
         }
 
         var view = context.BeginChanges(loaded, deadline);
+        view.Served = context.Served;
         try
         {
             reply = await context.Service.HandleAsync(request with { TimeLeft = deadline.TimeLeft }, view, cancellationToken).ConfigureAwait(false);

@@ -10,6 +10,9 @@ internal sealed class BoundQuery
 {
     private const int MaxConditions = 64;
 
+    /// <summary>The number of values in all lists of a query. Each is a parameter of the SQL statement.</summary>
+    private const int MaxListedValues = 1_000;
+
     private readonly string _service;
     private readonly StateIndexes _indexes;
     private readonly QueryDocument _document;
@@ -42,7 +45,8 @@ internal sealed class BoundQuery
                 ?? throw Invalid("The continuation token is invalid, or belongs to another query. Start again without a token.");
         }
 
-        bool IsRange(QueryCondition condition) => condition.Op != QueryOperators.Equal && GetMember(condition.Member).Encoding.IsOrdered;
+        bool IsRange(QueryCondition condition) =>
+            condition.Op != QueryOperators.Equal && !IsList(condition) && GetMember(condition.Member).Encoding.IsOrdered;
     }
 
     /// <summary>The members whose indexes the query needs.</summary>
@@ -77,7 +81,7 @@ internal sealed class BoundQuery
         IndexRange GetRange(IndexedMember member) => _conditions
             .Where(condition => condition.Member == member)
             .Select(condition => onLocalTimes.Contains(condition) ? condition.LocalTime!.Range : condition.Range)
-            .Aggregate(IndexRange.All(getId(member)), (all, range) => all.Intersect(range.From, range.To));
+            .Aggregate(IndexRange.All(getId(member)), (all, range) => all.Intersect(range));
     }
 
     /// <param name="position">The last position of the page.</param>
@@ -97,11 +101,22 @@ internal sealed class BoundQuery
             throw Invalid($"The query has {document.Where.Count} conditions; the maximum is {MaxConditions}.");
         }
 
+        var listed = document.Where?.Sum(
+            condition => GetValue(condition) is { ValueKind: JsonValueKind.Array } list ? list.GetArrayLength() : 0);
+        if (listed > MaxListedValues)
+        {
+            throw Invalid($"The query lists {listed} values; the maximum is {MaxListedValues}. Split the list, and run several queries.");
+        }
+
         if (document.KeyPrefix is { Length: > 0 } prefix && (prefix.Contains('\0', StringComparison.Ordinal) || RequestKey.FaultOf(prefix) is not null))
         {
             throw Invalid("The key prefix is invalid. It must have at most 1,024 bytes of UTF-8, and must not contain U+0000.");
         }
     }
+
+    private static JsonElement? GetValue(QueryCondition? condition) => condition?.Exact ?? condition?.Value;
+
+    private static bool IsList(QueryCondition condition) => condition.Op is QueryOperators.In or QueryOperators.NotIn;
 
     private static IndexedMember RequireOrder(IndexedMember member) => member.Encoding.IsOrdered
         ? member
@@ -121,6 +136,11 @@ internal sealed class BoundQuery
             return new(0, IndexEncoding.Lowest, IndexEncoding.End);
         }
 
+        if (op == QueryOperators.NotEqual)
+        {
+            return IndexRange.All(0) with { Except = operand is double.NaN ? [] : [value] }; // as in C#, NaN differs from itself
+        }
+
         if (operand is string text && Encoding.UTF8.GetByteCount(text) >= IndexEncoding.MaxOrderedBytes)
         {
             throw Invalid($"A range or a prefix of '{member.Name}' must have fewer than {IndexEncoding.MaxOrderedBytes} bytes.");
@@ -135,8 +155,8 @@ internal sealed class BoundQuery
             QueryOperators.GreaterOrEqual => (value, IndexEncoding.End),
             QueryOperators.StartsWith when operand is string => (value, [.. value, 0xFF]), // UTF-8 has no byte 0xFF
             _ => throw Invalid(
-                $"The operator \"{op}\" is not valid for '{member.Name}' and that value. Use eq, lt, le, gt or ge, startsWith with a "
-                + "string, or ne with null."),
+                $"The operator \"{op}\" is not valid for '{member.Name}' and that value. Use eq, ne, lt, le, gt or ge, startsWith with "
+                + "a string, or in or notIn with an array."),
         };
         RequireOrder(member);
         return operand is null or double.NaN ? nothing : new(0, bounds.From, bounds.To); // as in C#, these two have no order
@@ -174,11 +194,17 @@ internal sealed class BoundQuery
     private BoundCondition Bind(QueryCondition? condition)
     {
         var member = GetMember((condition ?? throw Invalid("A condition is null.")).Member);
-        var operand = ReadOperand(member, condition);
+        if (IsList(condition))
+        {
+            return BindList(member, condition);
+        }
+
+        var operand = ReadOperand(member, condition, condition.Exact ?? condition.Value);
         var range = GetRange(member, condition.Op, operand);
 
         // Applications compute a bound such as "one day ago" again for each page, so a token stays valid when such a bound moves.
-        var isMoving = member.Encoding.IsTime && condition.Op != QueryOperators.Equal;
+        var isMoving = member.Encoding.IsTime && condition.Op != QueryOperators.Equal
+            && (condition.Op != QueryOperators.NotEqual || operand is null); // release 1.4 has given such tokens for "not null"
         var value = isMoving ? "" : Convert.ToHexString(member.Encoding.Encode(operand));
         return new(member, range, $"{member.Name} {condition.Op} {value}")
         {
@@ -186,9 +212,22 @@ internal sealed class BoundQuery
         };
     }
 
-    private object? ReadOperand(IndexedMember member, QueryCondition condition)
+    private BoundCondition BindList(IndexedMember member, QueryCondition condition)
     {
-        var (value, json) = condition.Exact is { } exact ? (exact, QueryCondition.ExactJson) : (condition.Value, _indexes.Json);
+        if (GetValue(condition) is not { ValueKind: JsonValueKind.Array } list)
+        {
+            throw Invalid($"The value for '{member.Name}' is invalid. With the operator \"{condition.Op}\", it must be an array.");
+        }
+
+        byte[][] values = [.. list.EnumerateArray().Select(value => member.Encoding.Encode(ReadOperand(member, condition, value)))];
+        var range = condition.Op == QueryOperators.In ? IndexRange.FromValues(0, values) : IndexRange.All(0) with { Except = values };
+        var identity = string.Join(',', values.Select(Convert.ToHexString).Distinct().Order(StringComparer.Ordinal));
+        return new(member, range, $"{member.Name} {condition.Op} {identity}");
+    }
+
+    private object? ReadOperand(IndexedMember member, QueryCondition condition, JsonElement value)
+    {
+        var json = condition.Exact is null ? _indexes.Json : QueryCondition.ExactJson;
         try
         {
             return value.ValueKind == JsonValueKind.Null ? null : value.Deserialize(member.Encoding.OperandType, json);

@@ -10,7 +10,7 @@ internal interface IKeyRequests
     ServiceClass? Class { get; }
 
     /// <summary>Whether only Mesh's own code runs, which cannot crash the process. Then no message is a suspect.</summary>
-    bool IsTrusted => false;
+    bool IsTrusted => Class is { IsTrusted: true };
 
     /// <summary>Whether its methods have no effect before their commit, so that their calls share commits by default.</summary>
     bool ActsOnlyThroughMesh => false;

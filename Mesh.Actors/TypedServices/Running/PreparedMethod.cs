@@ -17,7 +17,11 @@ internal sealed class PreparedMethod
         _forwardsRefusals = Attributes.OfType<ForwardRefusalsAttribute>().Any();
     }
 
-    public bool IsReadOnly => _method.IsReadOnly;
+    /// <summary>Whether the method runs as a <see cref="RelayedCall"/>.</summary>
+    public bool IsRelayed { get; init; }
+
+    /// <summary>Whether the method may only read its key.</summary>
+    public bool IsReadOnly => _method.IsReadOnly || IsRelayed;
 
     /// <summary>Null for a stream.</summary>
     public ServiceMethod? Call { get; }
@@ -30,7 +34,8 @@ internal sealed class PreparedMethod
 
     /// <summary>Whether an exception is a regular answer to the caller, and not a failure of the method.</summary>
     public bool IsAnswer(Exception exception) =>
-        exception is IncompatibleStateException or EntryReadException or PostponedException or MeshException { IsRefusal: true }
+        exception is IncompatibleStateException or EntryReadException or PostponedException or RelayException
+            or MeshException { IsRefusal: true }
         || (_forwardsRefusals && exception is MeshException { CanBeForwarded: true });
 
     /// <summary>Converts an exception for which <see cref="IsAnswer"/> is true.</summary>
@@ -39,6 +44,7 @@ internal sealed class PreparedMethod
         IncompatibleStateException incompatible => incompatible.Answer,
         EntryReadException failure => failure.Answer,
         PostponedException postponed => postponed.Answer,
+        RelayException relayed => relayed.Answer,
         _ => Reply.Refusal((MeshException)exception, _method.Json),
     };
 }

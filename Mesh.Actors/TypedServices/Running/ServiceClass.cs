@@ -81,6 +81,14 @@ internal sealed record ServiceClass(
     /// </summary>
     public ImmutableDictionary<string, MethodInfo> MethodBodies { get; init; } = ImmutableDictionary<string, MethodInfo>.Empty;
 
+    /// <summary>
+    /// The names of the methods that answer after later commits: as a <see cref="RelayedCall"/>, or with a deferred answer.
+    /// </summary>
+    public ImmutableHashSet<string> RelayedMethods { get; init; } = [];
+
+    /// <inheritdoc cref="IKeyRequests.IsTrusted"/>
+    public bool IsTrusted { get; init; }
+
     /// <summary>The parameters that come from the request, not from the service provider.</summary>
     public ImmutableArray<ParameterInfo> RequestParameters { get; } =
         [.. Constructor.GetParameters().Where(parameter => Features.Provides(parameter.ParameterType))];

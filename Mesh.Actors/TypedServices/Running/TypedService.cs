@@ -18,6 +18,12 @@ internal sealed class TypedService(
     : IKeyRequests
 {
     private readonly PreparedMethod[] _methods = [.. service.Contract.Methods.Select(method => new PreparedMethod(service, method))];
+    private readonly PreparedMethod?[] _relayed =
+    [
+        .. service.Contract.Methods.Select(method =>
+            service.RelayedMethods.Contains(method.Name) ? new PreparedMethod(service, method) { IsRelayed = true } : null),
+    ];
+
     private readonly StreamRunner _streams = new(instances, maxReplyBytes, clock, requestClock ?? clock, node);
 
     public MethodRunner Runner { get; } = new(instances, maxReplyBytes);
@@ -48,7 +54,8 @@ internal sealed class TypedService(
 
     /// <inheritdoc/>
     public RequestKind Classify(ReadOnlySpan<byte> payload) =>
-        TypedCall.TryRead(payload, out var name, out _, out _) && Contract.Find(name) is { IsReadOnly: true }
+        TypedCall.TryRead(payload, out var name, out _, out _) && Contract.Find(name) is { } method
+            && (method.IsReadOnly || _relayed[method.Index] is not null)
             ? RequestKind.ReadOnlyCall
             : RequestKind.Call;
 
@@ -138,6 +145,11 @@ internal sealed class TypedService(
         }
 
         var call = new MethodCall(method, arguments, format);
+        if (request.Kind == RequestKind.ReadOnlyCall && _relayed[method.Index] is { } relayed)
+        {
+            return RelayedCall.RunAsync(Runner, request, relayed, call, target, cancellation);
+        }
+
         var prepared = _methods[method.Index];
         return method.IsStream
             ? _streams.OpenAsync(request, prepared, call, target, cancellation)

@@ -9,6 +9,9 @@ internal abstract class KeyState
     /// <summary>Changes whenever the state has been loaded from the store again. Always 0 for state in memory.</summary>
     public virtual int LoadNumber => 0;
 
+    /// <summary>Whether this node has stopped serving the key. Known only to a read-only call of a key with collections.</summary>
+    public virtual bool IsLeaving => false;
+
     /// <summary>Whether each owner of the key activates it without a call. Only a stored key can ask for that.</summary>
     public virtual bool KeepsActive
     {

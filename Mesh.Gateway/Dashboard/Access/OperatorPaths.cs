@@ -9,9 +9,10 @@ internal static class OperatorPaths
     internal const string Key = "/state/key";
     internal const string WorkflowList = "/workflows";
     internal const string WorkflowInstance = "/workflows/instance";
+    internal const string WorkflowLimit = "/workflows/limit";
 
     /// <summary>The gateway passes GET requests for these paths to the dashboard, and a sign-in can return to them.</summary>
-    internal static ImmutableArray<string> All { get; } = [KeyList, Key, WorkflowList, WorkflowInstance];
+    internal static ImmutableArray<string> All { get; } = [KeyList, Key, WorkflowList, WorkflowInstance, WorkflowLimit];
 
     /// <summary>Returns an address relative to the dashboard's root. Parameters whose value is null are left out.</summary>
     /// <remarks>Keys belong in the query, because servers and proxies normalize slashes and dots in a path.</remarks>

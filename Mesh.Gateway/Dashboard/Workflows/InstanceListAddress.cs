@@ -5,6 +5,9 @@ namespace Mesh.Gateway.Dashboard.Workflows;
 /// <summary>The address of a page of workflow instances. Absent parts are null.</summary>
 internal sealed record InstanceListAddress(string? Service)
 {
+    /// <summary>In place of a phase, it selects the running instances with a step that is being retried.</summary>
+    public const string Retrying = "retrying";
+
     public string? Phase { get; init; }
 
     public string? Prefix { get; init; }
@@ -17,7 +20,7 @@ internal sealed record InstanceListAddress(string? Service)
 
     /// <summary>The corresponding <c>pbm</c> command, for the audit log.</summary>
     public string Command => $"workflows list {Service}".TrimEnd()
-        + (Phase is null ? "" : $" --phase {Phase}")
+        + (Phase switch { null => "", Retrying => " --retrying", _ => $" --phase {Phase}" })
         + (Prefix is null ? "" : $" --prefix {Prefix}")
         + (After is null ? "" : $" --after {After}");
 

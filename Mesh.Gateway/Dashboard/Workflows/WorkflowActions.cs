@@ -5,11 +5,15 @@ using Mesh.Workflows;
 
 namespace Mesh.Gateway.Dashboard.Workflows;
 
-/// <summary>Resumes, cancels or terminates an instance. Asks before an action that cannot be undone, and audits each action before it begins.</summary>
+/// <summary>
+/// Resumes, retries, cancels or terminates an instance. Asks before an action that cannot be undone, and audits each action before it
+/// begins.
+/// </summary>
 internal static class WorkflowActions
 {
     internal const string Path = "/workflows/action";
     internal const string Resume = "resume";
+    internal const string Retry = "retry";
     internal const string Cancel = "cancel";
     internal const string Terminate = "terminate";
 
@@ -75,6 +79,7 @@ internal static class WorkflowActions
             var status = await (request.Verb switch
             {
                 Resume => operations.ResumeAsync(service, key, context.RequestAborted),
+                Retry => operations.RetryAsync(service, key, context.RequestAborted),
                 Cancel => operations.CancelAsync(service, key, context.RequestAborted),
                 _ => operations.TerminateAsync(service, key, reason, context.RequestAborted),
             });
@@ -99,7 +104,8 @@ internal static class WorkflowActions
 internal sealed record ActionModel(InstanceAddress Address, string Verb)
 {
     /// <summary>Why the request is invalid; null if it is valid.</summary>
-    public PageError? Error => Verb is WorkflowActions.Resume or WorkflowActions.Cancel or WorkflowActions.Terminate
+    public PageError? Error => Verb is WorkflowActions.Resume or WorkflowActions.Retry
+        or WorkflowActions.Cancel or WorkflowActions.Terminate
         ? Address.Error
-        : new(StatusCodes.Status400BadRequest, "invalid-query", "The action must be resume, cancel or terminate.");
+        : new(StatusCodes.Status400BadRequest, "invalid-query", "The action must be resume, retry, cancel or terminate.");
 }

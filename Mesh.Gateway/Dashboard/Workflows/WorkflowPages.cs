@@ -17,14 +17,15 @@ internal static class WorkflowPages
     {
         app.MapGet(OperatorPaths.WorkflowList, ShowListAsync);
         app.MapGet(OperatorPaths.WorkflowInstance, ShowInstanceAsync);
+        app.MapGet(OperatorPaths.WorkflowLimit, LimitPages.ShowAsync);
     }
 
     internal static PageError ToError(MeshException exception)
     {
         var status = exception switch
         {
-            { Code: "unknown-workflow" or "not-started" } => StatusCodes.Status404NotFound,
-            { Code: "already-ended" } => StatusCodes.Status409Conflict,
+            { Code: "unknown-workflow" or "unknown-limit" or "not-started" } => StatusCodes.Status404NotFound,
+            { Code: "already-ended" or "not-retryable" } => StatusCodes.Status409Conflict,
             { Code: "index-not-ready" or "not-queryable" } => StatusCodes.Status503ServiceUnavailable,
             { Code: "invalid-key" } or { Outcome: Outcome.Refused } => StatusCodes.Status400BadRequest,
             _ => StatusCodes.Status503ServiceUnavailable,
@@ -41,7 +42,11 @@ internal static class WorkflowPages
     {
         var operations = context.RequestServices.GetService<IWorkflowOperations>();
         var (address, services) = (InstanceListAddress.Parse(context.Request.Query), operations?.Services ?? []);
-        var model = new InstanceListModel(address with { Service = address.Service ?? (services is [var first, ..] ? first : null) }, services);
+        var model = new InstanceListModel(
+            address with { Service = address.Service ?? (services is [var first, ..] ? first : null) }, services)
+        {
+            Limits = operations?.Limits ?? [],
+        };
         return OperatorPage.ShowAsync<InstanceListPage>(context, model.Address.Command, token => ReadListAsync(operations, model, token));
     }
 
@@ -67,6 +72,12 @@ internal static class WorkflowPages
             var counts = await Task.WhenAll(
                 WorkflowText.Phases.Select(async phase => (phase, await operations.CountAsync(service, phase, cancellationToken))));
             model = model with { Counts = counts, Phase = WorkflowText.FindPhase(address.Phase) };
+            if (address.Phase == InstanceListAddress.Retrying)
+            {
+                var retrying = await operations.ListRetryingAsync(service, address.Prefix, PageSize, address.After, cancellationToken);
+                return (model with { Instances = retrying }, null);
+            }
+
             if (address.Phase is not null && model.Phase is null)
             {
                 var names = string.Join(", ", WorkflowText.Phases.Select(WorkflowText.GetName));
@@ -121,6 +132,8 @@ internal static class WorkflowPages
 /// <summary>What the page of instances shows. The parts that could not be read are null.</summary>
 internal sealed record InstanceListModel(InstanceListAddress Address, IReadOnlyList<string> Services)
 {
+    public IReadOnlyList<string> Limits { get; init; } = [];
+
     /// <summary>The selected phase; null for all phases.</summary>
     public WorkflowPhase? Phase { get; init; }
 

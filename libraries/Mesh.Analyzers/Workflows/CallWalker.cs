@@ -327,7 +327,7 @@ internal sealed class CallWalker(Walk walk, CodeWalker code)
             walk.Report(endless);
         }
 
-        if (method.Name is not ("To" or "NewChild" or "IsChanged"))
+        if (method.Name is not ("To" or "NewChild" or "IsChanged" or "SetView"))
         {
             walk.Operations.Start(operation);
             use.Result.Operations = [operation];

@@ -65,7 +65,8 @@ internal static class WaitCheck
     }
 
     private static bool IsReceive(IOperation? operation) =>
-        operation is IInvocationOperation { TargetMethod: { Name: "ReceiveAsync" } method } && method.IsOfContext();
+        operation is IInvocationOperation { TargetMethod: { Name: "ReceiveAsync" or "ReceiveRequestAsync" } method }
+            && method.IsOfContext();
 
     private static bool RefersTo(IOperation operation, ILocalSymbol local) =>
         operation is ILocalReferenceOperation reference && reference.Local.IsSame(local);

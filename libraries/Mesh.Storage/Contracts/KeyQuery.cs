@@ -23,18 +23,46 @@ internal sealed record KeyQuery(string Service, TextRange Keys, IReadOnlyList<In
 /// <param name="To">The exclusive upper bound.</param>
 internal sealed record IndexRange(long Index, byte[] From, byte[] To)
 {
+    /// <summary>The only values within the bounds that match; null for all of them. Never empty.</summary>
+    public IReadOnlyList<byte[]>? Only { get; private init; }
+
+    /// <summary>The values within the bounds that do not match.</summary>
+    public IReadOnlyList<byte[]> Except { get; init; } = [];
+
     /// <summary>Whether the range has only one value. The index then has its keys in order.</summary>
     public bool IsSingleValue => To.Length == From.Length + 1 && To[^1] == 0 && To.AsSpan().StartsWith(From);
 
     public static IndexRange All(long index) => new(index, [0], [0xFF]);
 
+    /// <summary>Returns the range that has exactly some values.</summary>
+    public static IndexRange FromValues(long index, IEnumerable<byte[]> values)
+    {
+        var sorted = new SortedSet<byte[]>(values, Comparer<byte[]>.Create(static (x, y) => x.AsSpan().SequenceCompareTo(y)));
+        return sorted.Count == 0
+            ? new(index, [0xFF], [0xFF])
+            : new(index, sorted.Min!, GetSuccessor(sorted.Max!)) { Only = sorted.Count == 1 ? null : [.. sorted] };
+    }
+
     /// <summary>Returns the lowest value that follows a value.</summary>
     public static byte[] GetSuccessor(byte[] value) => [.. value, 0];
 
-    public bool Contains(byte[] value) => value.AsSpan().SequenceCompareTo(From) >= 0 && value.AsSpan().SequenceCompareTo(To) < 0;
+    public bool Contains(byte[] value) => value.AsSpan().SequenceCompareTo(From) >= 0 && value.AsSpan().SequenceCompareTo(To) < 0
+        && (Only is null || IsAmong(Only, value)) && !IsAmong(Except, value);
 
-    public IndexRange Intersect(byte[] from, byte[] to) =>
-        new(Index, from.AsSpan().SequenceCompareTo(From) > 0 ? from : From, to.AsSpan().SequenceCompareTo(To) < 0 ? to : To);
+    /// <summary>Returns the values that are also in another range, whose index is ignored.</summary>
+    public IndexRange Intersect(IndexRange other)
+    {
+        if ((Only ?? other.Only) is { } values)
+        {
+            return FromValues(Index, values.Where(value => Contains(value) && other.Contains(value)));
+        }
+
+        var from = other.From.AsSpan().SequenceCompareTo(From) > 0 ? other.From : From;
+        var to = other.To.AsSpan().SequenceCompareTo(To) < 0 ? other.To : To;
+        return new(Index, from, to) { Except = [.. Except, .. other.Except] };
+    }
+
+    private static bool IsAmong(IReadOnlyList<byte[]> values, byte[] value) => values.Any(other => other.AsSpan().SequenceEqual(value));
 }
 
 /// <summary>A position in a query's result, or in an index.</summary>

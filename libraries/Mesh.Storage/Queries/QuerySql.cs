@@ -65,7 +65,8 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCol
             : $"mesh_state d where d.service = {Add(Query.Service)} and d.state is not null and {Between("d.key", keys)}";
         var filters = Query.Conditions
             .Where(condition => condition != plan.Source)
-            .Select(condition => Lookup($"e.value >= {Add(condition.From)} and e.value < {Add(condition.To)}", condition.Index));
+            .Select(condition => Lookup(
+                $"e.value >= {Add(condition.From)} and e.value < {Add(condition.To)}{ValueLists("e.value", condition)}", condition.Index));
         return string.Join(" and ", filters.Prepend(source));
     }
 
@@ -87,7 +88,16 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCol
 
         // The concatenation keeps the planner from using the primary key for the prefix.
         var prefix = range.IsSingleValue || keys == TextRange.All ? "" : $" and {Between("d.key || ''", keys)}";
-        return $"mesh_index_entry d where d.index_id = {Add(range.Index)} and d.value is not null and {IndexBounds(from, to)}{prefix}";
+        return $"mesh_index_entry d where d.index_id = {Add(range.Index)} and d.value is not null and {IndexBounds(from, to)}{prefix}"
+            + ValueLists("d.value", range);
+    }
+
+    private string ValueLists(string column, IndexRange range)
+    {
+        return List("in", range.Only ?? []) + List("not in", range.Except);
+
+        string List(string comparison, IReadOnlyList<byte[]> values) =>
+            values.Count == 0 ? "" : $" and {column} {comparison} ({string.Join(", ", values.Select(Add))})";
     }
 
     /// <summary>PostgreSQL can start a scan at a pair of columns, but stops it only by the first. So only a page's start is a pair.</summary>

@@ -22,6 +22,7 @@ public sealed class AccessPathTests(SecuredApp app)
     [
         "IMesh.WithContext", "IEvents.Unsubscribe", "IWorkflowContext.SleepAsync", "IWorkflowContext.SleepUntilAsync",
         "IWorkflowContext.ReceiveAsync", "IWorkflowContext.IsChanged", "IWorkflowContext.LoopAsync", nameof(MeshCallKind.Hook),
+        "IWorkflowContext.ReceiveRequestAsync", "IWorkflowContext.SetView",
     ];
 
     private static readonly Dictionary<string, AccessPath> Paths = new()
@@ -91,10 +92,16 @@ public sealed class AccessPathTests(SecuredApp app)
                 await operations.ResumeAsync("job", user.Key, default);
                 await operations.TerminateAsync("job", user.Key, reason: null, default);
                 await operations.CancelAsync("job", user.Key, default);
+                await operations.ListRetryingAsync("job", user.Key, limit: 1, continuationToken: null, default);
+                Assert.Equal(
+                    "not-retryable", (await Assert.ThrowsAsync<MeshException>(() => operations.RetryAsync("job", user.Key, default))).Code);
+                Assert.Equal(
+                    "unknown-limit", (await Assert.ThrowsAsync<MeshException>(() => operations.GetLimitAsync("none", 1, default))).Code);
             },
             "IWorkflowOperations.ListAsync", "IWorkflowOperations.CountAsync", "IWorkflowOperations.GetStatusAsync",
             "IWorkflowOperations.GetHistoryAsync", "IWorkflowOperations.ResumeAsync", "IWorkflowOperations.TerminateAsync",
-            "IWorkflowOperations.CancelAsync"),
+            "IWorkflowOperations.CancelAsync", "IWorkflowOperations.ListRetryingAsync", "IWorkflowOperations.RetryAsync",
+            "IWorkflowOperations.GetLimitAsync"),
     };
 
     public static TheoryData<string> PathNames => [.. Paths.Keys];

@@ -13,6 +13,7 @@ public sealed class QueryHttpTests(QueryCluster cluster) : IClassFixture<QueryCl
     [InlineData("""{"keyPrefix":"acme/","where":[{"member":"status","op":"eq","value":"Open"}],"descending":true}""", "acme/3 acme/1")]
     [InlineData("""{"where":[{"member":"cents","op":"gt","value":50},{"member":"cents","op":"le","value":200}]}""", "acme/2 acme/3")]
     [InlineData("""{"where":[{"member":"owner","op":"startsWith","value":"an"}],"orderBy":"cents"}""", "globex/1 acme/1")]
+    [InlineData("""{"where":[{"member":"owner","op":"notIn","value":[null,"nobody"]}]}""", "acme/1 acme/2 globex/1")]
     [InlineData("""{"where":[{"member":"owner","op":"ne","value":null}],"orderBy":"$key"}""", "acme/1 acme/2 globex/1")]
     public async Task AQueryReturnsTheMatchingKeys(string query, string keys)
     {
@@ -83,7 +84,7 @@ public sealed class QueryHttpTests(QueryCluster cluster) : IClassFixture<QueryCl
     [InlineData("""{"where":[{"member":"cents","op":"eq"}]}""")]
     [InlineData("""{"where":[{"member":null,"op":"eq","value":1}]}""")]
     [InlineData("""{"where":[{"member":"cents","op":"like","value":1}]}""")]
-    [InlineData("""{"where":[{"member":"cents","op":"ne","value":1}]}""")]
+    [InlineData("""{"where":[{"member":"cents","op":"in","value":1}]}""")]
     [InlineData("""{"where":[{"member":"cents","op":"startsWith","value":1}]}""")]
     [InlineData("""{"where":[{"member":"cents","op":"eq","value":1e400}]}""")]
     [InlineData("""{"where":[{"member":"owner","op":"eq","value":{}}]}""")]

@@ -47,7 +47,7 @@ public sealed class StateListTests(TicketNodes nodes) : IClassFixture<TicketNode
     [InlineData("--where", "status = Lost", "'status'", "Open, Closed")]
     [InlineData("--where", "status > Open", "enum", "equality")]
     [InlineData("--where", "cents = many", "'cents'", "invalid")]
-    [InlineData("--where", "cents != 1", "'cents'", "null")]
+    [InlineData("--where", "cents ^= 1", "'cents'", "string")]
     [InlineData("--where", "cents = 1 or cents = 2", "MEMBER OPERATOR VALUE")]
     [InlineData("--order-by", "title", "'title'", "[Indexed]")]
     [InlineData("--after", "nonsense", "continuation token")]

@@ -90,7 +90,7 @@ internal sealed class NodePair : IAsyncDisposable
         {
             AddServices = mesh => mesh.AddService<IVault, Vault>().AddService<Inspection.IBell, Inspection.BellService>()
                 .AddService<IMetronome, MetronomeService>().AddService<Inspection.ITicket, Inspection.TicketService>()
-                .AddWorkflow<IDelivery, SampleWorkflow>(),
+                .AddWorkflow<IDelivery, SampleWorkflow>().AddLimit("carrier", limit => limit.Concurrency = 1),
         });
         _hosts.Add(host);
         await host.StartAsync();

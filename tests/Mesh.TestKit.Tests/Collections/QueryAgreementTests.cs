@@ -14,7 +14,7 @@ public sealed class QueryAgreementTests
     private static readonly ExpressionType[] Comparisons =
     [
         ExpressionType.Equal, ExpressionType.LessThan, ExpressionType.LessThanOrEqual, ExpressionType.GreaterThan,
-        ExpressionType.GreaterThanOrEqual,
+        ExpressionType.GreaterThanOrEqual, ExpressionType.NotEqual,
     ];
 
     private readonly Random _random = new(int.TryParse(Environment.GetEnvironmentVariable("MESH_PROPERTY_SEED"), out var seed) ? seed : 68);
@@ -58,7 +58,9 @@ public sealed class QueryAgreementTests
             {
                 // Half of the values are stored ones, so that equality has matches also behind a converter.
                 var source = round % 2 == 0 ? NextSample((DateTimeKind)_random.Next(3)) : stored[_random.Next(stored.Count)].Value;
-                var condition = CreateCondition(member, member.GetValue(source));
+                var condition = round % 5 == 0 && member.PropertyType != typeof(DateTime)
+                    ? CreateContains(member, [source, .. stored.Take(_random.Next(3)).Select(item => item.Value)])
+                    : CreateCondition(member, member.GetValue(source));
                 var isMatch = condition.Compile(preferInterpretation: true);
 
                 var found = await query.Where(condition).OrderByKey().Select(item => item.Key).ToListAsync();
@@ -67,6 +69,33 @@ public sealed class QueryAgreementTests
                 Assert.Equal($"{condition}: {string.Join(' ', expected)}", $"{condition}: {string.Join(' ', found)}");
             }
         }
+    }
+
+    [Fact]
+    public async Task Where_ContainsOfEachKindOfCollection_AgreesWithCSharpOrIsRefused()
+    {
+        await using var cluster = await StoreAsync(
+            [new() { Title = "a", Items = 1 }, new() { Title = "b", Items = 2 }, new() { Access = Access.List }]);
+        var query = cluster.Query<ISample, Sample>();
+        string?[] array = ["a", null];
+        Access[] rights = [Access.List, Access.Invite];
+        List<int?> list = [2, 3], none = [], many = [.. Enumerable.Range(0, 1_001).Cast<int?>()];
+        HashSet<string> set = ["b"], ignoringCase = new(StringComparer.OrdinalIgnoreCase) { "A" };
+        DateTime[] times = [default];
+
+        Assert.Equal("k0 k2", await FindAsync(sample => array.Contains(sample.Title)));
+        Assert.Equal("k2", await FindAsync(sample => rights.Contains(sample.Access)));
+        Assert.Equal("k0 k2", await FindAsync(sample => !list.Contains(sample.Items)));
+        Assert.Equal("k1", await FindAsync(sample => set.Contains(sample.Title!)));
+        Assert.Equal("k2", await FindAsync(sample => array.Contains(sample.Title) && sample.Title != "a"));
+        Assert.Equal("", await FindAsync(sample => none.Contains(sample.Items)));
+        Assert.Throws<ArgumentException>(() => query.Where(sample => ignoringCase.Contains(sample.Title!)));
+        Assert.Throws<ArgumentException>(() => query.Where(sample => times.Contains(sample.Due)));
+        Assert.Equal(
+            "invalid-query", (await Assert.ThrowsAsync<MeshException>(() => FindAsync(sample => many.Contains(sample.Items)))).Code);
+
+        async Task<string> FindAsync(Expression<Func<Sample, bool>> condition) =>
+            string.Join(' ', await query.Where(condition).OrderByKey().Select(item => item.Key).ToListAsync());
     }
 
     [LinuxFact(RegionalSettings.Requirement)]
@@ -145,10 +174,20 @@ public sealed class QueryAgreementTests
         var sample = Expression.Parameter(typeof(Sample), "sample");
         var hasOrder = member.PropertyType != typeof(string) && member.PropertyType != typeof(bool) && !member.PropertyType.IsEnum;
         var comparison = Expression.MakeBinary(
-            hasOrder ? Pick(Comparisons) : ExpressionType.Equal,
+            hasOrder ? Pick(Comparisons) : Pick(ExpressionType.Equal, ExpressionType.NotEqual),
             Expression.Property(sample, member),
             Expression.Constant(value, member.PropertyType));
         return Expression.Lambda<Func<Sample, bool>>(comparison, sample);
+    }
+
+    private Expression<Func<Sample, bool>> CreateContains(PropertyInfo member, Sample[] sources)
+    {
+        var (sample, values) = (Expression.Parameter(typeof(Sample), "sample"), Array.CreateInstance(member.PropertyType, sources.Length));
+        Array.Copy(Array.ConvertAll(sources, member.GetValue), values, sources.Length);
+        Expression contains = Expression.Call(
+            typeof(Enumerable), nameof(Enumerable.Contains), [member.PropertyType], Expression.Constant(values), Expression.Property(
+                sample, member));
+        return Expression.Lambda<Func<Sample, bool>>(_random.Next(2) == 0 ? contains : Expression.Not(contains), sample);
     }
 
     private Sample NextSample(DateTimeKind kind) => new()

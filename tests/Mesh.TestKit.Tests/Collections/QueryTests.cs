@@ -13,7 +13,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     public static TheoryData<Expression<Func<Item, bool>>> Unanswerable =>
     [
         item => item.Stock == 1 || item.Stock == 2,
-        item => item.Stock != 1,
+        item => "tea, mug".Contains(item.Name!),
         item => item.Stock > item.Price,
         item => item.Name!.Contains('a'),
         item => item.Name!.Length == 3,

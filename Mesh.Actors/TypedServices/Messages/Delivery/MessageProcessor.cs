@@ -235,10 +235,13 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         context.IsRunningMethod = true;
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store.Store, message), stored);
+        var deferred = stored.ReplyTo is not null && context.Service.Class is { RelayedMethods.IsEmpty: false }
+            ? DeferredAnswer.Offer(stored.ReplyTo)
+            : null;
         var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
         changes.IsRunningOneWayMessage = false;
         context.IsRunningMethod = false;
-        if (failure is null && stored.ReplyTo is { } replyTo)
+        if (failure is null && stored.ReplyTo is { } replyTo && !(deferred is { IsTaken: true } && turn.LastReply.Reason == Reason.None))
         {
             changes.Send(MessageTrace.AddCurrent([replyTo.CreateAnswer(turn.LastReply)]));
         }

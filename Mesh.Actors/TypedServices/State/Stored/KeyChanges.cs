@@ -41,6 +41,12 @@ internal sealed class KeyChanges<T>(
     /// <summary>Reads the committed entries; null if the service has no collections.</summary>
     public StoredEntries? Entries { get; set; }
 
+    /// <summary>Set only for a read-only call.</summary>
+    public Services.ServedKey? Served { get; set; }
+
+    /// <inheritdoc/>
+    public override bool IsLeaving => Served is { IsHere: false };
+
     /// <inheritdoc/>
     public bool HasCollections => Entries is not null;
 

@@ -2,7 +2,7 @@ namespace Mesh.Workflows;
 
 /// <summary>Shows an instance to callers and operators. It changes nothing.</summary>
 /// <param name="showsCauses">Whether errors include the messages of exceptions.</param>
-internal readonly struct InstanceView(bool showsCauses)
+internal readonly struct InstanceDisplay(bool showsCauses)
 {
     private const int MaxPageSize = 1_000;
     private const int MaxPageBytes = 256 * 1024;
@@ -17,6 +17,8 @@ internal readonly struct InstanceView(bool showsCauses)
         IsCancellationRequested = instance.CancelledAt is not null,
         Open = [.. instance.Open.Select(CreateOperation)],
         UnreceivedSignals = [.. instance.Signals.Select(signal => signal.Method)],
+        View = instance.View?.ToElement(),
+        TimeoutAt = instance.IsActive ? instance.TimeoutAt : null,
     };
 
     /// <exception cref="MeshException">The limit is out of range.</exception>
@@ -49,6 +51,8 @@ internal readonly struct InstanceView(bool showsCauses)
         DueAt = open.Due,
         FailedAttempts = open.Failures,
         LastError = open.LastError?.ToPublic(showsCauses),
+        Checkpoint = open.Checkpoint?.ToElement(),
+        Limit = open.Slot?.Limit,
     };
 
     private WorkflowEvent CreateEvent(HistoryRow row) => new(row.Number, row.Entry.Name, row.Entry.Kind, row.Entry.At)

@@ -1,0 +1,76 @@
+using Akka.Configuration;
+using Mesh.Telemetry;
+using Mesh.Tests.Simulation.Bank;
+using Mesh.TypedServices;
+using Mesh.Workflows;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Tests.Simulation.Workflows;
+
+/// <summary>The workflow engine of one simulated process. It is created with the first instance, when the process has its store.</summary>
+/// <param name="world">The world.</param>
+/// <param name="letters">The network.</param>
+/// <param name="disabledRules">The rules that are switched off.</param>
+/// <param name="dependencies">The dependencies of the workflow's class.</param>
+internal sealed class EngineNode(World world, Letters letters, WorkflowRule disabledRules, IServiceCollection dependencies)
+{
+    private static readonly WorkflowSettings Settings = WorkflowSettings.Read(Config.Empty);
+    private static readonly TimeSpan MaxDeadline = TimeSpan.FromSeconds(4);
+
+    private readonly SeededRandom _random = world.Random.Fork();
+
+    public WorkflowEngine? Engine { get; private set; }
+
+    public Dictionary<string, LimitSettings> Limits { get; } = [];
+
+    public StoredService CreateWorkflow<TContract, TState>(Type build)
+        where TState : class, new()
+    {
+        var shape = WorkflowShape.Read(typeof(TContract), build).Shape!;
+        return CreateService<TState>(WorkflowServiceTypes.Read(shape, ContractJson.Options).Class!, node =>
+        {
+            var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
+            var settings = Settings with { DisabledRules = disabledRules, Limits = [.. Limits.Keys] };
+            var provider = dependencies.AddScoped<RequestScope>().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
+                .BuildServiceProvider();
+            RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);
+            Engine = new(new(shape, contract, settings, BankNode.MaxPayloadBytes), node, provider, relay, pool: null)
+            {
+                CreateId = () => $"{_random.NextInt64():x16}",
+            };
+            return provider;
+        });
+    }
+
+    public StoredService CreateLimits() => CreateService<LimitState>(
+        LimitService.Read(ContractJson.Options).Class!,
+        node => new ServiceCollection().AddScoped<RequestScope>().AddSingleton(new NodeLimits(Limits, node, disabledRules))
+            .BuildServiceProvider());
+
+    private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, ServiceProvider> createProvider)
+        where TState : class, new()
+    {
+        TypedService? typed = null;
+        return new(
+            service.Contract.Name,
+            service.HostType,
+            (store, key, served) => StatefulKeys.Create<TState>(typed ??= CreateTyped(store), store, isDurable: true, key, served));
+
+        TypedService CreateTyped(NodeStore store)
+        {
+            var name = world.Running!.Name;
+            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace));
+            var client = new TypedClient(null!, TimeSpan.FromSeconds(5), store.Clock);
+            return new(service, new(service, provider, client, store.Clock), BankNode.MaxPayloadBytes, store.Clock, name);
+        }
+    }
+
+    private async ValueTask<RequestResult> SendAsync(
+        WorldProcess process, string service, string key, byte[] payload, RequestOptions options)
+    {
+        var deadline = options.IsReadOnly ? MaxDeadline : TimeSpan.FromSeconds(2);
+        var letter = new Letter(key, payload, options.RequestId, MayHaveRun: options.RequestId is not null, deadline) { Service = service };
+        var reply = await letters.SendAsync(process, letter);
+        return new() { Outcome = reply.Outcome, Reason = reply.Reason, Payload = reply.Payload, Detail = reply.Detail };
+    }
+}

@@ -1,0 +1,29 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Mesh.Workflows;
+
+/// <summary>The state of a limit's key. Its holders and its waiters are collections of <see cref="SlotClaim"/>. A stored format.</summary>
+internal sealed record LimitState
+{
+    public const string Holders = "holders";
+    public const string Waiters = "waiters";
+
+    /// <summary>The <see cref="SlotTicket.PartitionKey"/> of the latest grant. The partitions after it are next.</summary>
+    [JsonPropertyName("lastPartition")]
+    public string LastPartition { get; init; } = "";
+
+    [JsonPropertyName("rate")]
+    [JsonConverter(typeof(RateConverter))]
+    public RateWindow Rate { get; init; } = RateWindow.Empty;
+
+    /// <summary>The application's options must not change how times are stored.</summary>
+    internal sealed class RateConverter : JsonConverter<RateWindow>
+    {
+        public override RateWindow? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+            JsonSerializer.Deserialize<RateWindow>(ref reader, RawJson.Options);
+
+        public override void Write(Utf8JsonWriter writer, RateWindow value, JsonSerializerOptions options) =>
+            JsonSerializer.Serialize(writer, value, RawJson.Options);
+    }
+}

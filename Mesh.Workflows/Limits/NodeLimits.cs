@@ -1,0 +1,41 @@
+using System.Collections.Frozen;
+using Mesh.Telemetry;
+
+namespace Mesh.Workflows;
+
+/// <summary>The limits that this node defines, and what it has counted as their owner. Thread-safe.</summary>
+/// <param name="settings">The settings by name.</param>
+/// <param name="node">This node.</param>
+/// <param name="disabledRules">The rules that a test has switched off.</param>
+internal sealed class NodeLimits(
+    IReadOnlyDictionary<string, LimitSettings> settings, NodeContext node, WorkflowRule disabledRules = default)
+{
+    public FrozenDictionary<string, NodeLimit> All { get; } = settings.ToFrozenDictionary(
+        limit => limit.Key, limit => new NodeLimit(limit.Value));
+
+    public TimeProvider Clock => node.RequestClock;
+
+    public ThrottledLog Log => node.ThrottledLog;
+
+    public bool Applies(WorkflowRule rule) => (disabledRules & rule) == 0;
+}
+
+/// <summary>One limit on this node. Thread-safe.</summary>
+internal sealed class NodeLimit(LimitSettings settings)
+{
+    private long _grants;
+    private long _waitedMilliseconds;
+
+    public LimitSettings Settings => settings;
+
+    public long Grants => Volatile.Read(ref _grants);
+
+    /// <summary>The total time from the start of a step to each of its grants.</summary>
+    public double WaitedSeconds => Volatile.Read(ref _waitedMilliseconds) / 1_000.0;
+
+    public void OnGranted(TimeSpan waited)
+    {
+        Interlocked.Increment(ref _grants);
+        Interlocked.Add(ref _waitedMilliseconds, Math.Max(0, (long)waited.TotalMilliseconds));
+    }
+}

@@ -1,0 +1,72 @@
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>A signal or a request on its way to the key's turn. Nodes of neighboring versions exchange it.</summary>
+/// <param name="Method">The name of the signal or the request.</param>
+/// <param name="Value">Its argument.</param>
+internal sealed record SignalDelivery(string Method, RawJson Value)
+{
+    /// <summary>The input with which the instance is started if necessary; null if it must exist.</summary>
+    public RawJson? Input { get; init; }
+
+    public WorkflowRestart Restart { get; init; }
+}
+
+/// <summary>Tells a caller that its request is stored.</summary>
+/// <param name="Id">See <see cref="OpenRequest.Id"/>.</param>
+/// <param name="Answer">Null if the request has no answer yet.</param>
+internal sealed record RequestReceipt(string Id, OperationOutcome? Answer);
+
+/// <summary>Handles the signals and the requests of an instance, in the key's turn.</summary>
+internal readonly struct InstanceInbox(WorkflowEngine engine, string key, InstanceStore store)
+{
+    private InstanceEvents Events => new(engine.Definition, key, store.Now);
+
+    public ValueTask AddSignalAsync(SignalDelivery signal) => AddAsync(signal, request: null);
+
+    /// <summary>Takes a request that has arrived as a message. Its sender, if it waits, gets the answer as a message too.</summary>
+    public async ValueTask AddMessageAsync(SignalDelivery request)
+    {
+        var sender = DeferredAnswer.Current;
+        await AddAsync(request, new(CreateId()) { ReplyTo = sender?.Address }).ConfigureAwait(false);
+        sender?.IsTaken = true;
+    }
+
+    /// <summary>Takes the request of a caller, from its <see cref="RequestRelay"/>.</summary>
+    public async ValueTask<RequestReceipt> AddCallAsync(SignalDelivery request)
+    {
+        var id = store.Answers.CurrentRequest = CreateId();
+        await AddAsync(request, new(id) { IsCall = true }).ConfigureAwait(false);
+        return new(id, store.Answers.CurrentAnswer);
+    }
+
+    private string CreateId() => OpenRequest.GetIdPrefix(store.Now) + engine.CreateId();
+
+    private async ValueTask AddAsync(SignalDelivery delivery, OpenRequest? request)
+    {
+        var (instance, method, life) = (store.Instance, delivery.Method, new InstanceLife(engine, key, store));
+        var input = InstanceEvents.MayStart(instance, delivery.Restart) ? delivery.Input : null;
+        if (input is not null)
+        {
+            instance = life.CreateRun(input);
+        }
+        else if (instance.EndedAt is not null && (store.IsOneWay || engine.Definition.Contract.Find(method)?.On is not null))
+        {
+            // The sender would never see a refusal, and no retry could succeed.
+            var (monitor, instanceKey) = (engine.Monitor, key);
+            store.AfterCommit(() => monitor.OnSignalDropped(instanceKey, method));
+            return;
+        }
+
+        Events.ThrowIfNotActive(instance);
+        if (request is { IsCall: true })
+        {
+            instance = await store.Answers.PruneAsync(instance, store.Now).ConfigureAwait(false);
+        }
+
+        instance = Events.Signal(instance, method, delivery.Value, request);
+        Events.CheckWaitingSignals(
+            await (input is null ? store.AdvanceAsync(instance) : life.BeginAsync(instance, input)).ConfigureAwait(false));
+    }
+}

@@ -1,0 +1,176 @@
+using System.Diagnostics;
+using System.Text;
+using Mesh.Contracts;
+
+namespace Mesh.Workflows;
+
+/// <summary>Handles the requests that begin, end or remove a run.</summary>
+internal readonly struct InstanceLife(WorkflowEngine engine, string key, InstanceStore store)
+{
+    private WorkflowDefinition Definition => engine.Definition;
+
+    private InstanceEvents Events => new(Definition, key, store.Now);
+
+    private string Name => $"{Definition.Service}/{key}";
+
+    public async ValueTask StartAsync<T>(T input, WorkflowStartOptions? options = null)
+    {
+        var json = Definition.Values.WriteArgument(input, "input");
+        if (options?.Timeout <= TimeSpan.Zero || options?.Timeout > WorkflowLimits.MaxTimeout)
+        {
+            throw MeshException.Refused("bad-arguments", $"The timeout is {options.Timeout}; it must be positive, and at most 3,650 days.");
+        }
+
+        var existing = store.Instance;
+        if (InstanceEvents.MayStart(existing, options?.Restart ?? default))
+        {
+            await BeginAsync(CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
+        }
+        else if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
+        {
+            throw MeshException.Refused(
+                "already-started", $"The workflow instance {Name} already exists with another input. Use a new key for each instance.");
+        }
+    }
+
+    public Instance CreateRun(RawJson input, TimeSpan? timeout = null) =>
+        Events.Start(store.Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Definition.Settings.Timeout);
+
+    /// <summary>Stores a run from <see cref="CreateRun"/>, in the context and the trace of the current request.</summary>
+    public ValueTask<Instance> BeginAsync(Instance run, RawJson input) => store.StartAsync(
+        run,
+        new("start", WorkflowOperationKind.Start, store.Now)
+        {
+            Value = input,
+            Context = AmbientContext.Current is { } context ? new(Encoding.UTF8.GetString(context.Json)) : null,
+            Trace = Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } span ? span.Id : null,
+        });
+
+    public async ValueTask<Instance> CancelAsync()
+    {
+        var instance = store.Instance;
+        return instance is { IsActive: true, CancelledAt: null }
+            ? await store.AdvanceAsync(Events.Cancel(instance)).ConfigureAwait(false)
+            : instance;
+    }
+
+    public async ValueTask CancelForCallerAsync()
+    {
+        Events.ThrowIfNotStarted(store.Instance);
+        await CancelAsync().ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// A parent sends its cancellation as a message. If no parent waits for a later run, the message was meant for an earlier one.
+    /// </summary>
+    public ValueTask<Instance> CancelForSystemAsync() =>
+        store.IsOneWay && store.Instance is { Restarts: > 0, Parents: [] } later ? new(later) : CancelAsync();
+
+    public ValueTask<Instance> ResumeAsync()
+    {
+        Events.ThrowIfNotActive(store.Instance);
+        return store.AdvanceAsync(InstanceEvents.Resume(store.Instance));
+    }
+
+    public Instance TerminateForOperator(string? reason)
+    {
+        Events.ThrowIfNotActive(store.Instance);
+        return store.End(Events.Terminate(store.Instance, "An operator", reason));
+    }
+
+    public void TerminateForCaller(string? reason)
+    {
+        Events.ThrowIfNotStarted(store.Instance);
+        if (store.Instance.IsActive)
+        {
+            store.End(Events.Terminate(store.Instance, "A caller", reason));
+        }
+    }
+
+    public void Delete()
+    {
+        if (store.Instance.IsActive)
+        {
+            throw MeshException.Refused("not-ended", $"The workflow instance {Name} has not ended. Cancel or terminate it first.");
+        }
+
+        if (store.Instance.Phase != WorkflowPhase.NotStarted)
+        {
+            store.Delete();
+        }
+    }
+
+    public async ValueTask<Instance> RetryAsync()
+    {
+        var instance = store.Instance;
+        Events.ThrowIfNotStarted(instance);
+        if (instance.Phase != WorkflowPhase.Failed)
+        {
+            throw MeshException.Refused(
+                "not-retryable", $"The workflow instance {Name} cannot be retried, because it is {instance.Phase}.");
+        }
+
+        var (plan, why) = await PlanRetryAsync(instance).ConfigureAwait(false);
+        if (plan is null)
+        {
+            throw MeshException.Refused(
+                "not-retryable",
+                $"The workflow instance {Name} cannot be retried, because {why}. "
+                + "Start it again with WorkflowRestart, or delete and start it.");
+        }
+
+        foreach (var number in plan.Removed)
+        {
+            store.History.Remove(number);
+        }
+
+        var ends = engine.Ends;
+        store.AfterCommit(() => ends.Forget(instance.Id));
+        return await store.AdvanceAsync(plan.Instance).ConfigureAwait(false);
+    }
+
+    public async ValueTask WakeAsync()
+    {
+        var instance = store.Instance;
+        if (instance.IsActive)
+        {
+            await store.AdvanceAsync(instance).ConfigureAwait(false);
+        }
+        else if (instance.EndedAt + Definition.Settings.KeepFor > store.Now) // keep-for has been raised
+        {
+            store.Update(instance);
+        }
+        else
+        {
+            store.Delete();
+        }
+    }
+
+    /// <summary>The trial replays run the workflow's code, so they have the time limit of a turn.</summary>
+    private async ValueTask<(RetryPlan? Plan, string? Why)> PlanRetryAsync(Instance instance)
+    {
+        var rows = await store.ReadHistoryAsync().ConfigureAwait(false);
+        var (replayer, definition, instanceKey, now) = (engine.Replayer, Definition, key, store.Now);
+        (RetryPlan?, string?) planned = default;
+        try
+        {
+            await engine.Turns.RunAsync(instance.Id, Plan).ConfigureAwait(false);
+            return planned;
+        }
+        catch (WorkflowFaultException fault)
+        {
+            return (null, $"its replay has failed: {fault.Message.TrimEnd('.')}");
+        }
+
+        TurnResult Plan()
+        {
+            planned = RetryPlan.Create(
+                instance, rows, (trial, kept) => replayer.Replay(instanceKey, trial, kept, isSilent: true), definition, now);
+            return new(instance);
+        }
+    }
+
+    /// <summary>Dictionaries and sets can have another order in each process, so equal inputs can have different hashes.</summary>
+    private async ValueTask<bool> HasEquivalentInputAsync<T>(RawJson input) =>
+        await store.ReadInputAsync().ConfigureAwait(false) is { } stored && Definition.Values.AreEquivalent<T>(stored, input);
+}

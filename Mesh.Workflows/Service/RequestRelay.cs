@@ -1,0 +1,113 @@
+using System.Security.Cryptography;
+using System.Text;
+using Mesh.Contracts;
+using Mesh.Primitives;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Sends a request with options to the owner of an instance.</summary>
+internal delegate ValueTask<RequestResult> RelayToInstance(
+    string key, byte[] payload, RequestOptions options, CancellationToken cancellationToken);
+
+/// <summary>Stores a caller's request in its instance, and waits for the answer without holding the key. Thread-safe.</summary>
+/// <remarks>
+/// The stored reply of the first part is the request's <see cref="RequestReceipt"/>. A repeated call therefore waits for the same answer,
+/// on whichever node it arrives.
+/// </remarks>
+/// <param name="definition">The workflow.</param>
+/// <param name="node">This node.</param>
+/// <param name="send">Sends both parts.</param>
+/// <param name="isDraining">Whether this node is stopping.</param>
+internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext node, RelayToInstance send, Func<bool> isDraining)
+{
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(100);
+
+    private static readonly RequestOptions PollOptions =
+        new() { IsReadOnly = true, Idempotent = true, IsSystemRequest = true, Deadline = TimeSpan.FromSeconds(4) };
+
+    /// <summary>Returns the result of a request.</summary>
+    /// <exception cref="MeshException">The request is refused, or has no answer in time.</exception>
+    public async ValueTask<RawJson?> AskAsync(RelayedCall call, SignalDelivery request)
+    {
+        var deadline = node.RequestClock.Monotonic() + call.Request.TimeLeft;
+        var payload = TypedCall.ToPayload("$request", RawJson.ToArguments("request", request));
+        var receipt = Read(await SendAsync(call, payload, CreateOptions(call.Request)).ConfigureAwait(false));
+        var poll = TypedCall.ToPayload("$awaitAnswer", RawJson.ToArguments("id", receipt.Id));
+        while (receipt.Answer is null)
+        {
+            if (node.RequestClock.Monotonic() >= deadline)
+            {
+                throw CreateUnknown("the deadline has passed", Reason.DeadlineExceeded);
+            }
+
+            var result = await SendAsync(call, poll, PollOptions).ConfigureAwait(false);
+            receipt = result.Outcome is Outcome.Replied or Outcome.Refused
+                ? Read(result)
+                : throw CreateUnknown("its answer cannot be read");
+        }
+
+        return receipt.Answer.Error is { } error ? throw error.ToException(definition.Values.Json) : receipt.Answer.Value;
+    }
+
+    private static RelayException CreateUnknown(string why, Reason reason = Reason.StoreUnavailable) =>
+        new(Reply.Unknown(reason, $"the workflow has not answered, and {why}. It may still act on the request."));
+
+    /// <summary>
+    /// A handover of the key waits for this call, and the call's parts would wait for the handover. So the call ends, and its sender
+    /// repeats it on the next owner.
+    /// </summary>
+    private async ValueTask<RequestResult> SendAsync(RelayedCall call, byte[] payload, RequestOptions options)
+    {
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.CancellationToken);
+        var result = send(call.Request.Key!, payload, options, stop.Token).AsTask();
+        while (!result.IsCompleted)
+        {
+            await ((Task)result).WaitAsync(WatchInterval, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!result.IsCompleted && (call.Key.IsLeaving || isDraining()) && definition.Applies(WorkflowRule.RequestsYieldToHandover))
+            {
+                await stop.CancelAsync().ConfigureAwait(false);
+                throw CreateUnknown("its key is moving to another node");
+            }
+        }
+
+        call.CancellationToken.ThrowIfCancellationRequested();
+        return await result.ConfigureAwait(false);
+    }
+
+    /// <summary>The ID differs from the call's own, which is in use on this node.</summary>
+    private RequestOptions CreateOptions(in Request call)
+    {
+        var options = new RequestOptions { Deadline = call.TimeLeft, Context = call.Context, Idempotent = true, IsSystemRequest = true };
+        if (call.AttemptsId is not { } id || !definition.Applies(WorkflowRule.RequestsAreStoredOnce))
+        {
+            return options;
+        }
+
+        // Even the first attempt of a call may come second: its node can be slow, and sends to whichever node owns the key by then.
+        return ParsedRequestId.IsFromCaller(id)
+            ? options with { RequestId = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(id))) }
+            : options with { Caller = new(call.Service, call.Key, mayHaveRun: true, id, node.RequestClock.GetTimestamp()) };
+    }
+
+    private RequestReceipt Read(in RequestResult result)
+    {
+        if (result.IsReplied)
+        {
+            return RawJson.FromUtf8(result.Payload.Span).ToRecord<RequestReceipt>();
+        }
+
+        var error = ErrorText.Of(result);
+        var reason = result.Reason is Reason.Overloaded or Reason.RequestIdReused or Reason.TooLarge
+            ? result.Reason
+            : Reason.StoreUnavailable;
+        throw result.Outcome switch
+        {
+            Outcome.Refused => MeshException.FromRecord(error.Code, error.Text, result.Payload, definition.Values.Json),
+            Outcome.Rejected or Outcome.Unreachable => new RelayException(Reply.Rejected(reason, error.Text, result.RetryAfter ?? default)),
+            Outcome.HandlerFailed => new InvalidOperationException($"The request could not be stored: {error.Text}"),
+            _ => new RelayException(Reply.Unknown(Reason.StoreUnavailable, error.Text)),
+        };
+    }
+}

@@ -1,0 +1,164 @@
+using Xunit.Abstractions;
+
+namespace Mesh.Workflows.Tests;
+
+public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
+{
+    private static readonly StepOptions Twice = new() { MaxAttempts = 2 };
+
+    private volatile bool _isDown = true;
+
+    [Fact]
+    public async Task Retry_AfterAnOutage_ContinuesFromTheFailedStepWithItsIdAndCheckpoint()
+    {
+        await StartCaseAsync(async run =>
+        {
+            await Step(run.Context, "reserve");
+            return await run.Context.StepAsync(
+                "ship",
+                async step =>
+                {
+                    Record(step.Id);
+                    await step.CheckpointAsync(step.GetCheckpoint<int>() + 1);
+                    return _isDown
+                        ? throw new IOException()
+                        : $"attempt {step.Attempt}, run {step.Run}, checkpoint {step.GetCheckpoint<int>()}";
+                },
+                Twice);
+        });
+        await AssertRefusedAsync("not-retryable", () => Case.RetryAsync());
+        Assert.Equal("step-failed", (await Cluster.RunToEnd(Case)).Error?.Code);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal("attempt 1, run 3, checkpoint 3", await Case.GetResultAsync().WaitAsync(Timeout));
+        Assert.Equal((4, 2), (Effects.Length, Effects.Distinct().Count()));
+        Assert.Equal(["start", "reserve", "ship"], (await Case.GetHistoryAsync()).Select(entry => entry.Name));
+        Assert.True(IsLogged("Workflow retried"));
+    }
+
+    [Fact]
+    public async Task Retry_OfParallelSteps_RunsAllThatFailedButNoneThatWasHandledEarlier()
+    {
+        await StartCaseAsync(async run =>
+        {
+            await Assert.ThrowsAsync<MeshException>(() => Flaky(run, "optional"));
+            await Task.WhenAll(
+                Flaky(run, "a"), Step(run.Context, "b"), Flaky(run, "c"), run.Context.SleepAsync("pause", TimeSpan.FromMinutes(1)));
+            return "done";
+        });
+        Assert.Equal(WorkflowPhase.Failed, (await Cluster.RunToEnd(Case)).Phase);
+
+        _isDown = false;
+        await Operations.RetryAsync("case", Key, default);
+
+        Assert.Equal("done", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(["a", "b", "c"], Effects.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public Task Retry_AfterACompensation_IsRefused() => AssertNotRetryableAsync(
+        "acted on the failure of 'ship'",
+        async run =>
+        {
+            try
+            {
+                await Flaky(run, "ship");
+                return "shipped";
+            }
+            catch (MeshException)
+            {
+                run.Context.To<IStock>("tea").Send("release", stock => stock.Reserve(-1));
+                throw;
+            }
+        });
+
+    [Fact]
+    public Task Retry_AfterAFinallyBlock_IsRefused() => AssertNotRetryableAsync(
+        "acted on the failure of 'ship'",
+        async run =>
+        {
+            try
+            {
+                await Flaky(run, "ship");
+                return "shipped";
+            }
+            finally
+            {
+                await Step(run.Context, "unlock");
+            }
+        });
+
+    [Fact]
+    public Task Retry_OfAFailureOfTheMethodItself_IsRefused() => AssertNotRetryableAsync(
+        "the method itself",
+        async run =>
+        {
+            await Step(run.Context, "reserve");
+            throw MeshException.Refused("unpaid", "No payment has arrived.");
+        });
+
+    [Fact]
+    public async Task Retry_OfAWrappedFailureInALoop_Continues()
+    {
+        await StartCaseAsync(async run => $"{await run.Context.LoopAsync("rounds", 0, rounds => rounds < 3, PlayAsync)}");
+        Assert.Equal("wrapped", (await Cluster.RunToEnd(Case)).Error?.Code);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal("3", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(["0", "1", "2"], Effects);
+
+        async Task<int> PlayAsync(IWorkflowContext round, int rounds)
+        {
+            try
+            {
+                await round.StepAsync("play", _ => Record(_isDown && rounds == 1 ? throw new IOException() : $"{rounds}"), Twice);
+                return rounds + 1;
+            }
+            catch (MeshException)
+            {
+                throw MeshException.Refused("wrapped", "A round has failed.");
+            }
+        }
+    }
+
+    [Fact]
+    public async Task List_WhileStepsAreRetried_ShowsTheirInstancesWithTheLastError()
+    {
+        await StartClusterAsync(async run =>
+        {
+            await (run.Input == "flaky" ? Flaky(run, "ship") : Task.CompletedTask);
+            return (await run.Context.ReceiveAsync<Payment>("payment")).Note;
+        });
+        foreach (var key in new[] { "a", "b", "c", "d" })
+        {
+            await Cluster.Get<ICase>(key).StartAsync(key == "c" ? "well" : "flaky");
+            await RunAsync(key);
+        }
+
+        var first = await Operations.ListRetryingAsync("case", keyPrefix: null, limit: 2, continuationToken: null, default);
+        var second = await Operations.ListRetryingAsync("case", keyPrefix: null, limit: 2, first.ContinuationToken, default);
+
+        Assert.Equal(["d", "b", "a"], first.Items.Concat(second.Items).Select(item => item.Key));
+        Assert.Equal("Attempt 1 of 2 of the step 'ship' threw IOException.", first.Items[0].Value.Reason);
+        _isDown = false;
+        await RunAsync("a", seconds: 5);
+        Assert.Empty((await Operations.ListRetryingAsync("case", keyPrefix: "a", limit: 2, continuationToken: null, default)).Items);
+    }
+
+    private Task Flaky(Run run, string name) => run.Context.StepAsync(name, _ => Record(_isDown ? throw new IOException() : name), Twice);
+
+    private async Task AssertNotRetryableAsync(string why, Script script)
+    {
+        await StartCaseAsync(script);
+        var failed = await Cluster.RunToEnd(Case);
+
+        var refusal = await Assert.ThrowsAsync<MeshException>(async () => await Case.RetryAsync());
+
+        Assert.Equal(("not-retryable", failed.Error), (refusal.Code, (await Case.GetStatusAsync()).Error));
+        Assert.Contains(why, refusal.Message, StringComparison.Ordinal);
+    }
+}

@@ -25,6 +25,9 @@ public sealed class FirstSeedsTests(ITestOutputHelper output)
     public void Workflows_FirstSeeds_CompleteAndCallOnce() => SeedRange.FastTier.Check(seed => ShipmentRun.Run(seed, ShipmentTests.Few), output);
 
     [Fact]
+    public void WorkflowFeatures_FirstSeeds_AnswerOnce() => SeedRange.FastTier.Check(seed => TabRun.Run(seed, instances: 6), output);
+
+    [Fact]
     public void Takeover_FirstSeeds_GivesNoStaleAnswer() => SeedRange.FastTier.Check(seed => TakeoverRun.Run(seed), output);
 
     [Fact]

@@ -11,7 +11,11 @@ namespace Mesh.Tests.Workflows;
 [Slow]
 public sealed class WorkflowHttpTests(WorkflowNode node) : IClassFixture<WorkflowNode>
 {
-    public static TheoryData<string> SystemMethods => ["$wake", "$report", "$answer", "$watch", "$cancel", "$resume", "$terminate", "$status", "$history"];
+    public static TheoryData<string> SystemMethods =>
+    [
+        "$wake", "$report", "$answer", "$watch", "$cancel", "$resume", "$terminate", "$status", "$history",
+        "$checkpoint", "$grant", "$request", "$awaitAnswer", "$retry", "$delete",
+    ];
 
     [Fact]
     public async Task TheDocumentedRoutesRunAnInstance()

@@ -58,6 +58,7 @@ internal static class NodeVerb
                 if (Environment.GetEnvironmentVariable(DeliveryRouteWorkflow.Variable) is { Length: > 0 })
                 {
                     mesh.AddWorkflow<IDeliveryRoute, DeliveryRouteWorkflow>().AddService<IWarehouse, WarehouseService>();
+                    PrintJobWorkflow.AddTo(mesh);
                 }
 
                 mesh.AddService<IVault, Vault>();

@@ -20,10 +20,10 @@ internal static class WorkflowScenarios
     private const int LongSteps = 24;
     private const string Unfinished = "select count(*) from mesh_state where service = 'delivery' and state->>'phase' <> 'Completed'";
 
-    private static readonly ImmutableArray<BankFaultKind> Faults =
+    internal static readonly ImmutableArray<BankFaultKind> Faults =
         [BankFaultKind.Kill, BankFaultKind.KillBeforeAnswers, BankFaultKind.LongFreeze, BankFaultKind.DatabaseRestart, BankFaultKind.Deployment];
 
-    private static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web) { Converters = { new JsonStringEnumConverter() } };
+    internal static readonly JsonSerializerOptions Json = new(JsonSerializerOptions.Web) { Converters = { new JsonStringEnumConverter() } };
 
     internal static Scenario[] All { get; } =
     [
@@ -33,6 +33,12 @@ internal static class WorkflowScenarios
             context.IsReplicaMode = true;
             return BreakAsync(context);
         }),
+        new(
+            "57c",
+            "requests, views, limits, checkpoints, retries and restarts through the same faults",
+            Tier.Night,
+            Needs.Postgres,
+            PrintJobs.BreakAsync),
         new("58", "steps of five minutes while their keys move, and a node drains with running steps", Tier.Night, Needs.Postgres, MoveAsync),
     ];
 
@@ -127,14 +133,14 @@ internal static class WorkflowScenarios
             (await Task.WhenAll(instances.Select(key => caller.CallAsync(new("delivery", key, "status", new { }))))).Count(answer => answer.Node == cluster[4].Name);
     }
 
-    private static NodeSetup WithWorkflows(ScenarioContext context, NodeSetup setup) =>
+    internal static NodeSetup WithWorkflows(ScenarioContext context, NodeSetup setup) =>
         setup with { Variables = setup.Variables.SetItem(DeliveryRouteWorkflow.Variable, Directory.CreateDirectory(GetStepFolder(context)).FullName) };
 
-    private static string GetStepFolder(ScenarioContext context) => Path.Combine(context.Folder, "steps");
+    internal static string GetStepFolder(ScenarioContext context) => Path.Combine(context.Folder, "steps");
 
     private static List<(string Key, string Name, int Attempt, DateTimeOffset At)> ReadSteps(ScenarioContext context) =>
     [
-        .. from file in Directory.GetFiles(GetStepFolder(context))
+        .. from file in Directory.GetFiles(GetStepFolder(context), "*.tsv")
            from line in File.ReadLines(file)
            let cells = line.Split('\t')
            select (cells[0], cells[1], int.Parse(cells[2], CultureInfo.InvariantCulture), DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(cells[3], CultureInfo.InvariantCulture))),

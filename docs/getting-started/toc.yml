@@ -2,3 +2,5 @@
   href: tutorial.md
 - name: Coming from Orleans
   href: coming-from-orleans.md
+- name: Coming from Temporal
+  href: coming-from-temporal.md

@@ -20,6 +20,14 @@
   href: events.md
 - name: Workflows
   href: workflows.md
+- name: Views and requests
+  href: workflow-views.md
+- name: Restart, retry and end instances
+  href: workflow-control.md
+- name: Long steps, limits and filters
+  href: workflow-steps.md
+- name: Background jobs
+  href: background-jobs.md
 - name: Change a workflow
   href: workflow-changes.md
 - name: Message brokers

@@ -126,3 +126,5 @@
     href: decisions/0042-shared-commits.md
   - name: 43. Transient topics report losses instead of repairing them
     href: decisions/0043-transient-topics.md
+  - name: 44. Views, requests and limits are part of an instance's commit
+    href: decisions/0044-workflow-views-requests-limits.md

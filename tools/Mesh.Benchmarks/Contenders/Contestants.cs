@@ -5,6 +5,7 @@ using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Proto;
 using Mesh.Benchmarks.Contenders.Sockets;
+using Mesh.Benchmarks.Jobs;
 
 namespace Mesh.Benchmarks.Contenders;
 
@@ -104,11 +105,14 @@ internal static class Contestants
     internal static ImmutableArray<IContender> WithListeners { get; } =
         [MeshContender.Events, MeshContender.TransientEvents, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
+    /// <summary>Job queues in PostgreSQL.</summary>
+    internal static ImmutableArray<IContender> WithJobs { get; } = [MeshContender.Jobs, HangfireContender.Jobs];
+
     private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)
-            .Union(WithSubscribers).Union(WithListeners);
+            .Union(WithSubscribers).Union(WithListeners).Union(WithJobs);
 
     /// <exception cref="ArgumentException">There is no contender of this name. The message lists those that exist.</exception>
     internal static IContender Find(string name) =>

@@ -4,6 +4,7 @@ using Akka.Configuration;
 using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
+using Mesh.Benchmarks.Jobs;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -245,6 +246,18 @@ internal sealed class MeshContender : IContender
         hasCallerOutside: false)
     {
         IsStored = true,
+    };
+
+    /// <summary>Workflows of one step under a concurrency limit.</summary>
+    internal static MeshContender Jobs { get; } = new(
+        "mesh-jobs",
+        $"replica mode; each job is a workflow with one step under a limit with Concurrency = {IJobNode.Workers}",
+        MeshJobNode.AddServices,
+        (host, place) => new MeshJobNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
     };
 
     /// <summary>Events without a store.</summary>

@@ -7,7 +7,7 @@ internal static class Versions
 {
     /// <summary>The version of the package that has this type, for example <c>1.5.74</c>.</summary>
     internal static string Of<T>() => typeof(T).Assembly
-        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion
+        .GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion
         .Split('+', '-', ' ')[0]
-        .TrimEnd('.');
+        .TrimEnd('.') ?? typeof(T).Assembly.GetName().Version!.ToString(3);
 }

@@ -2,6 +2,7 @@ using System.Text.Json.Serialization;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
 
 namespace Mesh.Benchmarks.Processes;
@@ -16,6 +17,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(RemoteKey), "remote-key")]
 [JsonDerivedType(typeof(HeapSize), "heap")]
 [JsonDerivedType(typeof(EventCount), "events")]
+[JsonDerivedType(typeof(JobTimes), "jobs")]
 internal abstract record NodeAnswer;
 
 /// <summary>All nodes see each other. Sent once, without a command.</summary>

@@ -3,6 +3,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
+using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Soak;
 
@@ -24,6 +25,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(CountEvents), "count-events")]
 [JsonDerivedType(typeof(AwaitEmptyMailboxes), "await-empty-mailboxes")]
 [JsonDerivedType(typeof(CheckSubscribers), "check-subscribers")]
+[JsonDerivedType(typeof(RunJobs), "run-jobs")]
 internal abstract record NodeCommand
 {
     /// <summary>Carries out the command in the node's process.</summary>

@@ -1,0 +1,52 @@
+using Mesh.Benchmarks.Contenders;
+using Mesh.Workflows;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Mesh.Benchmarks.Jobs;
+
+/// <summary>A job: a workflow with one step.</summary>
+[MeshService("job")]
+internal interface IJob : IWorkflow<int>;
+
+/// <summary>Runs jobs whose steps share one concurrency limit.</summary>
+internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshContenderNode(host, place, idempotent: null), IJobNode
+{
+    private const string Limit = "workers";
+
+    private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
+    private readonly MeshClient _client = host.Services.GetRequiredService<MeshClient>();
+
+    /// <summary>Adds the workflow, its limit, and a service that shows when the node is ready.</summary>
+    internal static void AddServices(MeshBuilder mesh) => mesh
+        .AddService<EchoHandler>(Service)
+        .AddWorkflow<IJob, Job>()
+        .AddLimit(Limit, limit => limit.Concurrency = IJobNode.Workers);
+
+    /// <inheritdoc/>
+    public async Task EnqueueAsync(IEnumerable<int> numbers)
+    {
+        foreach (var number in numbers)
+        {
+            await _mesh.Get<IJob>($"{number}", Options).StartAsync(number);
+        }
+    }
+
+    /// <summary>Only for the probes.</summary>
+    protected override ValueTask<RequestResult> SendAsync(string key, byte[] payload) => _client.SendAsync(Service, key, payload, Options);
+
+    private sealed class Job : IWorkflowDefinition<int>
+    {
+        private static readonly StepOptions Limited = new() { Limit = Limit };
+
+        public Task RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken) => context.StepAsync(
+            "run",
+            _ =>
+            {
+                JobCounter.Run(input);
+                return Task.CompletedTask;
+            },
+            Limited,
+            cancellationToken);
+    }
+}

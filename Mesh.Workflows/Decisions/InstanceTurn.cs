@@ -254,7 +254,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         if (operation.Message is var (to, call))
         {
-            var maxBytes = operation.CanCatchUp || operation.Kind == WorkflowOperationKind.Child ? 0 : WorkflowValues.MaxBytes;
+            var maxBytes = operation switch
+            {
+                { Kind: WorkflowOperationKind.Child } => ChildWatch.MaxRunBytes,
+                { CanCatchUp: true } => 0,
+                _ => WorkflowValues.MaxBytes,
+            };
             var replyTo = SystemCalls.CreateReplyAddress(definition.Service, key, facts.CreateId(), maxBytes);
             execution.Send(to, new(call.Method, call.Arguments) { ReplyTo = replyTo });
             return open with { Attempt = replyTo.Id, SuspendedIn = null, Target = operation.Target, IsVoid = operation.CanCatchUp };

@@ -26,6 +26,7 @@ internal static class SystemCalls
         members["operation"] = watch.Operation;
         members["parent"] = watch.Parent;
         members["isRestart"] = watch.IsRestart;
+        members["run"] = watch.Run;
         var arguments = JsonSerializer.SerializeToUtf8Bytes(new JsonObject { ["parent"] = members });
         return new StoredCall("$watch", arguments).ToMessage(ParseTarget(child));
     }

@@ -1,5 +1,3 @@
-using Mesh.TypedServices;
-
 namespace Mesh.Workflows;
 
 /// <summary>A signal or a request on its way to the key's turn. Nodes of neighboring versions exchange it.</summary>
@@ -28,7 +26,7 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
     /// <summary>Takes a request that has arrived as a message. Its sender, if it waits, gets the answer as a message too.</summary>
     public async ValueTask AddMessageAsync(SignalDelivery request)
     {
-        var sender = DeferredAnswer.Current;
+        var sender = store.MessageAnswer;
         await AddAsync(request, new(CreateId()) { ReplyTo = sender?.Address }).ConfigureAwait(false);
         sender?.IsTaken = true;
     }
@@ -66,7 +64,9 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         }
 
         instance = Events.Signal(instance, method, delivery.Value, request);
-        Events.CheckWaitingSignals(
-            await (input is null ? store.AdvanceAsync(instance) : life.BeginAsync(instance, input)).ConfigureAwait(false));
+        instance = input is null
+            ? await store.AdvanceAsync(instance).ConfigureAwait(false)
+            : await life.BeginAsync(instance, input).ConfigureAwait(false);
+        Events.CheckWaitingSignals(instance);
     }
 }

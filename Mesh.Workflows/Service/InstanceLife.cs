@@ -31,6 +31,8 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
             throw MeshException.Refused(
                 "already-started", $"The workflow instance {Name} already exists with another input. Use a new key for each instance.");
         }
+
+        store.MessageAnswer?.Result = ChildWatch.WriteRun(store.Instance.Id);
     }
 
     public Instance CreateRun(RawJson input, TimeSpan? timeout = null) =>

@@ -73,8 +73,12 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null)
         {
             var replyTo = SystemCalls.CreateReplyAddress(Definition.Service, key, id, WorkflowValues.MaxBytes);
-            var watch =
-                new ChildWatch(instance.Id, operation.Name) { Parent = $"{Definition.Service}/{key}", IsRestart = instance.Restarts > 0 };
+            var watch = new ChildWatch(instance.Id, operation.Name)
+            {
+                Parent = $"{Definition.Service}/{key}",
+                IsRestart = instance.Restarts > 0,
+                Run = ChildWatch.ReadRun(value),
+            };
             store.Send(SystemCalls.CreateWatch(operation.Target!, replyTo, watch));
         }
 
@@ -84,6 +88,15 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
     public void Watch(ReplyAddress parent, ChildWatch watch)
     {
         var instance = store.Instance;
+        if (watch.Run is not null && watch.Run != instance.Id && instance.Phase != WorkflowPhase.NotStarted
+            && Definition.Applies(WorkflowRule.ParentsGetTheirOwnRun))
+        {
+            var message = $"The child workflow {Definition.Service}/{key} was started again before its parent had read the result. Use "
+                + "NewChild, or start the child again only after its parent has continued.";
+            store.Send(parent.CreateFailure("child-replaced", message, default));
+            return;
+        }
+
         if (watch.Operation is not null && instance.StartedFor is { } first && !first.IsSameOperation(watch))
         {
             if (FindDuplicate(first, watch, Definition) is { } why)
@@ -98,7 +111,7 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
         else if (watch.Operation is not null && instance.Phase != WorkflowPhase.NotStarted)
         {
-            instance = instance with { StartedFor = watch };
+            instance = instance with { StartedFor = watch with { Run = null } };
             store.Update(instance);
         }
 

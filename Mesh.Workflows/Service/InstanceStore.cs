@@ -30,6 +30,9 @@ internal sealed class InstanceStore(
     /// <inheritdoc cref="RequestMessages.IsOneWay"/>
     public bool IsOneWay => commit.Messages.IsOneWay;
 
+    /// <inheritdoc cref="RequestMessages.Answer"/>
+    public DeferredAnswer? MessageAnswer => commit.Messages.Answer;
+
     private WorkflowSettings Settings => engine.Definition.Settings;
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;

@@ -13,11 +13,24 @@ internal sealed record ChildWatch(string? ParentId, string? Operation)
     /// <summary>The child's answer to a later round of a loop or to a later run, which blocks the parent.</summary>
     public const string DuplicateCode = "duplicate-child";
 
+    /// <summary>The room in the answer to a child's start for the ID of its run.</summary>
+    public const int MaxRunBytes = 128;
+
+    /// <summary>
+    /// The <see cref="Instance.Id"/> of the run that has confirmed the start. Null if the parent or the child ran on release 1.4 or earlier.
+    /// </summary>
+    public string? Run { get; init; }
+
     /// <summary>The parent's <c>service/key</c>. Release 1.4 does not send it.</summary>
     public string? Parent { get; init; }
 
     /// <summary>Whether the parent has replaced an earlier run.</summary>
     public bool IsRestart { get; init; }
+
+    /// <summary>Returns the result with which a child confirms its start.</summary>
+    public static byte[] WriteRun(string id) => RawJson.FromRecord(id).ToUtf8();
+
+    public static string? ReadRun(RawJson? confirmation) => confirmation is { Text: ['"', ..] } ? confirmation.ToRecord<string>() : null;
 
     public bool IsSameOperation(ChildWatch other) => ParentId == other.ParentId && Operation == other.Operation;
 }

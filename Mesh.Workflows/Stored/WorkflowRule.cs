@@ -103,4 +103,7 @@ internal enum WorkflowRule : long
 
     /// <summary>A caller that waits for an answer does not delay the handover of the key.</summary>
     RequestsYieldToHandover = 1L << 35,
+
+    /// <summary>A parent does not get the outcome of a later run of its child.</summary>
+    ParentsGetTheirOwnRun = 1L << 36,
 }

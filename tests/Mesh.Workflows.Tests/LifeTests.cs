@@ -100,6 +100,27 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
+    public async Task Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation()
+    {
+        await StartCaseAsync(run =>
+        {
+            var gift = run.Context.To<ICase>("gift");
+            if (run.Input == "first")
+            {
+                // This message is stored together with the confirmation of the start, so it arrives before the parent can ask.
+                gift.Send("restart", child => child.StartAsync("second", Again));
+            }
+
+            return run.Input == "input" ? gift.RunAsync("child", "first") : Task.FromResult(run.Input);
+        });
+
+        var status = await Cluster.RunToEnd(Case);
+
+        Assert.Equal((null, "child-replaced"), (status.Result, status.Error?.Code));
+        Assert.Equal("second", (await Cluster.Get<ICase>("gift").GetStatusAsync()).Result);
+    }
+
+    [Fact]
     public async Task StartAndSignal_InOneCommit_StartsOnlyIfNoRunIsActive()
     {
         ConfigureMore = mesh => mesh.AddFilter<RejectAfterwards>();

@@ -50,6 +50,8 @@ public sealed class RuleTests(ITestOutputHelper output)
         [WorkflowRule.HoldersAreChecked] = (typeof(LimitTests), nameof(LimitTests.Slot_WhoseReleaseWasDropped_IsReclaimed)),
         [WorkflowRule.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
         [WorkflowRule.RequestsYieldToHandover] = (typeof(RequestTests), nameof(RequestTests.Request_WhoseKeyMoves_DoesNotHoldTheHandover)),
+        [WorkflowRule.ParentsGetTheirOwnRun] =
+            (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };
 
     public static TheoryData<string> Rules => [.. Enum.GetNames<WorkflowRule>().Except([nameof(WorkflowRule.None), nameof(WorkflowRule.StepsBeginWithinLease)])];

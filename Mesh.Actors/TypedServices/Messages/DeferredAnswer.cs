@@ -1,20 +1,32 @@
+using Mesh.Storage;
+
 namespace Mesh.TypedServices;
 
-/// <summary>Lets the method of a message take over the duty to answer the sender, so that it can answer in a later commit.</summary>
-internal sealed class DeferredAnswer
+/// <summary>Lets the method of a message change the answer to the sender, or give the answer in a later commit.</summary>
+/// <remarks>What the method sets has no effect if the call fails or is refused.</remarks>
+internal sealed class DeferredAnswer(ReplyAddress address)
 {
-    private static readonly AsyncLocal<DeferredAnswer?> Flow = new();
+    public ReplyAddress Address => address;
 
-    private DeferredAnswer(ReplyAddress address) => Address = address;
-
-    /// <summary>Null unless the sender of the running message awaits an answer.</summary>
-    public static DeferredAnswer? Current => Flow.Value;
-
-    public ReplyAddress Address { get; }
-
-    /// <summary>Set by the method. It has no effect if the call fails or is refused.</summary>
+    /// <summary>Whether the method has taken over the duty to answer.</summary>
     public bool IsTaken { get; set; }
 
-    /// <summary>Call this only from an async method, which keeps the value out of its caller's execution context.</summary>
-    public static DeferredAnswer Offer(ReplyAddress address) => Flow.Value = new(address);
+    /// <summary>The JSON that the sender gets instead of the method's result.</summary>
+    public byte[]? Result { get; set; }
+
+    /// <summary>Returns the answer for the commit that consumes the message; null if the method answers later.</summary>
+    public OutgoingMessage? CreateMessage(in Reply reply)
+    {
+        if (reply.Reason != Reason.None)
+        {
+            return address.CreateAnswer(reply);
+        }
+
+        if (IsTaken)
+        {
+            return null;
+        }
+
+        return Result is null ? address.CreateAnswer(reply) : address.CreateResult(Result);
+    }
 }

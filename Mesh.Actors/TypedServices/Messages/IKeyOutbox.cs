@@ -15,6 +15,9 @@ internal interface IKeyOutbox
     /// <summary>Whether the running method handles a message whose sender expects no answer.</summary>
     bool IsRunningOneWayMessage => false;
 
+    /// <summary>Null unless the running method handles a message whose sender awaits an answer.</summary>
+    DeferredAnswer? RunningAnswer => null;
+
     /// <summary>Sends messages, in their order.</summary>
     void Send(IEnumerable<OutgoingMessage> messages);
 }

@@ -20,6 +20,7 @@ internal sealed class MessagePart : WorkPart
         {
             Filters = new(settings.GetSendFilters?.Invoke(), work.Contract.Name, work.Key),
             IsOneWay = Outbox.IsRunningOneWayMessage,
+            Answer = Outbox.RunningAnswer,
         };
     }
 

@@ -24,6 +24,9 @@ internal sealed class RequestMessages(RequestAccess access, int maxBytes, Func<s
     /// <inheritdoc cref="IKeyOutbox.IsRunningOneWayMessage"/>
     public bool IsOneWay { get; init; }
 
+    /// <inheritdoc cref="IKeyOutbox.RunningAnswer"/>
+    public DeferredAnswer? Answer { get; init; }
+
     /// <summary>Returns why a service cannot receive messages; null if it can.</summary>
     public string? ValidateReceiver(string service) => mailboxFault(service);
 

@@ -235,15 +235,14 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         context.IsRunningMethod = true;
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store.Store, message), stored);
-        var deferred = stored.ReplyTo is not null && context.Service.Class is { RelayedMethods.IsEmpty: false }
-            ? DeferredAnswer.Offer(stored.ReplyTo)
-            : null;
+        var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
         var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
         changes.IsRunningOneWayMessage = false;
+        changes.RunningAnswer = null;
         context.IsRunningMethod = false;
-        if (failure is null && stored.ReplyTo is { } replyTo && !(deferred is { IsTaken: true } && turn.LastReply.Reason == Reason.None))
+        if (failure is null && answer?.CreateMessage(turn.LastReply) is { } reply)
         {
-            changes.Send(MessageTrace.AddCurrent([replyTo.CreateAnswer(turn.LastReply)]));
+            changes.Send(MessageTrace.AddCurrent([reply]));
         }
 
         if (span is not null)

@@ -68,6 +68,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public bool IsRunningOneWayMessage { get; set; }
 
+    /// <inheritdoc/>
+    public DeferredAnswer? RunningAnswer { get; set; }
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 

@@ -12,6 +12,7 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
 {
     private readonly SemaphoreSlim _turn = new(1, 1);
     private NpgsqlConnection? _connection;
+    private volatile bool _isDisposed;
 
     /// <summary>
     /// Asks something: one after the other. If the connection is found to be lost, the question is asked again on a new one.
@@ -21,6 +22,7 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
         await _turn.WaitAsync(giveUp).ConfigureAwait(false);
         try
         {
+            ObjectDisposedException.ThrowIf(_isDisposed, this);
             if (IsLost)
             {
                 await CloseAsync().ConfigureAwait(false);
@@ -45,6 +47,7 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
             }
 
             _turn.Release();
+            await CloseIfDisposedAsync().ConfigureAwait(false);
         }
     }
 
@@ -69,14 +72,34 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
         }
     }
 
-    /// <inheritdoc/>
+    /// <summary>
+    /// Closes the connection. If a statement is running, its caller closes the connection afterward: Npgsql does not support concurrent use,
+    /// and closing a connection that another thread reads can block forever.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
-        await CloseAsync().ConfigureAwait(false);
-        _turn.Dispose();
+        _isDisposed = true;
+        await CloseIfDisposedAsync().ConfigureAwait(false);
     }
 
     private bool IsLost => _connection is { State: not System.Data.ConnectionState.Open };
+
+    private async Task CloseIfDisposedAsync()
+    {
+        if (!_isDisposed || !await _turn.WaitAsync(TimeSpan.Zero).ConfigureAwait(false))
+        {
+            return;
+        }
+
+        try
+        {
+            await CloseAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
 
     private async Task CloseAsync()
     {

@@ -40,6 +40,9 @@ public abstract class CaseTest : WorkflowTest
 {
     protected const string Limit = "carrier";
 
+    /// <summary>Deadlines also pass in real time, and a request must outlast whatever a test does while the request waits.</summary>
+    private const string LongDeadlines = "mesh.requests { default-deadline = 10m, max-deadline = 10m }";
+
     private bool _isDeployed;
 
     protected CaseTest(ITestOutputHelper output)
@@ -59,7 +62,7 @@ public abstract class CaseTest : WorkflowTest
 
     protected static async Task<string> GetCodeAsync(Func<Task> call) => (await Assert.ThrowsAsync<MeshException>(call)).Code;
 
-    protected async Task StartCaseAsync(Script script, int nodes = 1, string hocon = "")
+    protected async Task StartCaseAsync(Script script, int nodes = 1, string hocon = LongDeadlines)
     {
         await StartClusterAsync(script, nodes, hocon);
         await Case.StartAsync("input");

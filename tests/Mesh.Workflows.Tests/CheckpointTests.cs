@@ -11,20 +11,17 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task StepOfTenMinutes_WhileItsNodeIsReplacedEachMinute_Finishes()
     {
-        await StartCaseAsync(run => ImportAsync(run, parts: 60), nodes: 2);
+        await StartCaseAsync(run => ImportAsync(run, parts: 60));
 
         var replacements = 0;
         while ((await RunAsync(seconds: 60)).Phase == WorkflowPhase.Running && replacements++ < 15)
         {
-            var owner = Cluster.OwnerOf<ICase>(Key).Name;
-            foreach (var name in Cluster.Nodes.Select(node => node.Name).OrderBy(name => name == owner).ToArray())
-            {
-                await Cluster.StopNode(name);
-                await Cluster.StartNode(name);
-            }
+            var old = Assert.Single(Cluster.Nodes);
+            await Cluster.StartNode();
+            await Cluster.StopNode(old.Name);
         }
 
-        Assert.StartsWith("attempt 1", (await Case.GetStatusAsync()).Result, StringComparison.Ordinal);
+        Assert.Equal($"attempt 1, run {replacements + 1}", (await Case.GetStatusAsync()).Result);
         Assert.InRange(replacements, 9, 14);
         Assert.Equal(Enumerable.Range(0, 60).Select(part => $"{part}"), Effects);
     }
@@ -64,26 +61,26 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task CheckpointTimeout_WithoutProgress_FailsTheAttemptAndTheNextContinues()
     {
+        // The timeout also passes in real time, so each part leaves a wide margin. Two parts together exceed the timeout.
+        var (part, timeout) = (TimeSpan.FromSeconds(70), TimeSpan.FromSeconds(130));
         await StartCaseAsync(run => run.Context.StepAsync(
             "import",
             async step =>
             {
-                for (var part = step.GetCheckpoint<int>(); part < 9; part++)
+                for (var number = step.GetCheckpoint<int>(); number < 3; number++)
                 {
-                    await Task.Delay(part == 5 && step.Attempt == 1 ? Day : Part, run.Clock, step.CancellationToken);
-                    Record($"{part}");
-                    await step.CheckpointAsync(part + 1);
+                    await Task.Delay(number == 2 && step.Attempt == 1 ? Day : part, run.Clock, step.CancellationToken);
+                    Record($"part {number} in attempt {step.Attempt}");
+                    await step.CheckpointAsync(number + 1);
                 }
 
-                return $"attempt {step.Attempt}";
+                return "imported";
             },
-            new() { CheckpointTimeout = 3 * Part }));
-        var began = Clock.GetUtcNow();
+            new() { Timeout = Day, CheckpointTimeout = timeout }));
 
-        var status = await Cluster.RunToEnd(Case);
+        Assert.Equal("imported", (await RunAsync(seconds: 600)).Result);
 
-        Assert.Equal(("attempt 2", 9), (status.Result, Effects.Length));
-        Assert.InRange(status.EndedAt!.Value - began, 12 * Part, 18 * Part);
+        Assert.Equal(["part 0 in attempt 1", "part 1 in attempt 1", "part 2 in attempt 2"], Effects);
         Assert.True(IsLogged("stored no checkpoint"));
     }
 

@@ -39,35 +39,32 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
-    public async Task Request_WhoseNodeStops_IsAnsweredByTheNextOwner()
+    public async Task Request_WhoseNodeStops_DoesNotHoldTheDrainAndIsAnsweredByTheNextOwner()
     {
         await StartCaseAsync(async run => (await run.Context.ReceiveAsync<Payment>("payment")).Note + await ServeAsync(run), nodes: 2);
         var answer = Case.Withdraw(new(1)).AsTask();
         await WaitForUnreceivedAsync(1);
 
         await Cluster.StopNode(Cluster.OwnerOf<ICase>(Key).Name);
-        await Case.Pay(new(7));
 
+        Assert.False(IsLogged("Drain timed out"));
+        await Case.Pay(new(7));
         Assert.Equal((99, 98), (await answer.WaitAsync(Timeout), await Case.Withdraw(new(1))));
     }
 
     [Fact]
-    public async Task Request_WhoseKeyMoves_DoesNotHoldTheHandover()
+    public async Task Request_WhoseKeyMoves_IsAnsweredByTheNextOwner()
     {
         await StartCaseAsync(async run => (await run.Context.ReceiveAsync<Payment>("payment")).Note + await ServeAsync(run));
         var answer = Case.Withdraw(new(1)).AsTask();
         await WaitForUnreceivedAsync(1);
 
-        Assert.Null(await Xunit.Record.ExceptionAsync(async () =>
+        for (var owner = Cluster.OwnerOf<ICase>(Key); Cluster.OwnerOf<ICase>(Key) == owner;)
         {
-            for (var owner = Cluster.OwnerOf<ICase>(Key); Cluster.OwnerOf<ICase>(Key) == owner;)
-            {
-                await Cluster.StartNode();
-            }
+            await Cluster.StartNode();
+        }
 
-            await Case.Pay(new(7)).AsTask().WaitAsync(Timeout / 4);
-        }));
-
+        await Case.Pay(new(7));
         Assert.Equal(99, await answer.WaitAsync(Timeout));
     }
 
@@ -93,7 +90,7 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
         var answer = repeated.Withdraw(new(30)).AsTask();
         await WaitForUnreceivedAsync(1);
 
-        Clock.Advance(TimeSpan.FromSeconds(30));
+        Clock.Advance(TimeSpan.FromMinutes(11));
 
         Assert.Equal(Outcome.Unknown, (await Assert.ThrowsAsync<MeshException>(() => answer)).Outcome);
         await Case.Pay(new(1));

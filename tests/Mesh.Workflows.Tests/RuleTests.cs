@@ -49,7 +49,8 @@ public sealed class RuleTests(ITestOutputHelper output)
             (typeof(LimitTests), nameof(LimitTests.Grant_ToABlockedInstance_IsReleasedAndAskedForAgainAfterTheRepair)),
         [WorkflowRule.HoldersAreChecked] = (typeof(LimitTests), nameof(LimitTests.Slot_WhoseReleaseWasDropped_IsReclaimed)),
         [WorkflowRule.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
-        [WorkflowRule.RequestsYieldToHandover] = (typeof(RequestTests), nameof(RequestTests.Request_WhoseKeyMoves_DoesNotHoldTheHandover)),
+        [WorkflowRule.RequestsYieldToHandover] =
+            (typeof(RequestTests), nameof(RequestTests.Request_WhoseNodeStops_DoesNotHoldTheDrainAndIsAnsweredByTheNextOwner)),
         [WorkflowRule.ParentsGetTheirOwnRun] =
             (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };

@@ -55,8 +55,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         new(Reply.Unknown(reason, $"the workflow has not answered, and {why}. It may still act on the request."));
 
     /// <summary>
-    /// A handover of the key waits for this call, and the call's parts would wait for the handover. So the call ends, and its sender
-    /// repeats it on the next owner.
+    /// A node that drains waits for this call, and a node whose key has moved does not see the commit of the answer. So the call ends, and
+    /// its sender repeats it on the next owner.
     /// </summary>
     private async ValueTask<RequestResult> SendAsync(RelayedCall call, byte[] payload, RequestOptions options)
     {

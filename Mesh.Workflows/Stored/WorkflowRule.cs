@@ -101,7 +101,7 @@ internal enum WorkflowRule : long
     /// <summary>A step that waits long asks its limit again.</summary>
     WaitersAskAgain = 1L << 34,
 
-    /// <summary>A caller that waits for an answer does not delay the handover of the key.</summary>
+    /// <summary>A caller that waits for an answer does not delay the drain of its node, and follows its key.</summary>
     RequestsYieldToHandover = 1L << 35,
 
     /// <summary>A parent does not get the outcome of a later run of its child.</summary>

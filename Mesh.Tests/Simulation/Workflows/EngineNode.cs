@@ -14,12 +14,13 @@ namespace Mesh.Tests.Simulation.Workflows;
 /// <param name="dependencies">The dependencies of the workflow's class.</param>
 internal sealed class EngineNode(World world, Letters letters, WorkflowRule disabledRules, IServiceCollection dependencies)
 {
-    private static readonly WorkflowSettings Settings = WorkflowSettings.Read(Config.Empty);
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromSeconds(4);
 
     private readonly SeededRandom _random = world.Random.Fork();
 
     public WorkflowEngine? Engine { get; private set; }
+
+    public WorkflowSettings Settings { get; set; } = WorkflowSettings.Read(Config.Empty);
 
     public Dictionary<string, LimitSettings> Limits { get; } = [];
 

@@ -40,16 +40,23 @@ public sealed class ShipmentTests(ITestOutputHelper output)
     public void WithoutWaitingForTheCommit_AStepRunsThatIsNotStored() =>
         AssertBreaks("a step ran while", Safeguards.All, WorkflowRule.StepsBeginAfterCommit);
 
-    /// <summary>Few seeds show it, so the search begins with one that did.</summary>
     [Fact]
-    public void WithoutCheckingTheLease_APausedNodeRunsAStepAfterItsResultWasRecorded() =>
-        AssertBreaks("a step ran while", Safeguards.All, WorkflowRule.StepsBeginWithinLease, firstSeed: 77);
+    public void WithoutCheckingTheLease_APausedNodeRunsAStepAfterItsResultWasRecorded()
+    {
+        var breaking = FindBreakingSeed(
+            "a step ran while", seed => ShipmentRun.RunWithQueuedSteps(seed, Few, WorkflowRule.StepsBeginWithinLease));
 
-    private void AssertBreaks(string promise, Safeguards safeguards, WorkflowRule disabledRules = default, ulong firstSeed = 1) =>
-        Assert.Contains(new SeedRange(1, Enough).All.Prepend(firstSeed).Distinct(), seed =>
+        Assert.Empty(ShipmentRun.RunWithQueuedSteps(breaking, Few, WorkflowRule.None).Broken);
+    }
+
+    private void AssertBreaks(string promise, Safeguards safeguards, WorkflowRule disabledRules = default) =>
+        FindBreakingSeed(promise, seed => ShipmentRun.Run(seed, Few, safeguards, disabledRules));
+
+    private ulong FindBreakingSeed(string promise, Func<ulong, Verdict> run) =>
+        Assert.Single(new SeedRange(1, Enough).All.Where(seed =>
         {
-            var broken = ShipmentRun.Run(seed, Few, safeguards, disabledRules).Broken.FirstOrDefault(line => line.StartsWith(promise, StringComparison.Ordinal));
+            var broken = run(seed).Broken.FirstOrDefault(line => line.StartsWith(promise, StringComparison.Ordinal));
             output.WriteLine($"seed {seed}: {broken}");
             return broken is not null;
-        });
+        }).Take(1));
 }

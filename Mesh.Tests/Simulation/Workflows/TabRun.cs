@@ -88,6 +88,11 @@ internal sealed class TabRun(RunSettings settings)
                     : await CallAsync(key, "add", $"{{{item}}}", id: $"add{cents}");
                 Check(answer == $"{total}", $"a request has the wrong answer: {key} has answered {answer}, not {total}");
                 Check(ReadView(key) == new TabView(run, total), $"the view is not that of the last answer: {key} has {ReadView(key)}");
+                if (cents == 10)
+                {
+                    var repeated = await CallAsync(key, "add", $"{{{item}}}", id: $"add{cents}");
+                    Check(repeated == answer, $"a request has two answers: {key} has answered {answer}, and then {repeated}");
+                }
             }
 
             if (await WaitForEndAsync(key) is { Phase: WorkflowPhase.Failed } && _repaired.Add((key, run)))

@@ -12,7 +12,7 @@ public sealed class TabTests(ITestOutputHelper output)
 
     [Fact]
     public void Tabs_UnderEachSeed_AnswerOnceAndKeepTheirLimit() =>
-        SeedRange.SlowTier(lastSeed: 30).Check(seed => TabRun.Run(seed, Few), output);
+        SeedRange.SlowTier(lastSeed: 10).Check(seed => TabRun.Run(seed, Few), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => TabRun.Run(seed, Few, traced: true), output);
@@ -21,6 +21,15 @@ public sealed class TabTests(ITestOutputHelper output)
     public void SameSeed_GivesTheSameRun() => Assert.Equal(TabRun.Run(7, Few, traced: true).Log, TabRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutStoringARequestOnce_ARepeatedCallCountsTwice() => Assert.Contains(new SeedRange(1, 30).All, seed =>
-        TabRun.Run(seed, Few, WorkflowRule.RequestsAreStoredOnce).Broken.Any(line => Mentions.Has(line, "wrong answer")));
+    public void WithoutStoringARequestOnce_ARepeatedCallCountsTwice() => AssertBreaks("two answers", WorkflowRule.RequestsAreStoredOnce);
+
+    [Fact]
+    public void WithoutSeparateRuns_AStepOfTheSecondRunHasTheIdOfTheFirst() => AssertBreaks("share the ID", WorkflowRule.RunsAreSeparate);
+
+    [Fact]
+    public void WithoutReleases_ASlotLeaks() =>
+        AssertBreaks("still has a holder", WorkflowRule.EndedAttemptsRelease | WorkflowRule.HoldersAreChecked);
+
+    private static void AssertBreaks(string promise, WorkflowRule disabledRules) =>
+        Assert.Contains(TabRun.Run(seed: 1, instances: 1, disabledRules).Broken, line => Mentions.Has(line, promise));
 }

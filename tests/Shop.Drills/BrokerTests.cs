@@ -1,3 +1,4 @@
+using System.Net;
 using Shop.Drills.Support;
 using Shop.Orders;
 using Xunit.Abstractions;
@@ -87,13 +88,13 @@ public abstract class BrokerTests<TServer>(BrokerFixture<TServer> fixture, ITest
         Wait.UntilAsync("the broker has delivered all payments", async () => await Shop.Broker.CountPendingPaymentsAsync() == 0);
 
     /// <summary>Waits until at least the amount is paid and the order's mailbox is empty, and returns what is paid.</summary>
-    private async Task<decimal> WaitForAmountAsync(string orderId, int amount)
+    protected async Task<decimal> WaitForAmountAsync(string orderId, int amount)
     {
         await Shop.WaitUntilAsync($"{amount} is paid", $"""
-            exists (select from shop."Orders" where "Id" = '{orderId}' and "AmountPaid" >= {amount})
+            exists (select from {ShopDeployment.Orders} where id = '{orderId}' and paid >= {amount})
             and not exists (select from mesh_message where service = 'order' and key = '{orderId}')
             """);
-        return (await Shop.GetAsync<List<Order>>("/orders?buyer=anna")).Single(order => order.Id == orderId).AmountPaid;
+        return (await Shop.GetOrderAsync(orderId)).AmountPaid;
     }
 
     private async Task<List<int>> ReadMugStockAsync() =>
@@ -116,21 +117,69 @@ public sealed class RabbitMqTests(BrokerFixture<RabbitMqServer> fixture, ITestOu
 
         var response = await Shop.SendAsync(HttpMethod.Put, $"/orders/{id}", new { buyer, sku, count });
 
-        Assert.Contains($"\"code\":\"{code}\"", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
-        Assert.DoesNotContain(id, await Shop.QueryAsync<string>("""select "Id" from shop."Orders" """));
+        await AssertRefusedAsync(code, response);
+        Assert.Equal(HttpStatusCode.NotFound, (await Shop.SendAsync(HttpMethod.Get, $"/orders/{id}")).StatusCode);
     }
 
     [Fact]
-    public async Task Order_OutOfStock_EndsWithoutAStockMovement()
+    public async Task Order_OutOfStock_HasNoStockMovement()
     {
         await Shop.PlaceOrderAsync("too-many", new("anna", "tea", 10));
 
-        await Shop.WaitUntilAsync("the order has ended", """(select "Status" from shop."Orders" where "Id" = 'too-many') = 'OutOfStock'""");
-        Assert.DoesNotContain("tea", await Shop.QueryAsync<string>("""select "Sku" from shop."StockMovements" """));
+        await Shop.WaitUntilAsync(
+            "the order is out of stock", $"exists (select from {ShopDeployment.Orders} where id = 'too-many' and status = 'OutOfStock')");
+        Assert.Empty(await Shop.ReadMovementsAsync("too-many"));
+    }
+
+    [Fact]
+    public async Task Orders_OneOfThemRepeated_AreListedOnceWithTheNewestFirst()
+    {
+        await Shop.PlaceOrderAsync("older", new("ben", "tea", 10));
+        await Shop.PlaceOrderAsync("of-another-buyer", new("anna", "tea", 10));
+        await Shop.PlaceOrderAsync("newer", new("ben", "tea", 10));
+
+        await Shop.PlaceOrderAsync("older", new("ben", "tea", 10));
+        await AssertRefusedAsync("already-started", await Shop.SendAsync(HttpMethod.Put, "/orders/older", new NewOrder("ben", "tea", 11)));
+
+        Assert.Equal(["newer", "older"], (await Shop.GetAsync<List<Order>>("/orders?buyer=ben")).Select(order => order.Id));
+    }
+
+    [Fact]
+    public async Task Withdrawal_BeforeThePayment_ReleasesTheItemsAndRecordsALatePayment()
+    {
+        await Shop.AddStockAsync("tea", 2);
+        await Shop.PlaceOrderAsync("withdrawn", new("anna", "tea", 2));
+
+        var withdrawn = await Shop.WithdrawAsync("withdrawn");
+
+        Assert.Equal((OrderStatus.Withdrawn, 9m), (withdrawn.Status, withdrawn.Total));
+        Assert.Equal(withdrawn, await Shop.WithdrawAsync("withdrawn"));
+        await Shop.Broker.PayAsync("withdrawn", "withdrawn", 9);
+        await WaitForAmountAsync("withdrawn", 9);
+        Assert.Equal(withdrawn with { AmountPaid = 9 }, await Shop.GetOrderAsync("withdrawn"));
+        await Shop.WaitUntilAsync("the stock's mailbox is empty", "not exists (select from mesh_message where service = 'stock')");
+        Assert.Equal([-2, 2], await Shop.ReadMovementsAsync("withdrawn"));
+    }
+
+    [Fact]
+    public async Task Withdrawal_AfterThePayment_IsRefused()
+    {
+        await Shop.AddStockAsync("tea", 2);
+        await Shop.PlaceOrderAsync("paid", new("anna", "tea", 2));
+        await Shop.Broker.PayAsync("paid", "paid", 9);
+        await WaitForAmountAsync("paid", 9);
+
+        await AssertRefusedAsync("not-withdrawable", await Shop.SendAsync(HttpMethod.Post, "/orders/paid/withdrawal"));
+
+        Assert.Equal(OrderStatus.Paid, (await Shop.GetOrderAsync("paid")).Status);
+        Assert.Equal([-2], await Shop.ReadMovementsAsync("paid"));
     }
 
     protected override Task WaitUntilRejectedAsync(int count) =>
         Wait.UntilAsync("the messages are dead letters", async () => await ((RabbitMqServer)Shop.Broker).CountAsync("rejected") == count);
+
+    private static async Task AssertRefusedAsync(string code, HttpResponseMessage response) =>
+        Assert.Contains($"\"code\":\"{code}\"", await response.Content.ReadAsStringAsync(), StringComparison.Ordinal);
 }
 
 public sealed class NatsTests(BrokerFixture<NatsServer> fixture, ITestOutputHelper output) : BrokerTests<NatsServer>(fixture, output)

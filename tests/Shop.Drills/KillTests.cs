@@ -13,6 +13,7 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
     private const int PaymentAmount = 1_000_000; // more than any total
 
     // Deferred triggers run during COMMIT. They show the table in pg_stat_activity, so that a kill can hit that commit.
+    // In mesh_state, the slow commit is the one that places an order.
     // The table committed_price records each price change, also if the client never got its response.
     private const string SlowCommits = """
         create function slow_commit() returns trigger language plpgsql as $$
@@ -22,8 +23,9 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
           return null;
         end $$;
         create constraint trigger slow after update on shop."Products" initially deferred for each row execute function slow_commit();
-        create constraint trigger slow after insert on shop."Orders" initially deferred for each row execute function slow_commit();
         create constraint trigger slow after insert on shop."StockMovements" initially deferred for each row execute function slow_commit();
+        create constraint trigger slow_order after update on mesh_state initially deferred
+          for each row when (new.service = 'order' and old.state is null and new.state is not null) execute function slow_commit();
 
         create function slow_statement() returns trigger language plpgsql as 'begin perform pg_sleep(0.01); return null; end';
         create trigger slow after update on mesh_state for each statement execute function slow_statement();
@@ -35,9 +37,10 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
         """;
 
     private static readonly string[] Skus = ["tea", "mug"];
-    private static readonly string[] Tables = ["Products", "Orders", "StockMovements"];
+    private static readonly string[] Tables = ["Products", "mesh_state", "StockMovements"];
 
     private readonly ConcurrentDictionary<string, bool> _isPaidByOrder = new();
+    private readonly ConcurrentDictionary<string, bool> _isWithdrawnByOrder = new();
     private volatile bool _isLoading = true;
 
     private ShopDeployment Shop { get; } = new("Kills", new RabbitMqServer(), new() { ["Orders:PaymentTimeout"] = "00:00:05" });
@@ -55,8 +58,9 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
 
         await Task.WhenAll(new Func<Task>[] { () => KillAsync(kills), () => BuyAsync("tea"), () => BuyAsync("mug"), ChangePricesAsync }
             .Select(RunUntilOneEndsAsync));
-        await Shop.WaitUntilAsync("all orders have ended, and all mailboxes are empty", """
-            not exists (select from shop."Orders" where "Status" in ('Placed', 'AwaitingPayment')) and not exists (select from mesh_message)
+        await Shop.WaitUntilAsync("no order waits, and all mailboxes are empty", $"""
+            not exists (select from {ShopDeployment.Orders} where status in ('Placed', 'AwaitingPayment'))
+            and not exists (select from mesh_message)
             """);
         await WaitForPaymentsAsync();
 
@@ -68,6 +72,7 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
 
         Assert.Contains(OrderStatus.Paid, statuses);
         Assert.Contains(OrderStatus.Expired, statuses);
+        Assert.Contains(OrderStatus.Withdrawn, statuses);
         var duplicates = (await Shop.Broker.ReadEventMessagesAsync()).Count - events.Count;
         output.WriteLine(
             $"{kills} kills, {statuses.Count} orders that were all listed at once, {movements} stock rows, {prices.Count} price changes, " +
@@ -124,6 +129,11 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
                 // The provider sends each payment twice, so two replicas receive it at about the same time.
                 await Task.WhenAll(Shop.Broker.PayAsync(id, id, PaymentAmount), Shop.Broker.PayAsync(id, id, PaymentAmount));
             }
+            else if (sku == "mug")
+            {
+                var response = await Shop.SendAsync(HttpMethod.Post, $"/orders/{id}/withdrawal");
+                _isWithdrawnByOrder[id] = response.IsSuccessStatusCode;
+            }
 
             await Task.Delay(500); // limits the load
         }
@@ -142,27 +152,24 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
     {
         await Wait.UntilAsync("the broker has delivered all payments", async () => await Shop.Broker.CountPendingPaymentsAsync() == 0);
         await Shop.WaitUntilAsync("all payments are recorded", $"""
-            (select count(*) from shop."Orders" where "AmountPaid" > 0) >= {_isPaidByOrder.Values.Count(isPaid => isPaid)}
+            (select count(*) from {ShopDeployment.Orders} where paid > 0) >= {_isPaidByOrder.Values.Count(isPaid => isPaid)}
             and not exists (select from mesh_message)
             """);
     }
 
     private async Task<List<OrderStatus>> AssertOrdersAsync(List<ShopEvent> events)
     {
-        Assert.Equal(_isPaidByOrder.Keys.Order(), (await Shop.QueryAsync<string>("""select "Id" from shop."Orders" """)).Order());
+        Assert.Equal(_isPaidByOrder.Keys.Order(), (await Shop.QueryAsync<string>($"select id from {ShopDeployment.Orders}")).Order());
         var statuses = new List<OrderStatus>();
         foreach (var (id, isPaid) in _isPaidByOrder)
         {
-            var row = $"""from shop."Orders" where "Id" = '{id}'""";
-            var status = Enum.Parse<OrderStatus>((await Shop.QueryAsync<string>($"""select "Status" {row}""")).Single());
-            var amountPaid = (await Shop.QueryAsync<decimal>($"""select "AmountPaid" {row}""")).Single();
-            var changes = await Shop.QueryAsync<int>($"""
-                select "Change" from shop."StockMovements" where "Reason" = 'order {id}' order by "Id"
-                """);
+            var order = await Shop.GetOrderAsync(id);
+            var (status, changes) = (order.Status, await Shop.ReadMovementsAsync(id));
             var published = events.OfType<OrderChanged>().Where(change => change.OrderId == id).Select(change => change.Status);
 
-            // A paid order can expire, if a failover delays its payment.
-            Assert.Equal((id, isPaid ? PaymentAmount : 0m), (id, amountPaid));
+            // An order can expire, if a failover delays its payment or its withdrawal.
+            Assert.Equal((id, isPaid ? PaymentAmount : 0m), (id, order.AmountPaid));
+            Assert.Equal((id, _isWithdrawnByOrder.GetValueOrDefault(id)), (id, status == OrderStatus.Withdrawn));
             Assert.Equal((id, status == OrderStatus.Paid && isPaid ? "-2" : "-2 2"), (id, string.Join(' ', changes)));
             Assert.Equal((id, $"Placed AwaitingPayment {status}"), (id, string.Join(' ', published)));
             statuses.Add(status);

@@ -24,7 +24,7 @@ public sealed class MigrationTests
 
         var script = db.GetService<IMigrator>().GenerateScript();
 
-        Assert.Contains("CREATE TABLE shop.\"Orders\"", script, StringComparison.Ordinal);
+        Assert.Contains("CREATE TABLE shop.\"StockMovements\"", script, StringComparison.Ordinal);
         Assert.DoesNotContain("mesh", script, StringComparison.OrdinalIgnoreCase);
     }
 }

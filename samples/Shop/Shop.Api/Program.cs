@@ -18,8 +18,7 @@ builder.AddMesh(mesh => mesh
     .UsePostgresCluster(database)
     .UseDbContext<ShopDb>() // lets services write tables in their commit
     .AddService<IStock, StockService>()
-    .AddService<IOrder, OrderService>()
-    .AddWorkflow<IFulfillment, FulfillmentWorkflow>()
+    .AddWorkflow<IOrder, OrderWorkflow>(order => order.KeepFor = TimeSpan.FromDays(365))
     .AddService<IEventForwarder, EventForwarder>(forwarder =>
     {
         forwarder.MessageOrder = MessageOrder.Strict;

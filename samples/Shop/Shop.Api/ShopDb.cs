@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Shop.Catalog;
-using Shop.Orders;
 
 namespace Shop;
 
@@ -10,8 +9,6 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
 
     public DbSet<StockMovement> StockMovements => Set<StockMovement>();
 
-    public DbSet<Order> Orders => Set<Order>();
-
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
         modelBuilder.HasDefaultSchema("shop");
@@ -20,8 +17,5 @@ public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options
         modelBuilder.Entity<Product>().HasData(
             new Product { Sku = "tea", Name = "Green tea", Price = 4.50m },
             new Product { Sku = "mug", Name = "Mug", Price = 9m });
-
-        modelBuilder.Entity<Order>().HasIndex(order => new { order.Buyer, order.PlacedAt });
-        modelBuilder.Entity<Order>().Property(order => order.Status).HasConversion<string>();
     }
 }

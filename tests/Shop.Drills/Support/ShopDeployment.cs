@@ -8,6 +8,12 @@ namespace Shop.Drills.Support;
 /// <summary>PostgreSQL, a broker and two replicas of the shop. Their logs stay in the folder <c>logs</c> beside this assembly.</summary>
 public sealed class ShopDeployment : IAsyncDisposable
 {
+    /// <summary>The views of all orders, for the <c>from</c> clause of a query.</summary>
+    public const string Orders = """
+        (select key as id, state -> 'view' ->> 'status' as status, (state -> 'view' ->> 'amountPaid')::numeric as paid
+         from mesh_state_view where service = 'order') as orders
+        """;
+
     private readonly PostgresServer _postgres = new();
     private readonly HttpClient _http = new();
     private readonly NpgsqlDataSource _database;
@@ -53,6 +59,11 @@ public sealed class ShopDeployment : IAsyncDisposable
     public Task KillReplicasAsync() => Task.WhenAll(Replicas.Select(replica => replica.KillAsync()));
 
     public Task PlaceOrderAsync(string id, NewOrder order) => ExpectSuccessAsync(HttpMethod.Put, $"/orders/{id}", order);
+
+    public Task<Order> GetOrderAsync(string id) => GetAsync<Order>($"/orders/{id}");
+
+    public async Task<Order> WithdrawAsync(string id) =>
+        (await (await ExpectSuccessAsync(HttpMethod.Post, $"/orders/{id}/withdrawal")).Content.ReadFromJsonAsync<Order>())!;
 
     public Task ChangePriceAsync(string sku, int price) => ExpectSuccessAsync(HttpMethod.Put, $"/products/{sku}/price?price={price}");
 
@@ -100,6 +111,10 @@ public sealed class ShopDeployment : IAsyncDisposable
 
         return values;
     }
+
+    /// <summary>Returns the changes of the stock that an order has caused.</summary>
+    public Task<List<int>> ReadMovementsAsync(string orderId) =>
+        QueryAsync<int>($"""select "Change" from shop."StockMovements" where "Reason" = 'order {orderId}' order by "Id" """);
 
     public Task WaitUntilAsync(string description, string sqlCondition) => Wait.UntilAsync(description, async () =>
     {

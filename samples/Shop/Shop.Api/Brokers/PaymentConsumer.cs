@@ -44,7 +44,7 @@ public sealed partial class PaymentConsumer(IBroker broker, IMesh mesh, TimeProv
 
             // Mesh stores the message unless the order has already received a message with this ID.
             await mesh.SendAsync(
-                messages => messages.To<IOrder>(payment.OrderId).Send(order => order.AddPayment(payment.Amount)),
+                messages => messages.To<IOrder>(payment.OrderId).Send(order => order.AddPayment(new(payment.Amount))),
                 new() { MessageId = messageId },
                 cancellationToken);
             return true;

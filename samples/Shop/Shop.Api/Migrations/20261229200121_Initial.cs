@@ -1,4 +1,3 @@
-using System;
 using Microsoft.EntityFrameworkCore.Migrations;
 using Npgsql.EntityFrameworkCore.PostgreSQL.Metadata;
 
@@ -16,25 +15,6 @@ namespace Shop.Migrations
         {
             migrationBuilder.EnsureSchema(
                 name: "shop");
-
-            migrationBuilder.CreateTable(
-                name: "Orders",
-                schema: "shop",
-                columns: table => new
-                {
-                    Id = table.Column<string>(type: "text", nullable: false),
-                    Buyer = table.Column<string>(type: "text", nullable: false),
-                    Sku = table.Column<string>(type: "text", nullable: false),
-                    Count = table.Column<int>(type: "integer", nullable: false),
-                    Total = table.Column<decimal>(type: "numeric", nullable: false),
-                    PlacedAt = table.Column<DateTimeOffset>(type: "timestamp with time zone", nullable: false),
-                    Status = table.Column<string>(type: "text", nullable: false),
-                    AmountPaid = table.Column<decimal>(type: "numeric", nullable: false)
-                },
-                constraints: table =>
-                {
-                    table.PrimaryKey("PK_Orders", x => x.Id);
-                });
 
             migrationBuilder.CreateTable(
                 name: "Products",
@@ -75,21 +55,11 @@ namespace Shop.Migrations
                     { "mug", "Mug", 9m },
                     { "tea", "Green tea", 4.50m }
                 });
-
-            migrationBuilder.CreateIndex(
-                name: "IX_Orders_Buyer_PlacedAt",
-                schema: "shop",
-                table: "Orders",
-                columns: new[] { "Buyer", "PlacedAt" });
         }
 
         /// <inheritdoc />
         protected override void Down(MigrationBuilder migrationBuilder)
         {
-            migrationBuilder.DropTable(
-                name: "Orders",
-                schema: "shop");
-
             migrationBuilder.DropTable(
                 name: "Products",
                 schema: "shop");

@@ -1,5 +1,4 @@
 using Mesh;
-using Microsoft.EntityFrameworkCore;
 
 namespace Shop.Orders;
 
@@ -7,11 +6,36 @@ public static class OrderEndpoints
 {
     public static void MapOrders(this WebApplication app)
     {
-        // The client chooses the ID. If the client repeats the request, Mesh returns the stored reply.
-        app.MapPut("/orders/{id}", (string id, NewOrder order, IMesh mesh) => mesh.Get<IOrder>(id, new() { RequestId = id }).Place(order));
+        app.MapPut("/orders/{id}", PlaceAsync);
+        app.MapGet("/orders", ListAsync);
+        app.MapGet("/orders/{id}", async (string id, IMesh mesh) =>
+            await mesh.Get<IOrder>(id).GetViewAsync() is { } order ? Results.Ok(order) : Results.NotFound());
+        app.MapPost("/orders/{id}/withdrawal", (string id, IMesh mesh) => mesh.Get<IOrder>(id).Withdraw(new()));
+    }
 
-        // A plain query. It contains an order as soon as the request above has returned, on every replica.
-        app.MapGet("/orders", (string buyer, ShopDb db) =>
-            db.Orders.Where(order => order.Buyer == buyer).OrderByDescending(order => order.PlacedAt).Take(50).ToListAsync());
+    private static async Task PlaceAsync(string id, NewOrder order, ShopDb db, IMesh mesh)
+    {
+        if (string.IsNullOrWhiteSpace(order.Buyer) || order.Count < 1)
+        {
+            throw MeshException.Refused("bad-order", "An order needs a buyer, and a count of at least 1.");
+        }
+
+        if (await db.Products.FindAsync(order.Sku) is null)
+        {
+            throw MeshException.Refused("unknown-product", $"There is no product {order.Sku}.");
+        }
+
+        // The client chooses the ID. A repeated start does nothing, and another order with that ID is refused with already-started.
+        await mesh.Get<IOrder>(id).StartAsync(order);
+    }
+
+    // The result contains an order as soon as PlaceAsync has returned, on every replica.
+    private static async Task<IEnumerable<Order>> ListAsync(string buyer, IMesh mesh)
+    {
+        var page = await mesh.Query<IOrder, Order>()
+            .Where(order => order.Buyer == buyer)
+            .OrderByDescending(order => order.PlacedAt)
+            .GetPageAsync(limit: 50);
+        return page.Items.Select(item => item.Value);
     }
 }

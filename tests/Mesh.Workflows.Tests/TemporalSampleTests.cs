@@ -1,9 +1,10 @@
+using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
 
 /// <summary>
-/// The samples that "Coming from Temporal" lists for views, requests, checkpoints, filters and limits. Each test has a sample's name.
+/// The samples that "Coming from Temporal" lists for views, requests, restarts, checkpoints and filters. Each test has a sample's name.
 /// </summary>
 public sealed class TemporalSampleTests : CaseTest
 {
@@ -16,8 +17,10 @@ public sealed class TemporalSampleTests : CaseTest
             .AddWorkflow<ICharge, ChargeWorkflow>()
             .AddWorkflow<IBasket, BasketWorkflow>()
             .AddWorkflow<IWizard, WizardWorkflow>()
-            .AddWorkflow<IPool, PoolWorkflow>()
+            .AddWorkflow<IPadlock, PadlockWorkflow>()
+            .AddWorkflow<IFleet, FleetWorkflow>()
             .AddWorkflow<IChat, ChatWorkflow>()
+            .AddFilter<CallRecorder>()
             .AddStepFilter<CountingFilter>();
 
     [Fact]
@@ -31,6 +34,20 @@ public sealed class TemporalSampleTests : CaseTest
         await Cluster.RunFor(loyalty, TimeSpan.Zero);
 
         Assert.Equal(new(1_000, 1), await loyalty.GetViewAsync());
+    }
+
+    [Fact]
+    public async Task SignalsQueries_WithAnEarlierRun_TerminatesItAndStartsWithoutPoints()
+    {
+        var loyalty = await GetAsync<ILoyalty>();
+        await loyalty.StartAsync("ann");
+        await loyalty.Buy(new(7_000));
+
+        await loyalty.TerminateAsync();
+        await loyalty.StartAsync("ann", new() { Restart = WorkflowRestart.IfEnded });
+        await loyalty.Buy(new(4_000));
+
+        Assert.Equal(new(4_000, 0), await loyalty.GetViewAsync());
     }
 
     [Fact]
@@ -100,14 +117,33 @@ public sealed class TemporalSampleTests : CaseTest
     }
 
     [Fact]
-    public async Task SafeMessageHandlers_WithConcurrentRequests_HandlesOneAtATime()
+    public async Task SafeMessageHandlers_WithConcurrentRequestsOfTwoTypes_HandlesOneAtATime()
     {
-        var pool = await GetAsync<IPool>();
+        var fleet = await GetAsync<IFleet>();
+        var jobs = Enumerable.Range(0, 6).Select(job => $"job {job}").ToArray();
 
-        var units = await Task.WhenAll(Enumerable.Range(0, 6).Select(job => pool.Borrow(25, new($"job {job}")).AsTask()));
+        var machines = await Task.WhenAll(jobs.Select(job => fleet.Borrow(7, new(job)).AsTask()));
+        var seventh = fleet.Borrow(7, new("seventh")).AsTask();
+        var returned = await Task.WhenAll(jobs.Select(job => fleet.GiveBack(new(job)).AsTask()));
 
-        Assert.Equal(Enumerable.Range(1, 6), units.Order());
-        Assert.Equal(6, (await pool.GetViewAsync())!.Jobs.Length);
+        Assert.Equal(Enumerable.Range(1, 6), machines.Order());
+        Assert.All(returned, Assert.True);
+        Assert.InRange(await seventh, 1, 7);
+        Assert.Equal("seventh", Assert.Single((await fleet.GetViewAsync())!.Jobs));
+    }
+
+    [Fact]
+    public async Task SafeMessageHandlers_WhenFull_RefusesInspectsAndCloses()
+    {
+        var fleet = await GetAsync<IFleet>();
+        await fleet.Borrow(1, new("first"));
+
+        await AssertRefusedAsync("no-machine", async () => await fleet.Borrow(1, new("second")));
+        await Cluster.RunFor(fleet, TimeSpan.FromMinutes(25));
+        await fleet.Close(new());
+
+        Assert.Equal(1, (await Cluster.RunToEnd(fleet)).Result);
+        Assert.Equal(2, (await fleet.GetViewAsync())!.Inspections);
     }
 
     [Fact]
@@ -115,23 +151,36 @@ public sealed class TemporalSampleTests : CaseTest
     {
         await StartClusterAsync(async run =>
         {
-            var (job, mutex) = (run.Context.Key, run.Context.To<IPool>("account 7"));
-            await mutex.CallAsync("lock", pool => pool.Borrow(1, new(job)));
+            var (job, padlock) = (run.Context.Key, run.Context.To<IPadlock>("account 7"));
+            var number = await padlock.CallAsync("lock", mutex => mutex.Acquire(Day, new(job)));
             await Step(run.Context, "enter");
             await run.Context.SleepAsync("work", Hour);
             await Step(run.Context, "leave");
-            mutex.Send("unlock", pool => pool.Release(new(job)));
+            padlock.Send("unlock", mutex => mutex.Release(new(number)));
             return job;
         });
         IJob[] jobs = [Cluster.Get<IJob>("a"), Cluster.Get<IJob>("b")];
 
         await Task.WhenAll(jobs.Select(job => job.StartAsync("").AsTask()));
         await WaitUntilAsync(() => Effects.Length > 0);
-        var first = (await Cluster.Get<IPool>("account 7").GetViewAsync())!.Jobs.Single();
+        var first = (await Cluster.Get<IPadlock>("account 7").GetViewAsync())!.Holder!;
         await Cluster.RunToEnd(Cluster.Get<IJob>(first));
         await Cluster.RunToEnd(Cluster.Get<IJob>(first == "a" ? "b" : "a"));
 
         Assert.Equal(["enter", "leave", "enter", "leave"], Effects);
+    }
+
+    [Fact]
+    public async Task Mutex_WhoseHolderIsTooSlow_PassesOnAndIgnoresTheLateRelease()
+    {
+        var padlock = await GetAsync<IPadlock>();
+        var slow = await padlock.Acquire(Hour, new("slow"));
+
+        await Cluster.RunFor(padlock, 2 * Hour);
+        await padlock.Acquire(Hour, new("next"));
+        await padlock.Release(new(slow));
+
+        Assert.Equal("next", (await padlock.GetViewAsync())!.Holder);
     }
 
     [Fact]
@@ -165,6 +214,81 @@ public sealed class TemporalSampleTests : CaseTest
     }
 
     [Fact]
+    public async Task CounterInterceptor_ForCallersAndAParent_SeesEachStartSignalAndReadOfTheView()
+    {
+        await StartCaseAsync(async run =>
+        {
+            await run.Context.ReceiveAsync<Payment>("payment");
+            return $"screen {await run.Context.NewChild<IWizard>().RunAsync("child", 0)}";
+        });
+
+        await Case.GetViewAsync();
+        await Case.Pay(new(5));
+
+        Assert.Equal("screen 1", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(["case StartAsync", "case GetViewAsync", "case Pay", "wizard StartAsync by a workflow"], Effects);
+    }
+
+    [Fact]
+    public async Task ContextPropagation_WithTwoCallers_GivesStepsTheStarterAndFiltersEachCaller()
+    {
+        await StartClusterAsync(async run =>
+        {
+            await run.Context.ReceiveAsync<Payment>("payment");
+            return await run.Context.StepAsync("who", step => step.Services.GetRequiredService<IMeshContext<Tenant>>().Value.Name);
+        });
+        var (ann, ben) = (Cluster.WithContext(new Tenant("ann")).Get<ICase>(Key), Cluster.WithContext(new Tenant("ben")).Get<ICase>(Key));
+
+        await ann.StartAsync("input");
+        await ben.Pay(new(5));
+        await ben.GetViewAsync();
+
+        Assert.Equal("ann", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(["case StartAsync for ann", "case Pay for ben", "case GetViewAsync for ben"], Effects);
+    }
+
+    [Fact]
+    public async Task Patching_AfterAGuardedChange_ShowsTheOldViewOnlyForTheOldInstance()
+    {
+        await StartCaseAsync(run => ShowAsync(run.Context, "old"));
+        await RunAsync();
+
+        await DeployAsync(run => ShowAsync(run.Context, run.Context.IsChanged("new text") ? "new" : "old"));
+        var later = Cluster.Get<ICase>("later");
+        await later.StartAsync("input");
+        foreach (var instance in new[] { Case, later })
+        {
+            await instance.Pay(new(5));
+            Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunToEnd(instance)).Phase);
+        }
+
+        Assert.Equal(("old", "new"), ((await Case.GetViewAsync())!.Owner, (await later.GetViewAsync())!.Owner));
+
+        static async Task<string> ShowAsync(IWorkflowContext context, string text)
+        {
+            context.SetView(new CaseView(await context.StepAsync(text, _ => text), CaseStage.Open));
+            await context.ReceiveAsync<Payment>("payment");
+            return text;
+        }
+    }
+
+    [Fact]
+    public async Task NexusMessaging_WithinOneCluster_AsksReadsAndSignalsAnotherWorkflow()
+    {
+        await StartAsync(async run =>
+        {
+            var basket = run.Context.To<IBasket>("remote");
+            var answered = await basket.CallAsync("add", remote => remote.Add("ann", new("tea")));
+            var shown = await run.Context.StepAsync(
+                "read", step => step.Services.GetRequiredService<IMesh>().Get<IBasket>("remote").GetViewAsync());
+            await basket.CallAsync("check out", remote => remote.CheckOut(new()));
+            return $"{answered} {shown!.Cents} {await basket.RunAsync("result", "ann")}";
+        });
+
+        Assert.Equal("300 300 300", await CompleteAsync());
+    }
+
+    [Fact]
     public async Task ActivityHeartbeatingCancellation_AfterAFailure_ContinuesAndCanBeCancelled()
     {
         await StartAsync(run => run.Context.StepAsync("progress", async step =>
@@ -185,7 +309,7 @@ public sealed class TemporalSampleTests : CaseTest
     [Fact]
     public async Task Polling_Frequently_RepeatsAnAttemptThatHangs()
     {
-        var options = new StepOptions { Timeout = Day, CheckpointTimeout = TimeSpan.FromSeconds(5) };
+        var options = new StepOptions { Timeout = Day, CheckpointTimeout = TimeSpan.FromMinutes(5) };
         await StartAsync(run => run.Context.StepAsync("poll", async step =>
         {
             for (var polls = step.GetCheckpoint<int>(); polls < 4; await step.CheckpointAsync(++polls))
@@ -197,6 +321,22 @@ public sealed class TemporalSampleTests : CaseTest
         }, options));
 
         Assert.Equal("attempt 2", await CompleteAsync());
+    }
+
+    [Fact]
+    public async Task Polling_Infrequently_IsListedWithItsLastErrorUntilItSucceeds()
+    {
+        var options = new StepOptions { MaxAttempts = int.MaxValue, RetryDelay = Hour, MaxRetryDelay = Hour };
+        await StartAsync(run => run.Context.StepAsync(
+            "poll", string (step) => step.Attempt < 12 ? throw new IOException("not yet") : $"attempt {step.Attempt}", options));
+        var started = Clock.GetUtcNow();
+
+        await SettleAsync();
+
+        var listed = Assert.Single((await Cluster.Query<IJob, WorkflowInfo>().GetPageAsync(limit: 10)).Items).Value;
+        Assert.Equal((WorkflowPhase.Running, true), (listed.Phase, listed.Reason is not null));
+        Assert.Equal("attempt 12", await CompleteAsync());
+        Assert.InRange(Clock.GetUtcNow() - started, 11 * Hour, 12 * Hour);
     }
 
     [Fact]
@@ -213,6 +353,20 @@ public sealed class TemporalSampleTests : CaseTest
     {
         await StartClusterAsync(_ => Task.FromResult(""));
         return Cluster.Get<T>(Key);
+    }
+
+    private sealed class CallRecorder(Scripts scripts, IMeshContext<Tenant> tenant) : IMeshFilter
+    {
+        public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next)
+        {
+            if (call is { Service: "case" or "wizard", MethodInfo.Name: "StartAsync" or "Pay" or "GetViewAsync" })
+            {
+                var caller = tenant.TryGetValue(out var known) ? $" for {known.Name}" : "";
+                scripts.Effects.Enqueue($"{call.Service} {call.MethodInfo.Name}{(call.IsWorkflowCall ? " by a workflow" : caller)}");
+            }
+
+            return next(call);
+        }
     }
 
     private sealed class CountingFilter(Scripts scripts) : IStepFilter

@@ -5,7 +5,7 @@ namespace Mesh.Workflows.Tests;
 // Each workflow solves the problem of one folder of src/ in temporalio/samples-dotnet, in this repository's own code.
 
 [MeshService("loyalty")]
-public interface ILoyalty : IWorkflow<string, int>, IWorkflowView<Points>
+public interface ILoyalty : IWorkflow<string, int>, IWorkflowView<Points>, IWorkflowControl<string>
 {
     ValueTask Buy(Payment payment);
 }
@@ -136,42 +136,100 @@ public sealed class WizardWorkflow : IWorkflowDefinition<int, int>
         });
 }
 
-/// <summary>Lends each of its units to one job at a time. With one unit, it is a mutex.</summary>
-[MeshService("pool")]
-public interface IPool : IWorkflow<int, int>, IWorkflowView<Loans>
+/// <summary>Has one holder at a time. The input is the time after which a holder loses the lock.</summary>
+[MeshService("padlock")]
+public interface IPadlock : IWorkflow<TimeSpan, int>, IWorkflowView<PadlockView>
 {
-    /// <summary>Returns when the job has a unit.</summary>
+    /// <summary>Returns the holder's number when the job has the lock.</summary>
     [StartsInstance]
-    ValueTask<int> Borrow(int input, Borrower borrower);
+    ValueTask<int> Acquire(TimeSpan input, Borrower borrower);
 
     ValueTask Release(Released released);
 }
 
 public sealed record Borrower(string Job);
 
-public sealed record Released(string Job);
+public sealed record Released(int Number);
 
-public sealed record Loans(ImmutableArray<string> Jobs);
+public sealed record PadlockView(string? Holder, int Number, DateTimeOffset Until);
 
-public sealed class PoolWorkflow : IWorkflowDefinition<int, int>
+public sealed class PadlockWorkflow : IWorkflowDefinition<TimeSpan, int>
+{
+    public async Task<int> RunAsync(IWorkflowContext context, TimeSpan input, CancellationToken cancellationToken) =>
+        (await context.LoopAsync("holders", new PadlockView(null, 0, default), _ => true, async (round, padlock) =>
+        {
+            round.SetView(padlock);
+            if (padlock.Holder is null)
+            {
+                var request = await round.ReceiveRequestAsync<Borrower, int>("acquire", cancellationToken);
+                request.Reply(padlock.Number + 1);
+                return new(request.Value.Job, padlock.Number + 1, round.Now + input);
+            }
+
+            // A holder that has lost the lock must not release it for its successor.
+            var released = await round.ReceiveAsync<Released>("release", padlock.Until - round.Now, cancellationToken);
+            return released is null || released.Number == padlock.Number ? padlock with { Holder = null } : padlock;
+        })).Number;
+}
+
+/// <summary>Lends machines to jobs, and inspects the machines when nothing else has happened for ten minutes.</summary>
+[MeshService("fleet")]
+public interface IFleet : IWorkflow<int, int>, IWorkflowView<Fleet>
+{
+    [StartsInstance]
+    ValueTask<int> Borrow(int input, Borrower borrower);
+
+    ValueTask<bool> GiveBack(Returned returned);
+
+    ValueTask Close(Approval approval);
+}
+
+public sealed record Returned(string Job);
+
+public sealed record Fleet(ImmutableArray<string> Jobs, int Inspections, bool IsClosed);
+
+public sealed class FleetWorkflow : IWorkflowDefinition<int, int>
 {
     public async Task<int> RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken) =>
-        (await context.LoopAsync("loans", new Loans([]), _ => true, async (round, loans) =>
+        (await context.LoopAsync("events", new Fleet([], 0, false), fleet => !fleet.IsClosed, async (round, fleet) =>
         {
-            if (loans.Jobs.Length == input)
+            round.SetView(fleet);
+            using var race = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            var borrow = round.ReceiveRequestAsync<Borrower, int>("borrow", race.Token);
+            var giveBack = round.ReceiveRequestAsync<Returned, bool>("give back", race.Token);
+            var close = round.ReceiveAsync<Approval>("close", TimeSpan.FromMinutes(10), race.Token);
+            var first = await Task.WhenAny(borrow, giveBack, close);
+            race.Cancel(); // the losers would otherwise take what arrives during a step
+
+            if (first == borrow)
             {
-                loans = new(loans.Jobs.Remove((await round.ReceiveAsync<Released>("release", cancellationToken)).Job));
-            }
-            else
-            {
-                var request = await round.ReceiveRequestAsync<Borrower, int>("borrow", cancellationToken);
+                var request = await borrow;
+                if (fleet.Jobs.Length == input)
+                {
+                    request.Refuse("no-machine", $"All {input} machines are in use.");
+                    return fleet;
+                }
+
                 await round.StepAsync("prepare", _ => { }, cancellationToken);
-                loans = new(loans.Jobs.Add(request.Value.Job));
-                request.Reply(loans.Jobs.Length);
+                request.Reply(fleet.Jobs.Length + 1);
+                return fleet with { Jobs = fleet.Jobs.Add(request.Value.Job) };
             }
 
-            round.SetView(loans);
-            return loans;
+            if (first == giveBack)
+            {
+                var request = await giveBack;
+                await round.StepAsync("clean", _ => { }, cancellationToken);
+                request.Reply(fleet.Jobs.Contains(request.Value.Job));
+                return fleet with { Jobs = fleet.Jobs.Remove(request.Value.Job) };
+            }
+
+            if (await close is not null)
+            {
+                return fleet with { IsClosed = true };
+            }
+
+            await round.StepAsync("inspect", _ => { }, cancellationToken);
+            return fleet with { Inspections = fleet.Inspections + 1 };
         })).Jobs.Length;
 }
 

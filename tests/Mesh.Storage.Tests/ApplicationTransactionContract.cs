@@ -179,7 +179,7 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
     [StoreFact]
     public async Task IdleTransaction_AfterItsTimeLeft_ReleasesItsLocks()
     {
-        await using var transaction = await BeginAndInsertAsync(new(TimeSpan.FromSeconds(1)));
+        await using var transaction = await BeginAndInsertAsync(new(TimeSpan.FromSeconds(3))); // also limits the pause before the insert
 
         await Beside.QueryAsync($"insert into {_lines} values (1)"); // waits for the lock of the other row with that id
 

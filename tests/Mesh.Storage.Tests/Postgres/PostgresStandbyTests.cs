@@ -113,7 +113,7 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
     public async Task TableCommit_StandbyDoesNotConfirm_IsInDoubtAndNotCancelled()
     {
         await using var store = await OpenSafeAsync("Command Timeout=1");
-        await using var connection = await ConnectSafeAsync();
+        await using var connection = await ConnectSafeAsync("Command Timeout=2"); // also limits the start of the transaction
         await using var transaction = await store.ApplicationTables!.BeginAsync(connection, new(Patience), default);
         using var deadline = new CancellationTokenSource();
         var commit =
@@ -141,10 +141,9 @@ public sealed class PostgresStandbyTests : StoreTest, IAsyncLifetime
         Assert.Equal(CommitOutcome.InDoubt, (await commit).Outcome);
     }
 
-    private async Task<NpgsqlConnection> ConnectSafeAsync()
+    private async Task<NpgsqlConnection> ConnectSafeAsync(string settings = "")
     {
-        var connection =
-            new NpgsqlConnection($"{_database.ConnectionString};Options=-c synchronous_commit=on;Command Timeout=1;Pooling=false");
+        var connection = new NpgsqlConnection($"{_database.ConnectionString};Options=-c synchronous_commit=on;Pooling=false;{settings}");
         await connection.OpenAsync();
         return connection;
     }

@@ -96,6 +96,9 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <summary>What the nodes have stored.</summary>
     internal MemoryDatabase Database { get; } = new();
 
+    /// <summary>Whether messages, events, reminders or ticks are due or running.</summary>
+    internal bool HasDueWork => _work.IsMoreExpected();
+
     /// <summary>The clock of heartbeats, leases and elections.</summary>
     internal ClusterTime ClusterTime => _clusterTime;
 

@@ -1,8 +1,5 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Contracts;
-using Mesh.Hosting;
-using Mesh.Services;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,6 +14,9 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 {
     private const int Rounds = 12;
     private const int CallsPerRound = 24;
+
+    /// <summary>While the key is held and has due work, the test's clock can wait for a second of real time after each timer.</summary>
+    private const string Deadlines = "mesh.requests { default-deadline = 1m, max-deadline = 1m }";
 
     private static readonly int Seed = int.TryParse(Environment.GetEnvironmentVariable("MESH_PROPERTY_SEED"), out var seed) ? seed : 73;
     private static readonly TimeSpan HoldTime = TimeSpan.FromSeconds(1);
@@ -52,7 +52,7 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
     [MeshService("ledger")]
     public interface ILedger
     {
-        ValueTask Hold();
+        ValueTask Hold(DateTimeOffset until);
 
         ValueTask<Result> Run(Step[] steps, int number);
 
@@ -114,9 +114,6 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
         }
     }
 
-    /// <summary>Watches the key's queue, because on a busy machine <c>Settle</c> can return before a call has arrived there.</summary>
-    private static void WaitUntil(Func<bool> condition) => Assert.True(SpinWait.SpinUntil(condition, TimeSpan.FromMinutes(1)));
-
     private static long CountSharingCalls(MeshTestCluster cluster) =>
         cluster.Nodes.Sum(node => node.Services.GetRequiredService<NodeStore>().Health.Commits.SharingCalls.Sum(service => service.Value));
 
@@ -136,30 +133,26 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
     {
         var (clock, random, lines) = (new FakeTimeProvider(), new Random(Seed), new List<string>());
         await using var cluster = await MeshTestCluster.StartAsync(
-            nodes: 2, clock, AddServices, new() { Hocon = hocon, Timeout = TimeSpan.FromMinutes(1) });
+            nodes: 2, clock, AddServices, new() { Hocon = $"{Deadlines}\n{hocon}", Timeout = TimeSpan.FromMinutes(1) });
         var ledger = cluster.Get<ILedger>(key);
         await ledger.Fire(0); // activates the key
-        var host = cluster.OwnerOf<ILedger>(key).Services.GetRequiredService<MeshRuntime>().Services.All.OfType<KeyedHost>()
-            .Single(service => service.Definition.Name == "ledger");
+        var queue = new KeyQueue(cluster, "ledger", key);
         for (var round = 0; round < Rounds; round++)
         {
-            var hold = ledger.Hold();
-            WaitUntil(() => host.Activations.GetValueOrDefault(key) is { Handler.AwaitsStore: false } active
-                && active.GetRunning() is { Kind: RequestKind.Call });
+            var hold = queue.Hold(() => ledger.Hold(clock.GetUtcNow() + HoldTime).AsTask());
             var (calls, ids) = (new List<(string Name, Task<string> Answer)>(), new HashSet<string>());
             for (var index = 0; index < CallsPerRound; index++)
             {
                 // An ID of an earlier round comes with the same arguments or with others, and from any tenant.
                 var id = random.Next(6) == 0 ? $"id-{random.Next(Rounds)}" : null;
                 id = id is not null && ids.Add(id) ? id : null;
-                var queued = CountQueued();
                 Step[] steps = id is null
                     ? [.. Enumerable.Range(0, random.Next(1, 4)).Select(_ => NextStep(random, round))]
                     : [Step.Append];
                 var (number, tenant) = (random.Next(id is null ? 12 : 2), Tenants[random.Next(Tenants.Length)]);
-                var call = cluster.WithContext(new Tenant(tenant)).Get<ILedger>(key, new() { RequestId = id }).Run(steps, number);
-                calls.Add(($"{round}.{index} {tenant} {id} {string.Join('+', steps)} {number}", DescribeAsync(call)));
-                WaitUntil(() => CountQueued() > queued || calls[^1].Answer.IsCompleted);
+                var proxy = cluster.WithContext(new Tenant(tenant)).Get<ILedger>(key, new() { RequestId = id });
+                var answer = queue.Add(() => DescribeAsync(proxy.Run(steps, number)));
+                calls.Add(($"{round}.{index} {tenant} {id} {string.Join('+', steps)} {number}", answer));
             }
 
             lines.Add($"while held: {await ledger.Show()}");
@@ -184,10 +177,10 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 
         return (lines, sharingCalls);
 
-        int CountQueued() => host.Activations[key].GetWaiting(int.MaxValue).Count(call => call.Kind == RequestKind.Call);
-
         async Task RecordAsync()
         {
+            // Settle gives up on due work that makes no progress, such as a reminder that waits for the sweep's next round.
+            await Eventually.Async(() => !cluster.HasDueWork, () => "messages or reminders are still due", TimeSpan.FromMinutes(1));
             await cluster.Settle();
             lines.Add(await ledger.Show());
             foreach (var journal in (string[])["sent", "called", "heard"])
@@ -267,9 +260,9 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
 
         protected abstract IReadOnlyList<int> Numbers { get; }
 
-        public async ValueTask Hold()
+        public async ValueTask Hold(DateTimeOffset until)
         {
-            await Task.Delay(HoldTime, clock);
+            await KeyQueue.DelayUntil(clock, until);
             entries.Set(-1, clock.GetUtcNow().Second);
         }
 

@@ -15,6 +15,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     [MeshService("likes")]
     public interface ILikes
     {
+        /// <summary>Waits until the test's clock is that many seconds past its start.</summary>
         ValueTask<int> AddAfter(int seconds);
 
         ValueTask<int> Add();
@@ -35,7 +36,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         await using var cluster = await StartAsync(mesh => mesh.AddService<ILikes, Likes>());
         var likes = cluster.Get<ILikes>("post");
 
-        var calls = await QueueAsync(cluster, () => likes.AddAfter(1), likes.Add, likes.Add, likes.AskCommitted, likes.Add);
+        var calls = Queue(cluster, () => likes.AddAfter(1), likes.Add, likes.Add, likes.AskCommitted, likes.Add);
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         var counts = await Task.WhenAll(calls);
@@ -50,7 +51,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         await likes.Add();
 
         // A batch has a time limit, so a busy machine may need several commits.
-        var calls = await QueueAsync(cluster, [() => likes.AddAfter(1), .. Enumerable.Repeat(likes.Add, 20)]);
+        var calls = Queue(cluster, [() => likes.AddAfter(1), .. Enumerable.Repeat(likes.Add, 20)]);
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Task.WhenAll(calls);
 
@@ -65,11 +66,10 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
             mesh => mesh.AddService<ILikes, Likes>(settings => settings.SharedCommits = SharedCommits.On));
         var likes = cluster.Get<ILikes>("post");
 
-        var calls = await QueueAsync(cluster, () => likes.AddAfter(1), likes.Add, () => likes.AddAfter(2));
+        var calls = Queue(cluster, () => likes.AddAfter(1), likes.Add, () => likes.AddAfter(3));
         _clock.Advance(TimeSpan.FromSeconds(1));
 
         Assert.Equal((1, 2, 2), (await calls[0], await calls[1], await likes.Count()));
-        await cluster.Settle();
         _clock.Advance(TimeSpan.FromSeconds(2));
         Assert.Equal(3, await calls[2]);
     }
@@ -116,22 +116,16 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     public void Auto_FieldOfTheService_AllowsSharingUnlessItHoldsAClient(Type service, bool expected) =>
         Assert.Equal(expected, ServiceClass.Read(BuiltInFeatures.All, typeof(ILikes), service).Class!.ActsOnlyThroughMesh);
 
-    private static async Task<List<Task<int>>> QueueAsync(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
+    private static List<Task<int>> Queue(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
     {
-        var started = new List<Task<int>>();
-        foreach (var call in calls)
-        {
-            started.Add(call().AsTask());
-            await cluster.Settle();
-        }
-
-        return started;
+        var queue = new KeyQueue(cluster, "likes", "post");
+        return [queue.Hold(() => calls[0]().AsTask()), .. calls[1..].Select(call => queue.Add(() => call().AsTask()))];
     }
 
     private async Task<long> CountSharingCallsAsync(MeshTestCluster cluster, params Func<ValueTask<int>>[] calls)
     {
         await cluster.Get<ILikes>("post").Add();
-        var started = await QueueAsync(cluster, calls);
+        var started = Queue(cluster, calls);
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Task.WhenAll(started);
         var store = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<NodeStore>();
@@ -175,7 +169,7 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
     {
         public async ValueTask<int> AddAfter(int seconds)
         {
-            await Task.Delay(TimeSpan.FromSeconds(seconds), clock);
+            await KeyQueue.DelayUntil(clock, new FakeTimeProvider().Start.AddSeconds(seconds));
             return await Add();
         }
 

@@ -33,7 +33,7 @@ public sealed class TransientCommitTests : IDisposable
         await using var cluster = await StartAsync();
         await using var listener = await TransientListener.StartAsync(cluster.Nodes[0].Services.GetRequiredService<IMesh>());
         var press = cluster.Get<IPress>("times");
-        var calls = await QueueAsync(cluster, press.Print, press.Announce);
+        var calls = QueueAnnouncementBehindPrint(cluster, press);
         await StealAsync(cluster);
 
         _clock.Advance(TimeSpan.FromSeconds(1));
@@ -51,7 +51,7 @@ public sealed class TransientCommitTests : IDisposable
         await using var cluster = await StartAsync();
         await using var listener = await TransientListener.StartAsync(cluster.Nodes[0].Services.GetRequiredService<IMesh>());
         var press = cluster.Get<IPress>("times");
-        var calls = await QueueAsync(cluster, press.Print, press.Announce);
+        var calls = QueueAnnouncementBehindPrint(cluster, press);
         _database.AfterCommit = async () =>
         {
             _database.Mend();
@@ -70,16 +70,10 @@ public sealed class TransientCommitTests : IDisposable
     private static async Task StealAsync(MeshTestCluster cluster) =>
         await cluster.Nodes[0].Services.GetRequiredService<NodeStore>().Store.ClaimAsync(Key, CancellationToken.None);
 
-    private static async Task<Task> QueueAsync(MeshTestCluster cluster, params Func<ValueTask>[] calls)
+    private static Task QueueAnnouncementBehindPrint(MeshTestCluster cluster, IPress press)
     {
-        var started = new List<Task>();
-        foreach (var call in calls)
-        {
-            started.Add(call().AsTask());
-            await cluster.Settle();
-        }
-
-        return Task.WhenAll(started);
+        var queue = new KeyQueue(cluster, Key.Service, Key.Key);
+        return Task.WhenAll(queue.Hold(() => press.Print().AsTask()), queue.Add(() => press.Announce().AsTask()));
     }
 
     private Task<MeshTestCluster> StartAsync() => MeshTestCluster.StartAsync(
@@ -106,11 +100,7 @@ public sealed class TransientCommitTests : IDisposable
 
         public async ValueTask Print()
         {
-            if (clock.GetUtcNow() < ReadyAt)
-            {
-                await Task.Delay(TimeSpan.FromSeconds(1), clock);
-            }
-
+            await KeyQueue.DelayUntil(clock, ReadyAt);
             state.Value = state.Value with { Copies = state.Value.Copies + 1 };
             events.Publish(new ArticlePrinted($"printed {state.Value.Copies}"));
         }

@@ -67,6 +67,7 @@ public sealed class TransientTopicTests(ITestOutputHelper output) : NewspaperTes
         var first = await cluster.Listen<ArticlePrinted>("times").FirstAsync();
         await cluster.KillOwnerOf(Service, Times);
         await PublishAsync(cluster, "three", "four", "five");
+        await cluster.Listen<ArticlePrinted>("times").FirstAsync(received => received.Value.Title == "five"); // Settle may give up earlier
 
         await using var listener = new TransientListener(GetMesh(cluster.Nodes[0]), first.Number);
 

@@ -331,6 +331,7 @@ public sealed class OperationTests(ITestOutputHelper output)
             },
             () => $"Only these attempts have started: {string.Join(", ", _probe.Attempts)}",
             Timeout);
+        await cluster.Settle(); // the last attempt may have started after the previous wait had given up
         return [.. _probe.Attempts];
     }
 

@@ -146,7 +146,8 @@ internal sealed class ContractReader
                 On = on,
                 Attributes = attributes,
                 IsInternal = attributes.OfType<MeshInternalAttribute>().Any()
-                    || attributes.OfType<InternalUnlessAttribute>().Any(hidden => !attributes.Any(hidden.Permission.IsInstanceOfType)),
+                    || attributes.OfType<IInternalUnless>().Any(
+                        hidden => hidden.Permission is { } permission && !attributes.Any(permission.IsInstanceOfType)),
             };
     }
 

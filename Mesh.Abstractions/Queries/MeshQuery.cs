@@ -134,6 +134,13 @@ public sealed class MeshQuery<TState> : IAsyncEnumerable<KeyValuePair<string, TS
         while (token is not null);
     }
 
+    /// <summary>Adds conditions on the state around a view. Returns null if the query is not for a view.</summary>
+    internal MeshQuery<TState>? WhereAroundView(LambdaExpression predicate)
+    {
+        var conditions = new QueryTranslator(predicate.Parameters[0], _sender.Json).Translate(predicate.Body);
+        return _sender.IsForView ? With(_query with { Where = [.. _query.Where ?? [], .. conditions] }) : null;
+    }
+
     private QueryTranslator CreateTranslator(LambdaExpression lambda) =>
         new(lambda.Parameters[0], _sender.Json, _sender.IsForView ? QueryView.Prefix : "");
 

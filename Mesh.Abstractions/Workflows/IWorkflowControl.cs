@@ -11,7 +11,10 @@ public interface IWorkflowControl<TInput>
     /// <summary>Starts the instance with options, and returns when the start is stored.</summary>
     /// <param name="input">The input, which cannot be null.</param>
     /// <param name="options">Whether an instance that has ended starts again, and the timeout.</param>
-    /// <exception cref="MeshException">The instance exists with another input, and is not replaced (<c>already-started</c>).</exception>
+    /// <exception cref="MeshException">
+    /// The instance exists with another input, and is not replaced (<c>already-started</c>). Or the options ask for a restart, and the
+    /// instance is still being cancelled (<c>not-ended</c>).
+    /// </exception>
     [MeshMethod("startWith")]
     ValueTask StartAsync(TInput input, WorkflowStartOptions options);
 
@@ -33,6 +36,9 @@ public interface IWorkflowControl<TInput>
     ValueTask DeleteAsync();
 }
 
-/// <summary>Lets HTTP callers and <c>Mesh.Client</c> use the methods of <see cref="IWorkflowControl{TInput}"/>.</summary>
-[AttributeUsage(AttributeTargets.Interface, Inherited = false)]
+/// <summary>
+/// Lets HTTP callers and <c>Mesh.Client</c> use the methods of <see cref="IWorkflowControl{TInput}"/>, and the methods that restart an
+/// instance through <see cref="StartsInstanceAttribute.Restart"/>. On such a method, the attribute allows only that method.
+/// </summary>
+[AttributeUsage(AttributeTargets.Interface | AttributeTargets.Method, Inherited = false)]
 public sealed class AllowHttpControlAttribute : Attribute;

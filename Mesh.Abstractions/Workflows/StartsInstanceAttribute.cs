@@ -1,3 +1,5 @@
+using Mesh.TypedServices;
+
 namespace Mesh.Workflows;
 
 /// <summary>
@@ -5,8 +7,11 @@ namespace Mesh.Workflows;
 /// then its own value. The input is ignored if the instance is running.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
-public sealed class StartsInstanceAttribute : Attribute
+public sealed class StartsInstanceAttribute : Attribute, IInternalUnless
 {
     /// <summary>Whether an instance that has ended is replaced by a new run. The default is <see cref="WorkflowRestart.Never"/>.</summary>
+    /// <remarks>With any other value, HTTP callers can use the method only with <see cref="AllowHttpControlAttribute"/>.</remarks>
     public WorkflowRestart Restart { get; set; }
+
+    Type? IInternalUnless.Permission => Restart == WorkflowRestart.Never ? null : typeof(AllowHttpControlAttribute);
 }

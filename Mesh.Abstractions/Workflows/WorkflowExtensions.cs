@@ -1,3 +1,4 @@
+using System.Linq.Expressions;
 using System.Text.Json;
 using Mesh.TypedServices;
 using Mesh.Workflows;
@@ -54,6 +55,20 @@ public static class WorkflowExtensions
             var details = error.Details is { } json ? JsonSerializer.SerializeToUtf8Bytes(json) : null;
             throw MeshException.FromRecord(error.Code, error.Message, details, (workflow as ContractProxy)?.Sender.Json ?? ContractJson.Options);
         }
+    }
+
+    /// <summary>Adds conditions on the phase or the start time to a query for the view of a workflow.</summary>
+    /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>
+    /// <param name="query">The query.</param>
+    /// <param name="predicate">Conditions such as those of <see cref="MeshQuery{TState}.Where"/>.</param>
+    /// <exception cref="ArgumentException">The query is not for a view, or no index could answer the predicate.</exception>
+    public static MeshQuery<TView> WhereInstance<TView>(this MeshQuery<TView> query, Expression<Func<WorkflowInfo, bool>> predicate)
+        where TView : class
+    {
+        ArgumentNullException.ThrowIfNull(query);
+        ArgumentNullException.ThrowIfNull(predicate);
+        return query.WhereAroundView(predicate)
+            ?? throw new ArgumentException("WhereInstance needs a query for the view of a workflow. Use Where instead.", nameof(query));
     }
 
     /// <summary>Whether an instance has started and has not ended.</summary>

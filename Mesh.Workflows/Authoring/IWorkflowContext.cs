@@ -157,9 +157,7 @@ public interface IWorkflowContext
     /// <typeparam name="TView">The type argument of the contract's <see cref="IWorkflowView{TView}"/>.</typeparam>
     /// <param name="view">The view, of at most 32 KiB as JSON.</param>
     void SetView<TView>(TView view)
-        where TView : class
-    {
-    }
+        where TView : class => throw new NotSupportedException($"{GetType()} does not implement SetView.");
 
     /// <summary>Returns a key of a service or of another workflow, to call it or to send it a message.</summary>
     /// <typeparam name="T">The contract of the service, which must use a store.</typeparam>

@@ -12,14 +12,11 @@ internal static class RequestAnswers
         Instance instance, IReadOnlyList<RequestAnswer> answers, WorkflowDefinition definition, string key)
     {
         var outcomes = answers.ToLookup(answer => answer.Id, answer => answer.Outcome);
-        OperationOutcome? refusal = instance.EndedAt is { } endedAt && definition.Applies(WorkflowRule.OpenRequestsAreRefused)
-            ? new(endedAt, Error: new(
-                "already-ended", $"The workflow instance {definition.Service}/{key} has ended without an answer: it is {instance.Phase}."))
-            : null;
+        var refusesOthers = instance.EndedAt is not null && definition.Applies(WorkflowRule.OpenRequestsAreRefused);
         var answered = new List<(OpenRequest Request, OperationOutcome Outcome)>();
         foreach (var request in instance.Requests ?? [])
         {
-            if ((outcomes[request.Id].FirstOrDefault() ?? refusal) is { } outcome)
+            if ((outcomes[request.Id].FirstOrDefault() ?? (refusesOthers ? CreateRefusal(request) : null)) is { } outcome)
             {
                 answered.Add((request, outcome));
             }
@@ -38,5 +35,15 @@ internal static class RequestAnswers
             Signals = instance.Signals.RemoveAll(signal => signal.Request is { } id && ids.Contains(id)),
         };
         return (settled, answered);
+
+        // The caller must be able to tell whether the method may have acted on its request.
+        OperationOutcome CreateRefusal(OpenRequest request)
+        {
+            var (code, what) = instance.Signals.Exists(signal => signal.Request == request.Id)
+                ? ("already-ended", "has ended without receiving the request")
+                : ("not-answered", "has received the request and may have acted on it, but has ended without an answer");
+            var message = $"The workflow instance {definition.Service}/{key} {what}: it is {instance.Phase}.";
+            return new(instance.EndedAt!.Value, Error: new(code, message));
+        }
     }
 }

@@ -40,6 +40,10 @@ internal sealed record RetryPlan(Instance Instance, IReadOnlyList<long> Removed)
         RetryPlan? Try(HistoryRow[] failed, out long askedAfter)
         {
             askedAfter = long.MaxValue;
+
+            // The method may have cancelled its other work because of the failure. A replay would cancel that work again.
+            var firstFailure = failed[0].Number;
+            failed = [.. failed, .. rows.Where(row => row.Number > firstFailure && row.Entry.IsCancelled)];
             var reopened = Reopen(instance, failed, now);
             ReplayResult trial;
             try
@@ -88,6 +92,7 @@ internal sealed record RetryPlan(Instance Instance, IReadOnlyList<long> Removed)
         EndedAt = null,
         Error = null,
         Build = "",
+        View = null, // a catch block may have set it, and the replay sets the earlier view again
         TimeoutAt = instance.Timeout is { } timeout ? WorkflowLimits.Add(now, timeout) : null,
         Open =
         [

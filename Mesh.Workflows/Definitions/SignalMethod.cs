@@ -8,6 +8,9 @@ internal sealed record SignalMethod(MethodInfo Info)
     /// <summary>Null unless the method also starts the instance.</summary>
     public StartsInstanceAttribute? Start { get; } = Info.GetCustomAttribute<StartsInstanceAttribute>();
 
+    /// <summary>Whether the method can replace an instance that has ended.</summary>
+    public bool Restarts => Start is { Restart: not WorkflowRestart.Never };
+
     /// <summary>The parameters without the cancellation token.</summary>
     public ParameterInfo[] Parameters { get; } =
         [.. Info.GetParameters().Where(parameter => parameter.ParameterType != typeof(CancellationToken))];

@@ -21,6 +21,9 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
     /// <summary>The type of the view; null if the contract has none.</summary>
     public Type? View { get; } = QueryView.FindType(Contract);
 
+    /// <summary>Whether the contract extends <see cref="IWorkflowControl{TInput}"/>.</summary>
+    public bool HasControl { get; } = Contract.GetInterfaces().Any(part => Is(part, typeof(IWorkflowControl<>)));
+
     public ConstructorInfo? Constructor => Class.GetConstructors() is [var only] && !Class.IsAbstract ? only : null;
 
     /// <summary>Reads a workflow. The shape is null if there are errors.</summary>
@@ -97,9 +100,10 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
             yield return $"extends IWorkflowControl with another type than its input. Use IWorkflowControl<{TypeNames.Of(Input)}>.";
         }
 
-        if (controls.Length == 0 && Contract.IsDefined(typeof(AllowHttpControlAttribute)))
+        if (!HasControl && !Signals.Any(signal => signal.Restarts) && Contract.IsDefined(typeof(AllowHttpControlAttribute)))
         {
-            yield return $"has [AllowHttpControl], which has no effect unless it extends IWorkflowControl<{TypeNames.Of(Input)}>.";
+            yield return $"has [AllowHttpControl], which has no effect unless it extends IWorkflowControl<{TypeNames.Of(Input)}>, or has "
+                + "a method that restarts the instance.";
         }
     }
 
@@ -140,6 +144,11 @@ internal sealed record WorkflowShape(Type Contract, Type Class, Type Input, Type
         if (signal.Start is not null && (signal.Parameters is not [var input, _] || input.ParameterType != Input))
         {
             return $"a method with [StartsInstance] must take the input, of the type {TypeNames.Of(Input)}, and then its own value.";
+        }
+
+        if (!signal.Restarts && signal.Info.IsDefined(typeof(AllowHttpControlAttribute)))
+        {
+            return "[AllowHttpControl] has no effect on a method that cannot restart the instance. Remove the attribute.";
         }
 
         var hasOneValue = signal.Parameters.Length == (signal.Start is null ? 1 : 2);

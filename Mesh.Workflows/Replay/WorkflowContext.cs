@@ -108,7 +108,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
 
         try
         {
-            execution.Output.View = Values.WriteChecked(view, "The view of", Definition.Service, WorkflowLimits.MaxViewBytes);
+            execution.Output.SetView(Values.WriteChecked(view, "The view of", Definition.Service, WorkflowLimits.MaxViewBytes));
         }
         catch (WorkflowFaultException fault)
         {

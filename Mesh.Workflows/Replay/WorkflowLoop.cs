@@ -6,6 +6,8 @@ namespace Mesh.Workflows;
 /// <param name="createContext">Creates the context of a round from its prefix.</param>
 internal sealed class WorkflowLoop<TState>(Execution execution, string name, Func<string, WorkflowContext> createContext)
 {
+    private readonly long _viewVersionAtStart = execution.Output.ViewVersion;
+
     private WorkflowValues Values => execution.Definition.Values;
 
     public async Task<TState> RunAsync(TState state, Func<TState, bool> condition, Func<IWorkflowContext, TState, Task<TState>> body)
@@ -15,9 +17,9 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
         {
             rounds = recorded.Rounds;
             state = await execution.Ask(new(name, WorkflowOperationKind.Loop, CancellationToken.None), Read).ConfigureAwait(true);
-            if (execution.Definition.Applies(WorkflowRule.ViewsSurviveLoops))
+            if (recorded.View is not null && execution.Definition.Applies(WorkflowRule.ViewsSurviveLoops))
             {
-                execution.Output.RestoreView();
+                execution.Output.SetView(recorded.View);
             }
         }
 
@@ -77,7 +79,8 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
             execution.History.Discard(id);
         }
 
-        execution.History.Append(new(name, WorkflowOperationKind.Loop, execution.Now) { Value = value, Rounds = rounds });
+        var view = execution.Output.ViewVersion == _viewVersionAtStart ? null : execution.Output.View;
+        execution.History.Append(new(name, WorkflowOperationKind.Loop, execution.Now) { Value = value, Rounds = rounds, View = view });
         return Read(value);
     }
 

@@ -2,18 +2,34 @@ namespace Mesh.Workflows;
 
 /// <summary>Puts the answers to requests into a commit, and finds them for callers. It belongs to one request to the instance.</summary>
 /// <param name="engine">The workflow.</param>
-/// <param name="answers">The answers that callers have not got at once. They outlast a restart, because a caller may still wait.</param>
+/// <param name="answers">The answers that callers wait for, or can ask for again. They outlast a restart.</param>
 /// <param name="commit">The commit.</param>
 internal sealed class AnswerStore(WorkflowEngine engine, IStateMap<string, RawJson> answers, WorkflowCommit commit)
 {
-    private const int MaxRemovals = 1_000;
+    private const int MaxRemovals = 500;
 
     private static readonly TimeSpan PruneInterval = TimeSpan.FromMinutes(1);
 
     /// <summary>The request that this commit adds. If the commit also answers it, the answer is part of the reply.</summary>
-    public string? CurrentRequest { get; set; }
+    private string? _currentRequest;
 
     public OperationOutcome? CurrentAnswer { get; private set; }
+
+    /// <summary>
+    /// Returns the ID of the request that an earlier call has stored; null if there is none. The stored reply of that call lasts only
+    /// minutes, and a request can wait for longer.
+    /// </summary>
+    public async ValueTask<string?> FindRequestAsync(string callId) =>
+        (await answers.GetAsync(OpenRequest.GetCallKey(callId)).ConfigureAwait(false))?.ToRecord<string>();
+
+    public void SetCurrentRequest(string id)
+    {
+        _currentRequest = id;
+        if (OpenRequest.FindCallId(id) is { } callId)
+        {
+            answers.Set(OpenRequest.GetCallKey(callId), RawJson.FromRecord(id));
+        }
+    }
 
     public void Add(OpenRequest request, OperationOutcome outcome)
     {
@@ -23,9 +39,13 @@ internal sealed class AnswerStore(WorkflowEngine engine, IStateMap<string, RawJs
                 ? workflow.CreateFailure(error.Code, error.Message, error.Details?.ToUtf8())
                 : workflow.CreateResult(outcome.Value?.ToUtf8()));
         }
-        else if (request.Id == CurrentRequest)
+        else if (request.Id == _currentRequest)
         {
             CurrentAnswer = outcome;
+            if (OpenRequest.FindCallId(request.Id) is not null)
+            {
+                answers.Set(request.Id, RawJson.FromRecord(outcome));
+            }
         }
         else if (request.IsCall)
         {
@@ -64,6 +84,11 @@ internal sealed class AnswerStore(WorkflowEngine engine, IStateMap<string, RawJs
         await foreach (var (id, _) in expired.ConfigureAwait(false))
         {
             answers.Remove(id);
+            if (OpenRequest.FindCallId(id) is { } callId)
+            {
+                answers.Remove(OpenRequest.GetCallKey(callId));
+            }
+
             count++;
         }
 

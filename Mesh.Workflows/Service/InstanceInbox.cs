@@ -9,6 +9,9 @@ internal sealed record SignalDelivery(string Method, RawJson Value)
     public RawJson? Input { get; init; }
 
     public WorkflowRestart Restart { get; init; }
+
+    /// <summary>A hash of the request ID that the caller has chosen, of the caller and of the call; null without such an ID.</summary>
+    public string? CallId { get; init; }
 }
 
 /// <summary>Tells a caller that its request is stored.</summary>
@@ -34,7 +37,13 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
     /// <summary>Takes the request of a caller, from its <see cref="RequestRelay"/>.</summary>
     public async ValueTask<RequestReceipt> AddCallAsync(SignalDelivery request)
     {
-        var id = store.Answers.CurrentRequest = CreateId();
+        if (request.CallId is not null && await store.Answers.FindRequestAsync(request.CallId).ConfigureAwait(false) is { } earlier)
+        {
+            return new(earlier, Answer: null);
+        }
+
+        var id = request.CallId is null ? CreateId() : OpenRequest.CreateId(store.Now, request.CallId);
+        store.Answers.SetCurrentRequest(id);
         await AddAsync(request, new(id) { IsCall = true }).ConfigureAwait(false);
         return new(id, store.Answers.CurrentAnswer);
     }
@@ -43,7 +52,8 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
 
     private async ValueTask AddAsync(SignalDelivery delivery, OpenRequest? request)
     {
-        var (instance, method, life) = (store.Instance, delivery.Method, new InstanceLife(engine, key, store));
+        var life = new InstanceLife(engine, key, store);
+        var (instance, method) = (life.EndIfTimedOut(), delivery.Method);
         var input = InstanceEvents.MayStart(instance, delivery.Restart) ? delivery.Input : null;
         if (input is not null)
         {

@@ -21,10 +21,16 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
             throw MeshException.Refused("bad-arguments", $"The timeout is {options.Timeout}; it must be positive, and at most 3,650 days.");
         }
 
-        var existing = store.Instance;
+        var existing = EndIfTimedOut();
         if (InstanceEvents.MayStart(existing, options?.Restart ?? default))
         {
             await BeginAsync(CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
+        }
+        else if (existing is { IsActive: true, CancelledAt: not null } && options is { Restart: not WorkflowRestart.Never })
+        {
+            // Taking this for a repeated start would leave the caller without a run.
+            throw MeshException.Refused(
+                "not-ended", $"The workflow instance {Name} is being cancelled. Wait until it has ended, and then start it again.");
         }
         else if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
         {
@@ -34,6 +40,10 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
         store.MessageAnswer?.Result = ChildWatch.WriteRun(store.Instance.Id);
     }
+
+    /// <summary>The reminder can be late, and a run whose time has passed must not accept a start or a signal.</summary>
+    public Instance EndIfTimedOut() =>
+        store.Instance.TimeoutAt <= store.Now && store.Instance.IsActive ? store.End(Events.TimeOut(store.Instance)) : store.Instance;
 
     public Instance CreateRun(RawJson input, TimeSpan? timeout = null) =>
         Events.Start(store.Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Definition.Settings.Timeout);

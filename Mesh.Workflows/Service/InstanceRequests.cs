@@ -76,7 +76,7 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
             var watch = new ChildWatch(instance.Id, operation.Name)
             {
                 Parent = $"{Definition.Service}/{key}",
-                IsRestart = instance.Restarts > 0,
+                IsRestart = instance.Restarts > 0 || Definition.Shape.HasControl, // a deleted run leaves no trace
                 Run = ChildWatch.ReadRun(value),
             };
             store.Send(SystemCalls.CreateWatch(operation.Target!, replyTo, watch));

@@ -32,7 +32,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
     public async ValueTask<RawJson?> AskAsync(RelayedCall call, SignalDelivery request)
     {
         var deadline = node.RequestClock.Monotonic() + call.Request.TimeLeft;
-        var payload = TypedCall.ToPayload("$request", RawJson.ToArguments("request", request));
+        var arguments = RawJson.ToArguments("request", request with { CallId = GetCallId(call.Request) });
+        var payload = TypedCall.ToPayload("$request", arguments);
         var receipt = Read(await SendAsync(call, payload, CreateOptions(call.Request)).ConfigureAwait(false));
         var poll = TypedCall.ToPayload("$awaitAnswer", RawJson.ToArguments("id", receipt.Id));
         while (receipt.Answer is null)
@@ -74,6 +75,18 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
 
         call.CancellationToken.ThrowIfCancellationRequested();
         return await result.ConfigureAwait(false);
+    }
+
+    /// <summary>Another caller, or a call with other arguments, must not find the answer.</summary>
+    private string? GetCallId(in Request call)
+    {
+        if (call.AttemptsId is not { } id || !ParsedRequestId.IsFromCaller(id) || !definition.Applies(WorkflowRule.RequestsAreStoredOnce))
+        {
+            return null;
+        }
+
+        byte[] parts = [.. Encoding.UTF8.GetBytes($"{id} {call.CallerIdentity} "), .. call.Payload.Span];
+        return Convert.ToHexStringLower(SHA256.HashData(parts).AsSpan(0, 16));
     }
 
     /// <summary>The ID differs from the call's own, which is in use on this node.</summary>

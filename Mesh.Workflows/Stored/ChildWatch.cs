@@ -24,7 +24,7 @@ internal sealed record ChildWatch(string? ParentId, string? Operation)
     /// <summary>The parent's <c>service/key</c>. Release 1.4 does not send it.</summary>
     public string? Parent { get; init; }
 
-    /// <summary>Whether the parent has replaced an earlier run.</summary>
+    /// <summary>Whether the parent has replaced an earlier run, or can be deleted and started again by its callers.</summary>
     public bool IsRestart { get; init; }
 
     /// <summary>Returns the result with which a child confirms its start.</summary>

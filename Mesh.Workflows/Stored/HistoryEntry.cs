@@ -41,6 +41,9 @@ internal sealed record HistoryEntry(string Name, WorkflowOperationKind Kind, Dat
     /// <summary>For a loop, the number of rounds that have ended.</summary>
     public long Rounds { get; init; }
 
+    /// <summary>For a loop, the view after those rounds, which a replay skips. Null if the view was not set during the loop.</summary>
+    public RawJson? View { get; init; }
+
     /// <summary>For the start, the request context of the caller.</summary>
     public RawJson? Context { get; init; }
 

@@ -15,6 +15,14 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
         ValueTask Pay(string input, Payment payment);
     }
 
+    [MeshService("reopened")]
+    internal interface IReopened : IWorkflow<string>, IWorkflowControl<string>
+    {
+        [AllowHttpControl]
+        [StartsInstance(Restart = WorkflowRestart.IfEnded)]
+        ValueTask Pay(string input, Payment payment);
+    }
+
     [Fact]
     public async Task Restart_AfterTheEnd_HasItsOwnStepIdsChildrenHistoryAndView()
     {
@@ -83,12 +91,29 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
-    public async Task Restart_ThatNamesTheChildOfTheEarlierRun_BlocksUntilThatChildIsDeleted()
+    public async Task Restart_WhileTheRunIsBeingCancelled_IsRefused()
+    {
+        await StartCaseAsync(async run => (await run.Context.ReceiveAsync<Payment>("refund", CancellationToken.None)).Note);
+        await Case.CancelAsync();
+
+        await AssertRefusedAsync("not-ended", () => Case.StartAsync("input", Again));
+        await Case.StartAsync("input");
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Restart_ThatNamesTheChildOfTheEarlierRun_BlocksUntilThatChildIsDeleted(bool deletesFirst)
     {
         await StartCaseAsync(run => run.Input == "child"
             ? run.Context.StepAsync("work", step => step.Id)
             : run.Context.To<ICase>("gift").RunAsync("child", "child"));
         var first = await Cluster.RunToEnd(Case);
+
+        if (deletesFirst)
+        {
+            await Case.DeleteAsync();
+        }
 
         await Case.StartAsync("input", Again);
 
@@ -140,6 +165,21 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
+    public async Task StartAndSignal_ThatCanRestart_IsHiddenFromExternalCallersUnlessItIsAllowed()
+    {
+        ConfigureMore = mesh => mesh.AddWorkflow<IReopened, ReopenedWorkflow>();
+        await StartClusterAsync(run => Task.FromResult(run.Input));
+        var external = new RequestOptions { IsExternal = true };
+        var allowed = Cluster.Get<IReopened>(Key, external);
+
+        Assert.Equal("unknown-method", await GetCodeAsync(async () => await Cluster.Get<ICase>(Key, external).StartAndPay("x", new(1))));
+        await allowed.Pay("input", new(1));
+
+        Assert.Equal(WorkflowPhase.Completed, (await allowed.GetStatusAsync()).Phase);
+        Assert.Equal("unknown-method", await GetCodeAsync(async () => await allowed.DeleteAsync()));
+    }
+
+    [Fact]
     public async Task Timeout_OfTheStartOrOfTheWorkflow_TerminatesTheRunEvenIfItIsBlocked()
     {
         Options = options => options.Timeout = Day;
@@ -154,6 +194,18 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal((WorkflowPhase.Terminated, "workflow-timed-out", began + Day), (status.Phase, status.Error?.Code, status.EndedAt));
         Assert.Equal("workflow-timed-out", await GetCodeAsync(() => blocked.GetResultAsync()));
         Assert.True(IsLogged("Workflow timed out"));
+    }
+
+    [Fact]
+    public async Task StartAndSignal_AfterTheTimeoutButBeforeItsReminder_StartsANewRun()
+    {
+        await StartClusterAsync(async run => run.Input + (await run.Context.ReceiveAsync<Payment>("payment")).Cents);
+        await Case.StartAsync("first", new() { Timeout = TimeSpan.FromHours(1) });
+        Clock.AdjustTime(Clock.GetUtcNow().AddHours(1)); // fires no timer
+
+        await Case.StartAndPay("second", new(7));
+
+        Assert.Equal("second7", (await Case.GetStatusAsync()).Result);
     }
 
     [Fact]
@@ -187,6 +239,12 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
 
         await Cluster.WithContext(MeshUser.From(new(new ClaimsIdentity([], "test")))).Get<IGuarded>(Key).Pay("input", new(1));
         Assert.Equal(WorkflowPhase.Completed, (await anonymous.GetStatusAsync()).Phase);
+    }
+
+    private sealed class ReopenedWorkflow : IWorkflowDefinition<string>
+    {
+        public Task RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) =>
+            context.ReceiveAsync<Payment>("payment", cancellationToken);
     }
 
     private sealed class GuardedWorkflow : IWorkflowDefinition<string>

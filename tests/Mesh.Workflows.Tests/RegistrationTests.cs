@@ -41,6 +41,9 @@ public sealed class RegistrationTests
         ValueTask Pay(Payment payment);
 
         ValueTask Refund(Payment payment);
+
+        [AllowHttpControl]
+        ValueTask Sign(Signature signature);
     }
 
     [Fact]
@@ -89,6 +92,7 @@ public sealed class RegistrationTests
                 "must implement IWorkflowDefinition<", "takes IState<Stock>, which a workflow cannot use", "IInvalid.Progress: each method", "IInvalid.Approve: a signal must take",
                 "IInvalid.Count: a signal must take", "Pay also takes Payment", "IStock is not the contract of a workflow",
                 "IInvalid.Begin: a method with [StartsInstance]", "IInvalid extends IWorkflowControl with another type",
+                "IInvalid.Sign: [AllowHttpControl] has no effect",
             ],
             part => Assert.Contains(part, errors, StringComparison.Ordinal));
     }

@@ -82,6 +82,35 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal("request-id-reused", await GetCodeAsync(async () => await repeated.Withdraw(new(31))));
     }
 
+    [Theory]
+    [InlineData(30, "70")]
+    [InlineData(101, "too-much")]
+    public async Task Request_RepeatedAfterItsStoredReplyHasExpired_GetsTheSameAnswer(int cents, string expected)
+    {
+        await StartCaseAsync(ServeAsync);
+        Assert.Equal(expected, await RepeatAsync());
+        await Case.TerminateAsync();
+
+        for (var period = 0; period < 3; period++)
+        {
+            await Cluster.Database.RemoveOldRepliesAsync(Cluster.Database.Tables.Period, dropsOlder: true);
+        }
+
+        Assert.Equal(expected, await RepeatAsync());
+
+        async Task<string> RepeatAsync()
+        {
+            try
+            {
+                return $"{await Cluster.Get<ICase>(Key, new() { RequestId = "first" }).Withdraw(new(cents))}";
+            }
+            catch (MeshException refusal)
+            {
+                return refusal.Code;
+            }
+        }
+    }
+
     [Fact]
     public async Task Request_PastItsDeadline_HasAnUnknownOutcomeAndItsIdFindsTheAnswer()
     {
@@ -111,7 +140,8 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
         await Case.Pay(new(1));
 
         Assert.Empty((await Case.GetStatusAsync()).UnreceivedSignals);
-        Assert.Equal(["already-ended", "already-ended"], await Task.WhenAll(answers.Select(answer => GetCodeAsync(() => answer))));
+        var codes = await Task.WhenAll(answers.Select(answer => GetCodeAsync(() => answer)));
+        Assert.Equal(["already-ended", "not-answered"], codes.Order(StringComparer.Ordinal));
         Assert.Equal("already-ended", await GetCodeAsync(async () => await Case.Withdraw(new(3))));
     }
 
@@ -175,8 +205,8 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
     {
         await StartCaseAsync(ServeAsync);
         await Case.Withdraw(new(1));
-        await Case.Withdraw(new(1));
-        Assert.Equal(2, CountAnswers());
+        await Cluster.Get<ICase>(Key, new() { RequestId = "second" }).Withdraw(new(1));
+        Assert.Equal(3, CountAnswers()); // the request ID has its own entry
 
         Clock.Advance(2 * Day);
         await Case.Withdraw(new(1));
@@ -209,7 +239,7 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
 
         AssertBlocked(await Case.GetStatusAsync(), code, text);
         await Case.TerminateAsync();
-        Assert.Equal("already-ended", await GetCodeAsync(() => answer));
+        Assert.Equal(mistake == "in a step" ? "not-answered" : "already-ended", await GetCodeAsync(() => answer));
     }
 
     /// <summary>Refuses at once, and otherwise answers after a step.</summary>

@@ -58,6 +58,72 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
+    public async Task Retry_OfAFailureThatHasCancelledAnotherStep_RunsThatStepToo()
+    {
+        await StartCaseAsync(async run =>
+        {
+            using var others = new CancellationTokenSource();
+            var patient = new StepOptions { RetryDelay = TimeSpan.FromHours(1) };
+            var pack = run.Context.StepAsync("pack", _ => Record(_isDown ? throw new IOException() : "pack"), patient, others.Token);
+            try
+            {
+                await Flaky(run, "ship");
+            }
+            catch (MeshException)
+            {
+                others.Cancel();
+                throw;
+            }
+            finally
+            {
+                await Task.WhenAny(pack);
+            }
+
+            return "done";
+        });
+        Assert.Equal(WorkflowPhase.Failed, (await Cluster.RunToEnd(Case)).Phase);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal("done", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(["pack", "ship"], Effects.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(2, "round 1")]
+    public async Task Retry_AfterACatchBlockHasSetTheView_RestoresTheEarlierView(int rounds, string? owner)
+    {
+        await StartCaseAsync(async run =>
+        {
+            await run.Context.LoopAsync("rounds", 0, number => number < rounds, async (round, number) =>
+            {
+                round.SetView(new CaseView($"round {number}", CaseStage.Open));
+                await Step(round, "play");
+                return number + 1;
+            });
+            try
+            {
+                await Flaky(run, "ship");
+                return "done";
+            }
+            catch (MeshException)
+            {
+                run.Context.SetView(new CaseView("failed", CaseStage.Closed));
+                throw;
+            }
+        });
+        await Cluster.RunToEnd(Case);
+        Assert.Equal("failed", (await Case.GetViewAsync())?.Owner);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal(("done", owner), ((await Cluster.RunToEnd(Case)).Result, (await Case.GetViewAsync())?.Owner));
+    }
+
+    [Fact]
     public Task Retry_AfterACompensation_IsRefused() => AssertNotRetryableAsync(
         "acted on the failure of 'ship'",
         async run =>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Xunit.Abstractions;
 
 namespace Mesh.Workflows.Tests;
@@ -38,8 +39,23 @@ public sealed class ViewTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal("1 3 2", await FindAsync(cases.OrderByDescending(view => view.Owner)));
         Assert.Equal((3, 0), (await cases.CountAsync(), await cases.Where(view => view.Owner == null).CountAsync()));
         Assert.Equal("5", (await cases.WithKeyPrefix("3").SingleAsync()).Value.Reason);
+        Assert.Equal(1, await Cluster.Query<ICase, HttpNames>().Where(names => names.Owner != "anna").CountAsync());
         var (_, info) = await Cluster.Query<ICase, WorkflowInfo>().Where(one => one.Phase != WorkflowPhase.Running).SingleAsync();
         Assert.Equal((null, "anna"), (info.Reason, info.View?.GetProperty("owner").GetString()));
+    }
+
+    [Fact]
+    public async Task Query_WithAConditionOnTheInstance_SkipsTheViewOfATerminatedOne()
+    {
+        await StartCaseAsync(PayAsync);
+        await Cluster.Get<ICase>("other").StartAsync("input");
+        await Case.TerminateAsync();
+        var open = Cluster.Query<ICase, CaseView>().Where(view => view.Stage == CaseStage.Open);
+
+        Assert.Equal(2, await open.CountAsync());
+        Assert.Equal("other", await FindAsync(open.WhereInstance(instance => instance.Phase == WorkflowPhase.Running)));
+        Assert.Equal("", await FindAsync(open.WhereInstance(instance => instance.StartedAt > Clock.GetUtcNow() + Day)));
+        Assert.Throws<ArgumentException>(() => Cluster.Query<ICase, WorkflowInfo>().WhereInstance(instance => instance.EndedAt == null));
     }
 
     [Fact]
@@ -135,4 +151,7 @@ public sealed class ViewTests(ITestOutputHelper output) : CaseTest(output)
         run.Context.SetView(new CaseView(run.Input, CaseStage.Paid, $"{payment.Cents}"));
         return "paid";
     }
+
+    /// <summary>Names a member of the view as an HTTP caller does.</summary>
+    private sealed record HttpNames([property: JsonPropertyName("view.owner")] string? Owner);
 }

@@ -37,6 +37,13 @@ internal sealed class BoundQuery
             members.Add(_sortMember);
         }
 
+        // A state without a view has null in the view's indexes, which would match "ne" and "notIn".
+        if (members.Exists(member => member.IsOfView) && !members.Exists(member => member.Name == QueryView.PresenceMember))
+        {
+            _conditions.Add(Bind(QueryView.IsPresent));
+            members.Add(_conditions[^1].Member);
+        }
+
         Members = [.. members.Distinct()];
         if (!string.IsNullOrEmpty(document.ContinuationToken))
         {

@@ -88,8 +88,8 @@ public static class WorkflowCheck
             {
                 if (item is KeyItem { Stored.State: { } state })
                 {
-                    var instance = JsonElement.Parse(state, new() { MaxDepth = RawJson.Options.MaxDepth })
-                        .GetProperty("instance").Deserialize<Instance>(RawJson.Options)!;
+                    var stored = JsonElement.Parse(state, new() { MaxDepth = RawJson.Options.MaxDepth }).GetProperty("instance");
+                    var instance = InstanceConverter.Unwrap(stored.Deserialize<Instance>(RawJson.Options)!);
                     if (instance.IsActive)
                     {
                         active.TryAdd(item.Key, instance);

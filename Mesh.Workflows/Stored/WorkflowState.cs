@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using Mesh.TypedServices;
 
@@ -37,15 +36,6 @@ internal abstract record InstanceState
         Reason = (instance.Error ?? instance.Open.Find(static open => open.LastError is not null)?.LastError)?.Message,
         Instance = instance,
     };
-
-    internal sealed class InstanceConverter : JsonConverter<Instance>
-    {
-        public override Instance? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-            JsonSerializer.Deserialize<Instance>(ref reader, RawJson.Options);
-
-        public override void Write(Utf8JsonWriter writer, Instance value, JsonSerializerOptions options) =>
-            JsonSerializer.Serialize(writer, value, RawJson.Options);
-    }
 }
 
 /// <summary>The state of a workflow without a view.</summary>

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -54,6 +57,27 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
 
         var message = Assert.Single(turn.Messages);
         Assert.Equal(("42/gift", "$cancel"), (message.To.Key, message.Method));
+    }
+
+    [Fact]
+    public void ExtendedInstance_ThatAnEarlierReleaseHasWrittenAgain_HasLostNothing()
+    {
+        var instance = new Instance
+        {
+            Format = Instance.ExtendedFormat,
+            Phase = WorkflowPhase.Running,
+            Result = new("7"),
+            Timeout = Day,
+            Open = [new("ship", WorkflowOperationKind.Step, default) { Checkpoint = new("42"), Slot = new("carrier", null, "1") }],
+        };
+        var state = JsonSerializer.SerializeToNode((WorkflowState)new WorkflowState().Store(instance), ContractJson.Options)!;
+
+        // Those releases keep these two members as they are, and add the defaults of their other members.
+        var (format, result) = (state["instance"]!["format"]!.DeepClone(), state["instance"]!["result"]!.DeepClone());
+        state["instance"] = new JsonObject { ["format"] = format, ["id"] = "", ["result"] = result, ["open"] = new JsonArray() };
+
+        Assert.Equal(Instance.ExtendedFormat, (int)format);
+        Assert.Equal(RawJson.FromRecord(instance), RawJson.FromRecord(state.Deserialize<WorkflowState>(ContractJson.Options)!.Load()));
     }
 
     private async Task<TurnResult> ContinueAsync(Script script, string open, params string[] entries)

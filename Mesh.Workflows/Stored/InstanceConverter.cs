@@ -1,0 +1,35 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Mesh.Workflows;
+
+/// <summary>Stores an instance with Mesh's own options. A stored format.</summary>
+/// <remarks>
+/// A node of release 1.3 or 1.4 does not run an instance of a later format, but it writes the state again when it stores a failed
+/// reminder. It then drops all members of the instance that it does not know. Such an instance is therefore stored as the
+/// <see cref="Instance.Result"/> of an envelope, because those releases keep that member as it is. Later formats must do the same.
+/// </remarks>
+internal sealed class InstanceConverter : JsonConverter<Instance>
+{
+    /// <summary>Returns the instance in an envelope. The envelope of an unknown format stays closed, so it loses nothing.</summary>
+    public static Instance Unwrap(Instance stored) =>
+        stored is { Format: Instance.ExtendedFormat, Result: { } inner } ? inner.ToRecord<Instance>() : stored;
+
+    public override Instance Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        Unwrap(JsonSerializer.Deserialize<Instance>(ref reader, RawJson.Options)!);
+
+    public override void Write(Utf8JsonWriter writer, Instance value, JsonSerializerOptions options)
+    {
+        if (value.Format != Instance.ExtendedFormat)
+        {
+            JsonSerializer.Serialize(writer, value, RawJson.Options);
+            return;
+        }
+
+        writer.WriteStartObject();
+        writer.WriteNumber("format", value.Format);
+        writer.WritePropertyName("result");
+        JsonSerializer.Serialize(writer, value, RawJson.Options);
+        writer.WriteEndObject();
+    }
+}

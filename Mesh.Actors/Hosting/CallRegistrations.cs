@@ -27,7 +27,15 @@ internal sealed class CallRegistrations
 
     /// <summary>Returns a factory for a filter that the container has registered, or that Mesh creates itself.</summary>
     public static Func<IServiceProvider, IMeshFilter> CreateFactory<TFilter>()
-        where TFilter : class, IMeshFilter => provider =>
+        where TFilter : class, IMeshFilter => provider => CreateFilter<TFilter>(provider, "MeshCall.Services", "MeshCall.Key");
+
+    /// <summary>Creates the one instance of a filter.</summary>
+    /// <param name="provider">The root container.</param>
+    /// <param name="scope">The member that gives this kind of filter its scoped services, for errors.</param>
+    /// <param name="key">The member that gives it the key.</param>
+    /// <exception cref="InvalidOperationException">The filter would keep a scoped service.</exception>
+    public static TFilter CreateFilter<TFilter>(IServiceProvider provider, string scope, string key)
+        where TFilter : class
     {
         var registrations = provider.GetRequiredService<ServiceRegistrations>();
         var scoped = typeof(TFilter).GetConstructors()
@@ -38,12 +46,12 @@ internal sealed class CallRegistrations
         {
             throw new InvalidOperationException(
                 $"One instance of {TypeNames.Of(typeof(TFilter))} handles all calls, but {TypeNames.Of(scoped)} is scoped. In a filter, "
-                + "resolve scoped services from MeshCall.Services, and read the key from MeshCall.Key.");
+                + $"resolve scoped services from {scope}, and read the key from {key}.");
         }
 
-        SharedScopeCheck.Run(typeof(TFilter), "In a filter, resolve the service from MeshCall.Services.", provider);
+        SharedScopeCheck.Run(typeof(TFilter), $"In a filter, resolve the service from {scope}.", provider);
         return ActivatorUtilities.GetServiceOrCreateInstance<TFilter>(provider);
-    };
+    }
 
     /// <exception cref="ArgumentException">The name is invalid, or the type or the name is already in use.</exception>
     public void AddContext<T>(MeshContextOptions options)

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
+using Mesh.Hosting;
 using Mesh.Workflows;
-using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
 
@@ -48,8 +48,8 @@ public static class WorkflowBuilderExtensions
 
     /// <summary>Adds a limit on the steps that name it in <see cref="StepOptions.Limit"/>, across all workflows and all nodes.</summary>
     /// <remarks>
-    /// Add the limit with the same settings on every node that has any limit. A limit is not a lock: after a node has been paused, one of
-    /// its attempts can still run beside the attempt that has replaced it.
+    /// Add the limit with the same settings on every node whose workflows use it. A limit is not a lock: after a node has been paused, one
+    /// of its attempts can still run beside the attempt that has replaced it.
     /// </remarks>
     /// <param name="mesh">The builder.</param>
     /// <param name="name">The limit's name: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
@@ -89,7 +89,8 @@ public static class WorkflowBuilderExtensions
         where TFilter : class, IStepFilter
     {
         ArgumentNullException.ThrowIfNull(mesh);
-        WorkflowHosting.For(mesh).StepFilters.Add(ActivatorUtilities.GetServiceOrCreateInstance<TFilter>);
+        WorkflowHosting.For(mesh).StepFilters.Add(
+            provider => CallRegistrations.CreateFilter<TFilter>(provider, "StepCall.Step.Services", "StepCall.Key"));
         return mesh;
     }
 }

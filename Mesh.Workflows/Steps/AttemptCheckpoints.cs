@@ -4,6 +4,9 @@ using Mesh.TypedServices;
 namespace Mesh.Workflows;
 
 /// <summary>Sends the checkpoints of one attempt to the owner of its instance. Thread-safe.</summary>
+/// <remarks>
+/// At most one request is in flight. Checkpoints that arrive meanwhile, from parallel work or without an await, share the next one.
+/// </remarks>
 /// <param name="step">The running attempt.</param>
 /// <param name="definition">The workflow.</param>
 /// <param name="node">This node.</param>
@@ -15,7 +18,10 @@ internal sealed class AttemptCheckpoints(IAttemptControl step, WorkflowDefinitio
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
 
+    private readonly Lock _lock = new();
     private volatile RawJson? _latest = step.Attempt.Checkpoint;
+    private TaskCompletionSource<CheckpointAnswer>? _unsent; // null if the latest checkpoint is stored or in flight
+    private bool _isSending;
     private long _number;
 
     private StepAttempt Attempt => step.Attempt;
@@ -30,10 +36,7 @@ internal sealed class AttemptCheckpoints(IAttemptControl step, WorkflowDefinitio
         }
 
         var json = definition.Values.WriteChecked(value, What, Attempt.Name, WorkflowLimits.MaxCheckpointBytes);
-        _latest = json;
-        step.OnCheckpointBegun();
-        var answer = await SendAsync(new(Attempt.Id, Interlocked.Increment(ref _number), json)).ConfigureAwait(false);
-        step.OnCheckpointEnded();
+        var answer = await EnqueueAsync(json).ConfigureAwait(false);
         if (answer == CheckpointAnswer.NoRoom)
         {
             throw new WorkflowFaultException(
@@ -51,6 +54,53 @@ internal sealed class AttemptCheckpoints(IAttemptControl step, WorkflowDefinitio
         {
             throw new OperationCanceledException($"The attempt of '{Attempt.Name}' was stopped.", step.Token);
         }
+    }
+
+    private Task<CheckpointAnswer> EnqueueAsync(RawJson? value)
+    {
+        Task<CheckpointAnswer> answer;
+        lock (_lock)
+        {
+            _latest = value;
+            answer = (_unsent ??= new()).Task;
+            if (_isSending)
+            {
+                return answer;
+            }
+
+            _isSending = true;
+        }
+
+        _ = SendLatestAsync();
+        return answer;
+    }
+
+    private async Task SendLatestAsync()
+    {
+        TaskCompletionSource<CheckpointAnswer> waiters;
+        StepCheckpoint checkpoint;
+        lock (_lock)
+        {
+            (waiters, _unsent) = (_unsent!, null);
+            checkpoint = new(Attempt.Id, ++_number, _latest);
+        }
+
+        step.OnCheckpointBegun();
+        var sending = SendAsync(checkpoint);
+        await ((Task)sending).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        step.OnCheckpointEnded();
+        bool hasMore;
+        lock (_lock)
+        {
+            _isSending = hasMore = _unsent is not null;
+        }
+
+        if (hasMore)
+        {
+            _ = SendLatestAsync();
+        }
+
+        waiters.SetFromTask(sending); // last, because the step's code continues inside this call
     }
 
     /// <summary>The step's token does not cancel this, so that a step can store its progress when its node stops.</summary>

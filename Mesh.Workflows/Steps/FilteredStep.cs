@@ -4,8 +4,8 @@ namespace Mesh.Workflows;
 /// <param name="filters">The filters, outermost first.</param>
 /// <param name="call">The attempt.</param>
 /// <param name="body">Runs the step.</param>
-/// <param name="isStopped">Whether the attempt has timed out, or was told to stop.</param>
-internal sealed class FilteredStep(IReadOnlyList<IStepFilter> filters, StepCall call, Func<Task<RawJson?>> body, Func<bool> isStopped)
+/// <param name="control">Tells whether the attempt has timed out, or was told to stop.</param>
+internal sealed class FilteredStep(IReadOnlyList<IStepFilter> filters, StepCall call, Func<Task<RawJson?>> body, IAttemptControl control)
 {
     private Task<RawJson?>? _run;
 
@@ -15,10 +15,20 @@ internal sealed class FilteredStep(IReadOnlyList<IStepFilter> filters, StepCall 
         {
             await InvokeAsync(0).ConfigureAwait(false);
         }
-        catch (Exception) when (IsEndedByMesh())
+        catch (Exception)
         {
+            if (_run is { IsCompleted: false })
+            {
+                // The filter has stopped waiting. The step must not continue without its scope and its slot, beside its next attempt.
+                control.CancelToken();
+                await ((Task)_run).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+
             // A filter that maps every exception to a refusal must not turn a deployment or a bug into the failure of the step.
-            await _run!.ConfigureAwait(false);
+            if (!IsEndedByMesh())
+            {
+                throw;
+            }
         }
 
         return _run is null
@@ -27,7 +37,7 @@ internal sealed class FilteredStep(IReadOnlyList<IStepFilter> filters, StepCall 
     }
 
     private bool IsEndedByMesh() => _run is { IsCompleted: true, IsCompletedSuccessfully: false }
-        && (_run.Exception?.InnerException is WorkflowFaultException || isStopped());
+        && (_run.Exception?.InnerException is WorkflowFaultException || control.IsStopped);
 
     private Task InvokeAsync(int index) =>
         index < filters.Count ? filters[index].InvokeAsync(call, () => InvokeAsync(index + 1)) : RunBody();

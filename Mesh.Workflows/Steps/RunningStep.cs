@@ -71,6 +71,8 @@ internal sealed class RunningStep(
         }
     }
 
+    public void CancelToken() => WorkPool.Cancel(_stop);
+
     /// <summary>Stops waiting for a step that ignores its token.</summary>
     public void Abandon()
     {

@@ -83,7 +83,7 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             // The step's services are resolved after the filters, which may first select a tenant in the scope.
             var call = new StepCall(service, Origin.Key, Name, step) { Options = Body.Options };
             var filtered = new FilteredStep(
-                filters, call, async () => await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false), () => control.IsStopped);
+                filters, call, async () => await scope.Bind(Body.RunAsync)(step).ConfigureAwait(false), control);
             return await filtered.RunAsync().ConfigureAwait(false);
         }
     }
@@ -134,6 +134,9 @@ internal interface IAttemptControl
     bool HasEnded { get; }
 
     void Stop();
+
+    /// <summary>Cancels the step's token. Unlike after <see cref="Stop"/>, an exception then counts as a failure.</summary>
+    void CancelToken();
 
     /// <summary>Stops the time of <see cref="StepOptions.CheckpointTimeout"/>, because a slow store is not the step's fault.</summary>
     void OnCheckpointBegun();

@@ -45,6 +45,25 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     }
 
     [Fact]
+    public async Task Checkpoints_ThatAreNotAwaitedOneByOne_ShareRequestsAndKeepTheLatest()
+    {
+        const int Count = 5_000;
+        await StartCaseAsync(run => run.Context.StepAsync("import", async step =>
+        {
+            await Task.WhenAll(Enumerable.Range(1, Count).Select(step.CheckpointAsync));
+            Record("stored");
+            await Task.Delay(Day, run.Clock, step.CancellationToken);
+            return "";
+        }));
+
+        await WaitUntilAsync(() => Effects.Length > 0);
+
+        var stored = ReadStored().Open[0];
+        Assert.Equal($"{Count}", stored.Checkpoint?.Text);
+        Assert.InRange(stored.CheckpointNumber, 1, Count - 1);
+    }
+
+    [Fact]
     public async Task Checkpoint_OfAnotherAttemptOrOutOfOrder_IsNotStored()
     {
         await StartCaseAsync(run => ImportAsync(run, parts: 60));

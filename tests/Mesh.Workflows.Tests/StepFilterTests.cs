@@ -57,6 +57,49 @@ public sealed class StepFilterTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal(["retried"], Effects);
     }
 
+    [Fact]
+    public async Task Filter_ThatThrowsWhileTheStepRuns_CancelsTheStepAndWaitsForIt()
+    {
+        ConfigureMore = mesh => mesh.AddStepFilter<GiveUp>();
+        await StartCaseAsync(run => run.Context.StepAsync("ship", async step =>
+        {
+            await Task.Delay(Day, run.Clock, step.CancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            Record("cancelled");
+            return "";
+        }));
+
+        Assert.Equal("gave-up", (await Cluster.RunToEnd(Case)).Error?.Code);
+        Assert.Equal(["cancelled"], Effects);
+    }
+
+    [Fact]
+    public async Task Filter_ThatTakesAScopedService_FailsTheStartOfItsNode()
+    {
+        ConfigureMore = mesh => mesh.AddStepFilter<KeepScoped>();
+
+        var exception = await Assert.ThrowsAnyAsync<Exception>(() => StartClusterAsync(_ => Task.FromResult("")));
+
+        Assert.Contains("resolve scoped services from StepCall.Step.Services", $"{exception}", StringComparison.Ordinal);
+    }
+
+    private sealed class GiveUp : IStepFilter
+    {
+        public Task InvokeAsync(StepCall call, Func<Task> next)
+        {
+            _ = next();
+            throw MeshException.Refused("gave-up", "The step takes too long.");
+        }
+    }
+
+    private sealed class KeepScoped(Scoped scoped) : IStepFilter
+    {
+        public Task InvokeAsync(StepCall call, Func<Task> next)
+        {
+            scoped.OnDisposal = () => { };
+            return next();
+        }
+    }
+
     private sealed class RecordAttempts(Scripts scripts) : IStepFilter
     {
         public async Task InvokeAsync(StepCall call, Func<Task> next)

@@ -1,5 +1,7 @@
 using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Mesh.Gateway.Dashboard.Workflows;
 using Mesh.Tests.Dashboard;
 using Mesh.Tests.Support;
 using Mesh.Workflows;
@@ -32,6 +34,22 @@ public sealed class RepairOperatorTests(RepairNode node) : IClassFixture<RepairN
         Assert.Equal("unknown-limit", (await GetPageAsync("workflows/limit?name=other")).ErrorCode);
         await waiter.TerminateAsync();
         await holder.TerminateAsync();
+    }
+
+    [Fact]
+    public void FormatValue_WithATextDirectionControl_ShowsItEscaped() =>
+        Assert.Equal("""["a\u202e",12]""", WorkflowText.FormatValue(JsonElement.Parse("[\"a\u202e\",12]")));
+
+    [Fact]
+    public async Task Export_OfAnInstanceWithATimeout_IsReplayedByTheCheck()
+    {
+        await node.Host.Services.GetRequiredService<IMesh>().Get<IOpenRepair>("exported")
+            .StartAsync("vase", new() { Timeout = TimeSpan.FromDays(1) });
+        using var export = new StringReader(await node.Host.GetPbmOutputAsync("state", "export", "open-repair"));
+
+        var result = WorkflowCheck.Replay(export, mesh => mesh.AddWorkflow<IOpenRepair, RepairWorkflow>());
+
+        Assert.Equal((1, 0), (result.Replayed, result.Blocked.Count));
     }
 
     [Fact]

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using Mesh.Gateway.Dashboard.StoredState;
 using Mesh.Gateway.Dashboard.Views;
+using Mesh.Inspection;
 using Mesh.Workflows;
 
 namespace Mesh.Gateway.Dashboard.Workflows;
@@ -51,7 +52,8 @@ internal static class WorkflowText
     {
         try
         {
-            return Shorten(JsonSerializer.Serialize(value, Readable));
+            // A text direction control in one string would reverse the members after it.
+            return Shorten(TerminalText.Escape(JsonSerializer.Serialize(value, Readable)));
         }
         catch (Exception exception) when (exception is JsonException or InvalidOperationException) // such as an unpaired surrogate
         {

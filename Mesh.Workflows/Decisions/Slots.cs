@@ -15,12 +15,12 @@ internal static class Slots
     /// <exception cref="WorkflowFaultException">This node does not know the limit.</exception>
     public static OpenOperation Ask(OpenOperation step, StepOptions options, WorkflowSettings settings, in TurnFacts facts)
     {
-        if (!settings.Limits.Contains(options.Limit!))
+        if (!settings.Limits.ContainsKey(options.Limit!))
         {
             throw new WorkflowFaultException(
                 "invalid-operation",
                 $"'{step.Name}' names the limit '{options.Limit}', which this node does not have. Add it with AddLimit. The node's limits: "
-                + $"{string.Join(", ", settings.Limits.Order(StringComparer.Ordinal).DefaultIfEmpty("none"))}.");
+                + $"{string.Join(", ", settings.Limits.Keys.Order(StringComparer.Ordinal).DefaultIfEmpty("none"))}.");
         }
 
         // Each ticket of a step begins with the step's time, so a retry does not go to the end of a long queue.
@@ -31,6 +31,10 @@ internal static class Slots
         var due = WorkflowLimits.Add(facts.Now, WorkflowLimits.GetAskAgainAfter(facts.Now - step.StartedAt));
         return step with { Slot = ticket, Due = due, SuspendedIn = null };
     }
+
+    /// <summary>Gives a step a new ticket for the same place in the queue, which releases the old one.</summary>
+    public static OpenOperation ReplaceTicket(OpenOperation step) =>
+        step with { Slot = step.Slot! with { Id = $"{step.Slot.Id}r", IsReplacement = true } };
 
     /// <summary>
     /// Removes the tickets whose slots no attempt uses: a grant that the turn could not use, or the slot of a lost attempt.
@@ -55,7 +59,8 @@ internal static class Slots
         {
             if (step.Slot is { } ticket && (!ended.Remove(ticket.Id, out var earlier) || earlier.Slot!.Repeats != ticket.Repeats))
             {
-                asks.Add(LimitCalls.CreateAsk(new(ticket, definition.Service, key, step.Name, step.StartedAt)));
+                var settings = definition.Settings.Limits.GetValueOrDefault(ticket.Limit);
+                asks.Add(LimitCalls.CreateAsk(new(ticket, definition.Service, key, step.Name, step.StartedAt) { Settings = settings }));
             }
         }
 

@@ -83,8 +83,9 @@ internal static partial class WorkflowLog
     [LoggerMessage(
         2557,
         LogLevel.Warning,
-        "Limit not defined: steps wait for '{Limit}', but the node that owns it has no settings for it. Call AddLimit on all nodes")]
-    public static partial void LimitNotDefined(this ILogger log, string limit);
+        "Workflow of a limit is missing: no node offers '{Service}', so the limit '{Limit}' gives its slots to other workflows. "
+        + "Its steps ask again when a node offers it")]
+    public static partial void LimitedWorkflowMissing(this ILogger log, string service, string limit);
 
     [LoggerMessage(
         2558,

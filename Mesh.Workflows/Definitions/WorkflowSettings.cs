@@ -23,8 +23,8 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <inheritdoc cref="WorkflowOptions.Timeout"/>
     public TimeSpan? Timeout { get; init; }
 
-    /// <summary>The names of the limits that this node defines.</summary>
-    public ImmutableHashSet<string> Limits { get; init; } = [];
+    /// <summary>The settings of the limits that this node defines, by name, as each ask carries them.</summary>
+    public ImmutableDictionary<string, RawJson> Limits { get; init; } = ImmutableDictionary<string, RawJson>.Empty;
 
     /// <summary>Null for <c>auto</c>.</summary>
     public bool? AlwaysReplay { get; init; }

@@ -43,7 +43,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         var settings = WorkflowSettings.Read(deployment.Hocon);
         settings = settings with
         {
-            Limits = [.. Limits.Keys],
+            Limits = LimitSettings.ToJson(Limits),
             ComparesReplays = settings.AlwaysReplay is null && services.Any(service => service.ServiceType == typeof(NodeSubstitutes)),
             DisabledRules = services.LastOrDefault(
                 service => service.ServiceType == typeof(WorkflowRule))?.ImplementationInstance as WorkflowRule? ?? default,
@@ -54,7 +54,10 @@ internal sealed class WorkflowHosting : IMeshExtension
         }
 
         _workflows.ForEach(workflow => workflow.AddAlias(services));
-        services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node, settings.DisabledRules));
+        services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node, settings.DisabledRules)
+        {
+            IsMissing = provider.GetRequiredService<NodeStore>().Peers.IsMissing,
+        });
         services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());

@@ -25,7 +25,9 @@ internal sealed class LimitService(
     private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(15);
 
     private readonly DateTimeOffset _now = WorkflowLimits.Truncate(limits.Clock.GetUtcNow());
-    private readonly NodeLimit? _limit = limits.All.GetValueOrDefault(name.Value);
+
+    /// <summary>The key can be on any node that has a limit, also on one without this limit.</summary>
+    private LimitSettings? Settings => limits.Settings.GetValueOrDefault(name.Value) ?? state.Value.Settings?.ToRecord<LimitSettings>();
 
     /// <summary>Reads the service, which has only system methods. The application's filters therefore never stop a release.</summary>
     public static (ServiceClass? Class, ImmutableArray<string> Errors) Read(JsonSerializerOptions json)
@@ -38,9 +40,14 @@ internal sealed class LimitService(
     public async ValueTask AskAsync(RawJson claim)
     {
         var (slots, waiter) = (await GetSlotsAsync().ConfigureAwait(false), claim.ToRecord<SlotClaim>());
+        if (waiter.Settings is { } settings && settings != state.Value.Settings)
+        {
+            state.Value = state.Value with { Settings = settings };
+        }
+
         if (!slots.Holders.ContainsKey(waiter.Ticket.EntryKey))
         {
-            slots.Waiters.Add(waiters, waiter);
+            slots.AddWaiter(waiters, waiter with { Settings = null });
         }
 
         await GrantAsync(slots).ConfigureAwait(false);
@@ -69,9 +76,18 @@ internal sealed class LimitService(
     public async ValueTask WakeAsync()
     {
         var slots = await GetSlotsAsync().ConfigureAwait(false);
-        var due = slots.Holders.Values.Where(holder => holder.CheckAt <= _now && limits.Applies(WorkflowRule.HoldersAreChecked));
+        var due = slots.Holders.Values.Where(holder => IsCheckDue(holder) && limits.Applies(WorkflowRule.HoldersAreChecked));
         foreach (var holder in due.OrderBy(holder => holder.CheckAt).Take(MaxMessagesPerCall).ToArray())
         {
+            if (limits.IsMissing(holder.Service))
+            {
+                // Nobody would answer. If the workflow returns, the holder's grant or its lease has expired, so it asks again.
+                slots.RemoveHolder(holders, holder.Ticket);
+                slots.MissingServices.Add(holder.Service);
+                commit.OnCommitted(() => limits.Log.Of(name.Value).LimitedWorkflowMissing(holder.Service, name.Value));
+                continue;
+            }
+
             var interval = TimeSpan.FromTicks(Math.Clamp((_now - holder.Since).Ticks, FirstCheck.Ticks, MaxCheckInterval.Ticks));
             slots.SetHolder(holders, holder with { CheckAt = _now + interval });
             commit.Send(LimitCalls.CreateGrant(holder, isCheck: true));
@@ -82,7 +98,7 @@ internal sealed class LimitService(
 
     public async ValueTask<RawJson> StatusAsync(int count) => RawJson.FromRecord(new LimitStatus(
         name.Value,
-        _limit?.Settings.Describe() ?? "not defined on the node that owns the limit",
+        Settings?.Describe() ?? "not defined on the node that owns the limit",
         await holders.CountAsync().ConfigureAwait(false),
         await waiters.CountAsync().ConfigureAwait(false),
         await ListAsync(holders, count).ConfigureAwait(false),
@@ -96,17 +112,32 @@ internal sealed class LimitService(
             .ToListAsync()
             .ConfigureAwait(false);
 
+    /// <summary>Returns a tenth of the rate's period, but at least a second. A grant expires before a check can free its slot.</summary>
+    private static TimeSpan GetGrantLifetime(LimitRate? rate) =>
+        rate is null ? FirstCheck : TimeSpan.FromTicks(Math.Clamp(rate.Period.Ticks / 10, TimeSpan.TicksPerSecond, FirstCheck.Ticks));
+
     private ValueTask<LimitSlots> GetSlotsAsync() => cache.GetOrCreateAsync(() => LimitSlots.LoadAsync(holders));
+
+    /// <summary>A check is also due if the clock has jumped back.</summary>
+    private bool IsCheckDue(SlotClaim holder) => holder.CheckAt <= _now || holder.CheckAt > _now + MaxCheckInterval;
 
     /// <summary>Grants all slots that are free, and sets the reminder.</summary>
     private async ValueTask GrantAsync(LimitSlots slots)
     {
-        var wakeAt = _limit is null
-            ? await WaitForSettingsAsync(slots).ConfigureAwait(false)
-            : await GrantAsync(slots, _limit).ConfigureAwait(false);
-        if (slots.Holders.Count > 0 && !(wakeAt < _now + FirstCheck))
+        if (Settings is not { } settings)
         {
-            wakeAt = _now + FirstCheck;
+            return; // no step has asked
+        }
+
+        slots.MissingServices.RemoveWhere(service => !limits.IsMissing(service));
+        var wakeAt = await GrantAsync(slots, settings).ConfigureAwait(false);
+        if (wakeAt is not null || slots.Holders.Count > 0)
+        {
+            wakeAt = wakeAt < _now + FirstCheck ? wakeAt : _now + FirstCheck; // a deployment may raise the rate during a long pause
+        }
+        else if (state.Value.Rate.Groups is [.., var last] && last.Last + settings.Rate?.Period is { } end && end > _now)
+        {
+            wakeAt = end; // a key with a reminder is exempt from expire-after, which would forget the grants
         }
 
         // An early reminder is harmless, and moving it costs the store an index update.
@@ -118,9 +149,9 @@ internal sealed class LimitService(
     }
 
     /// <summary>Returns when a further grant may be possible without a release; null if none is.</summary>
-    private async ValueTask<DateTimeOffset?> GrantAsync(LimitSlots slots, NodeLimit limit)
+    private async ValueTask<DateTimeOffset?> GrantAsync(LimitSlots slots, LimitSettings settings)
     {
-        var (concurrency, maxPerPartition, rate) = limit.Settings;
+        var (concurrency, maxPerPartition, rate) = settings;
         for (var count = 0; slots.Holders.Count < (concurrency ?? LimitSettings.MaxConcurrency); count++)
         {
             if (await slots.FindNextAsync(waiters, state.Value.LastPartition, maxPerPartition).ConfigureAwait(false) is not { } waiter)
@@ -140,27 +171,23 @@ internal sealed class LimitService(
                 return _now;
             }
 
-            state.Value = new() { LastPartition = waiter.Ticket.PartitionKey, Rate = rate is null ? window : window.Add(_now, rate) };
             slots.Waiters.Remove(waiters, waiter.Ticket.EntryKey);
+            if (slots.MissingServices.Contains(waiter.Service))
+            {
+                commit.Send(LimitCalls.CreateAskAgain(waiter));
+                continue;
+            }
+
+            state.Value = state.Value with
+            {
+                LastPartition = waiter.Ticket.PartitionKey,
+                Rate = rate is null ? window : window.Add(_now, rate),
+            };
             slots.SetHolder(holders, waiter with { Since = _now, CheckAt = _now + FirstCheck });
-            commit.Send(LimitCalls.CreateGrant(waiter, isCheck: false));
-            commit.OnCommitted(() => limit.OnGranted(_now - waiter.Since));
+            commit.Send(LimitCalls.CreateGrant(waiter, isCheck: false, expiresAt: _now + GetGrantLifetime(rate)));
+            commit.OnCommitted(() => limits.Counters.GetOrAdd(name.Value, static _ => new()).OnGranted(_now - waiter.Since));
         }
 
         return null;
-    }
-
-    /// <summary>
-    /// During a deployment that adds a limit, its key may be on a node of the previous version. The steps wait meanwhile.
-    /// </summary>
-    private async ValueTask<DateTimeOffset?> WaitForSettingsAsync(LimitSlots slots)
-    {
-        if (await slots.Waiters.FindFirstAsync(waiters, "").ConfigureAwait(false) is null)
-        {
-            return null;
-        }
-
-        limits.Log.Of(name.Value).LimitNotDefined(name.Value);
-        return _now + TimeSpan.FromSeconds(10);
     }
 }

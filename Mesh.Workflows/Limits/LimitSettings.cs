@@ -1,12 +1,16 @@
+using System.Collections.Immutable;
 using System.Globalization;
 
 namespace Mesh.Workflows;
 
-/// <summary>The checked <see cref="LimitOptions"/> of one limit.</summary>
+/// <summary>The checked <see cref="LimitOptions"/> of one limit. A stored format.</summary>
 internal sealed record LimitSettings(int? Concurrency, int? ConcurrencyPerPartition, LimitRate? Rate)
 {
     /// <summary>The owner of a limit keeps all its holders in memory.</summary>
     public const int MaxConcurrency = 10_000;
+
+    public static ImmutableDictionary<string, RawJson> ToJson(IReadOnlyDictionary<string, LimitSettings> limits) =>
+        limits.ToImmutableDictionary(limit => limit.Key, limit => RawJson.FromRecord(limit.Value));
 
     /// <summary>Returns what is invalid; null if nothing is.</summary>
     public string? Validate()

@@ -6,12 +6,23 @@ internal sealed class LimitSlots
     /// <summary>After a partition's key, it follows all entry keys of that partition.</summary>
     private const char PartitionEnd = '~';
 
+    /// <summary>A search that passes more full partitions lists the others, so that later searches pass none.</summary>
+    private const int MaxSkipped = 32;
+
+    /// <summary>With more candidates, most partitions are not full, so a search passes few.</summary>
+    private const int MaxCandidates = 2 * LimitSettings.MaxConcurrency;
+
     private readonly Dictionary<string, SlotClaim> _holders = [];
     private readonly Dictionary<string, int> _holdersByPartition = [];
+    private SortedSet<string>? _candidates; // if not null, it includes every partition that has a waiter and a free slot
+    private int? _maxPerPartition; // the setting for which the candidates were listed
 
     public WaiterQueue Waiters { get; } = new();
 
     public IReadOnlyDictionary<string, SlotClaim> Holders => _holders;
+
+    /// <summary>The workflows that no node has offered since a check of their holders. Their waiters get no slots.</summary>
+    public HashSet<string> MissingServices { get; } = [];
 
     public static async ValueTask<LimitSlots> LoadAsync(IStateMap<string, RawJson> holders)
     {
@@ -22,6 +33,12 @@ internal sealed class LimitSlots
         }
 
         return slots;
+    }
+
+    public void AddWaiter(IStateMap<string, RawJson> stored, SlotClaim waiter)
+    {
+        Waiters.Add(stored, waiter);
+        _candidates?.Add(waiter.Ticket.PartitionKey);
     }
 
     public void SetHolder(IStateMap<string, RawJson> stored, SlotClaim holder)
@@ -45,6 +62,7 @@ internal sealed class LimitSlots
             _holdersByPartition.Remove(partition);
         }
 
+        _candidates?.Add(partition);
         return holder;
     }
 
@@ -54,23 +72,81 @@ internal sealed class LimitSlots
     /// <param name="maxPerPartition">See <see cref="LimitOptions.ConcurrencyPerPartition"/>.</param>
     public async ValueTask<SlotClaim?> FindNextAsync(IStateMap<string, RawJson> stored, string lastPartition, int? maxPerPartition)
     {
-        return await FindAsync(lastPartition + PartitionEnd).ConfigureAwait(false) ?? await FindAsync("").ConfigureAwait(false);
-
-        async ValueTask<SlotClaim?> FindAsync(string from)
+        if (maxPerPartition != _maxPerPartition || _candidates?.Count > MaxCandidates)
         {
-            while (await Waiters.FindFirstAsync(stored, from).ConfigureAwait(false) is { } waiter)
-            {
-                var partition = waiter.Ticket.PartitionKey;
-                if (maxPerPartition is null || _holdersByPartition.GetValueOrDefault(partition) < maxPerPartition)
-                {
-                    return waiter;
-                }
+            (_candidates, _maxPerPartition) = (null, maxPerPartition);
+        }
 
-                from = partition + PartitionEnd;
+        if (_candidates is not null)
+        {
+            return await FindCandidateAsync(stored, lastPartition, _candidates).ConfigureAwait(false);
+        }
+
+        var (waiter, skipped) = await SkipFullAsync(stored, lastPartition + PartitionEnd).ConfigureAwait(false);
+        if (waiter is null)
+        {
+            (waiter, var skippedAtStart) = await SkipFullAsync(stored, "").ConfigureAwait(false);
+            skipped += skippedAtStart;
+        }
+
+        if (skipped > MaxSkipped)
+        {
+            _candidates = await ListCandidatesAsync(stored).ConfigureAwait(false);
+        }
+
+        return waiter;
+    }
+
+    private bool IsFull(string partition) => _holdersByPartition.GetValueOrDefault(partition) >= _maxPerPartition;
+
+    /// <summary>Returns the first waiter from a key on whose partition is not full, and the number of full partitions before it.</summary>
+    private async ValueTask<(SlotClaim? Waiter, int Skipped)> SkipFullAsync(IStateMap<string, RawJson> stored, string from)
+    {
+        for (var skipped = 0; ; skipped++)
+        {
+            var waiter = await Waiters.FindFirstAsync(stored, from).ConfigureAwait(false);
+            if (waiter is null || !IsFull(waiter.Ticket.PartitionKey))
+            {
+                return (waiter, skipped);
             }
 
-            return null;
+            from = waiter.Ticket.PartitionKey + PartitionEnd;
         }
+    }
+
+    /// <summary>Returns null if there are too many.</summary>
+    private async ValueTask<SortedSet<string>?> ListCandidatesAsync(IStateMap<string, RawJson> stored)
+    {
+        var (candidates, from) = (new SortedSet<string>(StringComparer.Ordinal), "");
+        while (candidates.Count <= MaxCandidates)
+        {
+            if ((await SkipFullAsync(stored, from).ConfigureAwait(false)).Waiter is not { } waiter)
+            {
+                return candidates;
+            }
+
+            candidates.Add(waiter.Ticket.PartitionKey);
+            from = waiter.Ticket.PartitionKey + PartitionEnd;
+        }
+
+        return null;
+    }
+
+    private async ValueTask<SlotClaim?> FindCandidateAsync(
+        IStateMap<string, RawJson> stored, string lastPartition, SortedSet<string> candidates)
+    {
+        while ((candidates.GetViewBetween(lastPartition + PartitionEnd, $"{PartitionEnd}").Min ?? candidates.Min) is { } partition)
+        {
+            var waiter = IsFull(partition) ? null : await Waiters.FindFirstAsync(stored, partition).ConfigureAwait(false);
+            if (waiter?.Ticket.PartitionKey == partition)
+            {
+                return waiter;
+            }
+
+            candidates.Remove(partition);
+        }
+
+        return null;
     }
 
     private void Remember(SlotClaim holder)

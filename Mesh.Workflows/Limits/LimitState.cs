@@ -17,6 +17,10 @@ internal sealed record LimitState
     [JsonConverter(typeof(RateConverter))]
     public RateWindow Rate { get; init; } = RateWindow.Empty;
 
+    /// <summary>The <see cref="LimitSettings"/> of the latest ask. They apply if the node that owns the limit has none.</summary>
+    [JsonPropertyName("settings")]
+    public RawJson? Settings { get; init; }
+
     /// <summary>The application's options must not change how times are stored.</summary>
     internal sealed class RateConverter : JsonConverter<RateWindow>
     {

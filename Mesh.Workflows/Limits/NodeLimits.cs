@@ -1,4 +1,4 @@
-using System.Collections.Frozen;
+using System.Collections.Concurrent;
 using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
@@ -10,8 +10,14 @@ namespace Mesh.Workflows;
 internal sealed class NodeLimits(
     IReadOnlyDictionary<string, LimitSettings> settings, NodeContext node, WorkflowRule disabledRules = default)
 {
-    public FrozenDictionary<string, NodeLimit> All { get; } = settings.ToFrozenDictionary(
-        limit => limit.Key, limit => new NodeLimit(limit.Value));
+    public IReadOnlyDictionary<string, LimitSettings> Settings => settings;
+
+    /// <summary>Also has the limits that this node has owned without defining them.</summary>
+    public ConcurrentDictionary<string, LimitCounters> Counters { get; } =
+        new(settings.Keys.Select(name => KeyValuePair.Create(name, new LimitCounters())));
+
+    /// <summary>Whether no member of the cluster offers a workflow.</summary>
+    public Func<string, bool> IsMissing { get; init; } = static _ => false;
 
     public TimeProvider Clock => node.RequestClock;
 
@@ -20,13 +26,11 @@ internal sealed class NodeLimits(
     public bool Applies(WorkflowRule rule) => (disabledRules & rule) == 0;
 }
 
-/// <summary>One limit on this node. Thread-safe.</summary>
-internal sealed class NodeLimit(LimitSettings settings)
+/// <summary>The grants of one limit on this node. Thread-safe.</summary>
+internal sealed class LimitCounters
 {
     private long _grants;
     private long _waitedMilliseconds;
-
-    public LimitSettings Settings => settings;
 
     public long Grants => Volatile.Read(ref _grants);
 

@@ -6,7 +6,7 @@ namespace Mesh.Workflows;
 /// </summary>
 /// <param name="pageSize">The number of waiters that one read fetches.</param>
 /// <param name="maxCached">With more waiters in memory, the cache starts empty again.</param>
-internal sealed class WaiterQueue(int pageSize = 200, int maxCached = 20_000)
+internal sealed class WaiterQueue(int pageSize = 50, int maxCached = 20_000)
 {
     private const int MaxRanges = 1_000;
 

@@ -34,12 +34,12 @@ internal static class WorkflowMeter
             "mesh.workflows.step.active", () => Measure(engine => engine.Steps.Active), "{attempt}", "Attempts of steps that wait or run on this node.");
         meter.CreateObservableCounter(
             "mesh.workflows.limit.grants",
-            () => limits.All.Select(limit => Labels.Of(limit.Value.Grants, LimitLabel, limit.Key)),
+            () => limits.Counters.Select(limit => Labels.Of(limit.Value.Grants, LimitLabel, limit.Key)),
             "{grant}",
             "Slots that limits have granted on this node.");
         meter.CreateObservableCounter(
             "mesh.workflows.limit.wait",
-            () => limits.All.Select(limit => Labels.Of(limit.Value.WaitedSeconds, LimitLabel, limit.Key)),
+            () => limits.Counters.Select(limit => Labels.Of(limit.Value.WaitedSeconds, LimitLabel, limit.Key)),
             "s",
             "The total time from the start of a step to its grant.");
 

@@ -20,7 +20,7 @@ internal sealed class WorkflowOperations(
 
     public IReadOnlyList<string> Services => [.. _engines.Keys];
 
-    public IReadOnlyList<string> Limits => [.. limits.All.Keys.Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Limits => [.. limits.Settings.Keys.Order(StringComparer.Ordinal)];
 
     public int ActiveSteps => _engines.Values.Sum(engine => engine.Steps.Active);
 
@@ -86,7 +86,7 @@ internal sealed class WorkflowOperations(
 
     public async Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken)
     {
-        if (!limits.All.ContainsKey(name))
+        if (!limits.Settings.ContainsKey(name))
         {
             throw MeshException.Refused(
                 "unknown-limit",

@@ -27,6 +27,9 @@ internal interface IWorkflowSystem
     /// <summary>Takes a <see cref="SlotGrant"/>.</summary>
     ValueTask GrantAsync(RawJson grant);
 
+    /// <summary>Takes a <see cref="SlotTicket"/> that its limit has removed from the queue.</summary>
+    ValueTask AskAgainAsync(RawJson ticket);
+
     /// <summary>Takes a <see cref="SignalDelivery"/>, and returns a <see cref="RequestReceipt"/>.</summary>
     ValueTask<RawJson> RequestAsync(RawJson request);
 

@@ -45,6 +45,10 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         {
             store.Send(LimitCalls.CreateRelease(grant.Ticket, grant.IsCheck ? ReleaseCause.Checked : ReleaseCause.Unused));
         }
+        else if (step is { Attempt: null, Slot.IsReplacement: false } && grant.ExpiresAt < store.Now)
+        {
+            store.Update(instance.Replace(step, Slots.ReplaceTicket(step)));
+        }
         else if (step.Attempt is null)
         {
             var granted = step with { Slot = step.Slot! with { IsGranted = true }, Due = null };
@@ -53,6 +57,15 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         else if (Leases.HasExpired(step, store.Now)) // an instance that catches up does not wake for this lease
         {
             await store.AdvanceAsync(instance).ConfigureAwait(false);
+        }
+    }
+
+    public void AskAgain(SlotTicket ticket)
+    {
+        var instance = store.Instance;
+        if (instance.Open.Find(open => open.Slot?.Id == ticket.Id) is { Attempt: null, Slot: { } slot } step)
+        {
+            store.Update(instance.Replace(step, step with { Slot = slot with { Repeats = slot.Repeats + 1 } }));
         }
     }
 

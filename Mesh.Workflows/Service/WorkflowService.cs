@@ -118,6 +118,12 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
 
     ValueTask IWorkflowSystem.GrantAsync(RawJson grant) => Requests.GrantAsync(grant.ToRecord<SlotGrant>());
 
+    ValueTask IWorkflowSystem.AskAgainAsync(RawJson ticket)
+    {
+        Requests.AskAgain(ticket.ToRecord<SlotTicket>());
+        return default;
+    }
+
     async ValueTask<RawJson> IWorkflowSystem.RequestAsync(RawJson request) =>
         RawJson.FromRecord(await Inbox.AddCallAsync(request.ToRecord<SignalDelivery>()).ConfigureAwait(false));
 

@@ -11,8 +11,12 @@ internal static class LimitCalls
 
     public static OutgoingMessage CreateAsk(SlotClaim claim) => Create(new(Service, claim.Ticket.Limit), "$ask", "claim", claim);
 
-    public static OutgoingMessage CreateGrant(SlotClaim claim, bool isCheck) =>
-        Create(new(claim.Service, claim.Key), "$grant", "grant", new SlotGrant(claim.Ticket, isCheck));
+    public static OutgoingMessage CreateGrant(SlotClaim claim, bool isCheck, DateTimeOffset? expiresAt = null) =>
+        Create(new(claim.Service, claim.Key), "$grant", "grant", new SlotGrant(claim.Ticket, isCheck) { ExpiresAt = expiresAt });
+
+    /// <summary>Tells a waiter that the limit has removed it from the queue.</summary>
+    public static OutgoingMessage CreateAskAgain(SlotClaim claim) =>
+        Create(new(claim.Service, claim.Key), "$askAgain", "ticket", claim.Ticket);
 
     public static OutgoingMessage CreateRelease(SlotTicket ticket, ReleaseCause cause) =>
         Create(new(Service, ticket.Limit), "$release", "release", new SlotRelease(ticket, cause));
@@ -31,12 +35,19 @@ internal sealed record SlotClaim(SlotTicket Ticket, string Service, string Key, 
 {
     /// <summary>When the limit next asks a holder whether it still needs its slot.</summary>
     public DateTimeOffset? CheckAt { get; init; }
+
+    /// <summary>Only in an ask: the settings that the asking node has for the limit.</summary>
+    public RawJson? Settings { get; init; }
 }
 
 /// <summary>Gives a ticket its slot. An instance that does not need the slot answers with a release.</summary>
 /// <param name="Ticket">The ticket.</param>
 /// <param name="IsCheck">Whether the limit has granted the slot before.</param>
-internal sealed record SlotGrant(SlotTicket Ticket, bool IsCheck);
+internal sealed record SlotGrant(SlotTicket Ticket, bool IsCheck)
+{
+    /// <summary>After this time, the step asks again, because grants that have piled up would together exceed the limit.</summary>
+    public DateTimeOffset? ExpiresAt { get; init; }
+}
 
 /// <summary>Ends a ticket, whether it waits or holds a slot.</summary>
 internal sealed record SlotRelease(SlotTicket Ticket, ReleaseCause Cause);

@@ -14,6 +14,11 @@ internal sealed record SlotTicket(string Limit, string? Partition, string Id)
     /// <summary>How often the step has asked again, in case an operator has dropped its message.</summary>
     public int Repeats { get; init; }
 
+    /// <summary>
+    /// Whether the ticket replaces one whose grant had expired. Its own grant never expires, so a backlog or a wrong clock stops no step.
+    /// </summary>
+    public bool IsReplacement { get; init; }
+
     /// <summary>Stands for the partition in the keys of the limit's collections, which then have one length and only ASCII.</summary>
     public string PartitionKey => Convert.ToHexStringLower(XxHash3.Hash(Encoding.UTF8.GetBytes(Partition ?? "")));
 

@@ -61,6 +61,55 @@ public sealed class LimitPartTests
     }
 
     [Fact]
+    public async Task LimitSlots_WithManyFullPartitions_ServesTheOthersInTurnWithoutReadingTheFullOnes()
+    {
+        var (slots, holders, waiters) = (new LimitSlots(), new FakeStateMap<string, RawJson>(), new FakeStateMap<string, RawJson>());
+        var (counted, last) = (new CountedReads(waiters), "");
+        var queue = new SortedDictionary<string, SlotClaim>(StringComparer.Ordinal);
+        for (var number = 0; number < 25_000; number++)
+        {
+            var claim = new SlotClaim(new("limit", $"{number % 500}", $"{number:D5}"), "case", "key", "step", default);
+            slots.AddWaiter(waiters, queue[claim.Ticket.EntryKey] = claim);
+            if (number < 500)
+            {
+                Grant(claim);
+            }
+        }
+
+        Assert.Null(await slots.FindNextAsync(counted, last, maxPerPartition: 1));
+        counted.Reads = 0;
+        for (var round = 0; round < 10; round++)
+        {
+            var freed = slots.Holders.Values.OrderBy(_ => _random.Next()).Take(3).Select(holder => holder.Ticket).ToList();
+            freed.ForEach(ticket => slots.RemoveHolder(holders, ticket));
+            var turns = freed.Select(ticket => ticket.PartitionKey).Order(StringComparer.Ordinal);
+            foreach (var partition in turns.OrderBy(key => string.CompareOrdinal(key, last) <= 0).ToArray())
+            {
+                var next = await slots.FindNextAsync(counted, last, maxPerPartition: 1);
+                Assert.Equal(queue.First(entry => entry.Key.StartsWith(partition, StringComparison.Ordinal)).Value, next);
+                Grant(next!);
+            }
+
+            Assert.Null(await slots.FindNextAsync(counted, last, maxPerPartition: 1));
+        }
+
+        Assert.InRange(counted.Reads, 0, 30);
+        var newcomer = new SlotClaim(new("limit", "new", "1"), "case", "key", "step", default);
+        slots.AddWaiter(waiters, newcomer);
+        Assert.Equal(newcomer, await slots.FindNextAsync(counted, last, maxPerPartition: 1));
+        Grant(newcomer);
+        Assert.NotNull(await slots.FindNextAsync(counted, last, maxPerPartition: 2));
+
+        void Grant(SlotClaim claim)
+        {
+            queue.Remove(claim.Ticket.EntryKey);
+            slots.Waiters.Remove(waiters, claim.Ticket.EntryKey);
+            slots.SetHolder(holders, claim);
+            last = claim.Ticket.PartitionKey;
+        }
+    }
+
+    [Fact]
     public void AddLimit_WithInvalidSettings_Throws()
     {
         var mesh = new MeshBuilder().AddLimit("taken", limit => limit.Concurrency = 1);
@@ -78,5 +127,30 @@ public sealed class LimitPartTests
             mistake.Error,
             Assert.Throws<ArgumentException>(() => mesh.AddLimit(mistake.Name, mistake.Configure)).Message,
             StringComparison.Ordinal));
+    }
+
+    private sealed class CountedReads(FakeStateMap<string, RawJson> inner) : IStateMap<string, RawJson>
+    {
+        public int Reads { get; set; }
+
+        public IAsyncEnumerable<KeyValuePair<string, RawJson>> Entries(
+            KeyRange<string> range = default, bool descending = false, int? limit = null, CancellationToken cancellationToken = default)
+        {
+            Reads++;
+            return inner.Entries(range, descending, limit, cancellationToken);
+        }
+
+        public ValueTask<RawJson?> GetAsync(string key, CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+        public ValueTask<bool> ContainsKeyAsync(string key, CancellationToken cancellationToken = default) =>
+            throw new NotSupportedException();
+
+        public ValueTask<long> CountAsync(CancellationToken cancellationToken = default) => throw new NotSupportedException();
+
+        public void Set(string key, RawJson value) => throw new NotSupportedException();
+
+        public void Remove(string key) => throw new NotSupportedException();
+
+        public void Clear() => throw new NotSupportedException();
     }
 }

@@ -183,6 +183,85 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
         await AssertNoSlotIsHeldAsync();
     }
 
+    [Fact]
+    public async Task Limit_OwnedByANodeWithoutIt_HasTheSettingsOfItsWaiters()
+    {
+        await StartClusterAsync(ShipAsync);
+        var first = Cluster.Nodes[0];
+        Configure = mesh => mesh.AddLimit("other", limit => limit.Concurrency = 5);
+        while (Cluster.OwnerOf(LimitCalls.Service, Limit) == first)
+        {
+            await Cluster.StartNode();
+        }
+
+        await StartEachAsync("a1", "a2");
+
+        Assert.Equal(["a1"], Effects);
+        Assert.Equal(WorkflowPhase.Completed, (await RunAsync("a2", seconds: 25)).Phase);
+    }
+
+    [Fact]
+    public async Task Slots_OfAWorkflowThatNoNodeOffers_GoToOtherWorkflowsUntilItReturns()
+    {
+        await StartClusterAsync(ShipAsync);
+        await StartEachAsync("a1", "a2", "a3", "a4");
+        var withCase = await ReplaceWithNodeWithoutCaseAsync();
+
+        await Job.StartAsync("a");
+
+        Assert.Equal(WorkflowPhase.Completed, (await Cluster.RunFor(Job, TimeSpan.FromSeconds(140))).Phase);
+        Assert.True(IsLogged("no node offers 'case'"));
+        Configure = withCase;
+        await Cluster.StartNode();
+        await RunAsync("a4", seconds: 60);
+        foreach (var key in new[] { "a1", "a2", "a3", "a4" })
+        {
+            Assert.Equal(WorkflowPhase.Completed, (await RunAsync(key, seconds: 60)).Phase);
+        }
+
+        await AssertNoSlotIsHeldAsync();
+    }
+
+    [Fact]
+    public async Task Grants_ThatHavePiledUp_DoNotBeginTogether()
+    {
+        LimitSettings = limit => limit.Rate = new(1, TimeSpan.FromSeconds(12));
+        await StartClusterAsync(ShipAsync);
+        await StartEachAsync("a1", "a2", "a3", "a4");
+        await RunAsync("a1", seconds: 11);
+        Configure = await ReplaceWithNodeWithoutCaseAsync();
+        for (var seconds = 0; seconds < 45 && Cluster.Database.Tables.AllMail.Count() < 3; seconds++)
+        {
+            await Cluster.Pass(TimeSpan.FromSeconds(1));
+        }
+
+        await Cluster.Pass(TimeSpan.FromSeconds(3));
+        await Cluster.StartNode();
+
+        var ends = new List<DateTimeOffset>();
+        foreach (var key in new[] { "a2", "a3", "a4" })
+        {
+            ends.Add((await Cluster.RunToEnd(Get(key))).EndedAt!.Value);
+        }
+
+        ends.Sort();
+        Assert.All(ends.Zip(ends.Skip(1)), pair => Assert.True(pair.Second - pair.First >= Work));
+    }
+
+    [Fact]
+    public async Task Rate_ThatADeploymentRaises_AppliesWithinAMinute()
+    {
+        LimitSettings = limit => limit.Rate = new(1, Day);
+        await StartClusterAsync(ShipAsync);
+        await StartEachAsync("a1", "a2");
+        await RunAsync("a2", seconds: 130);
+
+        LimitSettings = limit => limit.Rate = new(2, Day);
+        await DeployAsync(ShipAsync);
+
+        Assert.Equal(WorkflowPhase.Completed, (await RunAsync("a2", seconds: 90)).Phase);
+    }
+
     [Theory]
     [InlineData("carier", null, "names the limit 'carier'")]
     [InlineData(null, "acme", "no effect without Limit")]
@@ -213,6 +292,16 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
             await Get(key).StartAsync(key[..1]);
             await RunAsync(key);
         }
+    }
+
+    /// <summary>Leaves one node, which has the limit and the workflow <c>job</c>. Returns the settings of the node before.</summary>
+    private async Task<Action<MeshBuilder>> ReplaceWithNodeWithoutCaseAsync()
+    {
+        var (first, withCase) = (Cluster.Nodes[0].Name, Configure);
+        Configure = mesh => mesh.AddLimit(Limit, LimitSettings);
+        await Cluster.StartNode();
+        await Cluster.StopNode(first);
+        return withCase;
     }
 
     private async Task<LimitStatus> GetLimitAsync()

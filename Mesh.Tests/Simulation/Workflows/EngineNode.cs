@@ -31,7 +31,7 @@ internal sealed class EngineNode(World world, Letters letters, WorkflowRule disa
         return CreateService<TState>(WorkflowServiceTypes.Read(shape, ContractJson.Options).Class!, node =>
         {
             var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
-            var settings = Settings with { DisabledRules = disabledRules, Limits = [.. Limits.Keys] };
+            var settings = Settings with { DisabledRules = disabledRules, Limits = LimitSettings.ToJson(Limits) };
             var provider = dependencies.AddScoped<RequestScope>().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
                 .BuildServiceProvider();
             RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);

@@ -71,6 +71,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         {
             Identity = provider.GetService<TlsIdentity>() ?? (Directory is null ? null : ReplicaHosting.CreateIdentity(options.Node, Directory)),
             Connect = substitutes?.Connect,
+            Pool = substitutes?.Pool,
         };
         Voters = new VoterRegister(Node, leases, Plane.States, new VoterFile(options.Node.Directory));
         Router = new RequestRouter(options.Node.Name, options.Requests, options.Decisions, requestClock, new Random(random.Next())) { Busy = Node.Busy };

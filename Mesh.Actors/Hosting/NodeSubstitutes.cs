@@ -8,7 +8,7 @@ namespace Mesh.Hosting;
 /// <param name="RequestClock">Measures requests, and the keys that they use.</param>
 /// <param name="Connect">Opens a connection to the data plane of a member; null for the usual way.</param>
 /// <param name="Hocon">What the actor system uses instead of its own parts.</param>
-/// <param name="Pool">Runs the requests of keys; null for the threads of this process.</param>
+/// <param name="Pool">Runs the requests of keys and the writes of connections; null for the threads of this process.</param>
 internal sealed record NodeSubstitutes(
     TimeProvider Clock,
     TimeProvider RequestClock,

@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit.Tests;
 
-/// <summary>Lines calls up at a stored key. On a busy machine, <c>Settle</c> can return before a call has arrived there.</summary>
+/// <summary>Lines calls up at a stored key. It watches the key's queue, so that the order of the calls is certain.</summary>
 internal sealed class KeyQueue(MeshTestCluster cluster, string service, string key)
 {
     private readonly KeyedHost _host = cluster.OwnerOf(service, key).Services.GetRequiredService<MeshRuntime>().Services.All

@@ -53,6 +53,9 @@ internal sealed class DataPlane : IRefusingPort
     /// <summary>Opens a connection to a member without a socket; null to use sockets.</summary>
     public Func<MeshMember, CancellationToken, Task<ConnectionContext>>? Connect { get; init; }
 
+    /// <summary>Runs the queued writes of connections, so that a test cluster can wait for them; null for the thread pool.</summary>
+    public Action<IThreadPoolWorkItem>? Pool { get; init; }
+
     public ILogger Log => Node.Log;
 
     /// <summary>The same log, throttled, for events that may repeat in quick succession.</summary>

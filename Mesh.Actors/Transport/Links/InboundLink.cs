@@ -32,7 +32,10 @@ internal sealed class InboundLink : IEntrySink
         _connection = connection;
         _plane = plane;
         _outbox = new Outbox(
-            connection.Transport.Output, plane.RequestClock, plane.Options.Links.MaxOutboxBytes, _ => connection.Abort(), plane.Sent);
+            connection.Transport.Output, plane.RequestClock, plane.Options.Links.MaxOutboxBytes, _ => connection.Abort(), plane.Sent)
+        {
+            Pool = plane.Pool,
+        };
         _frames = new FrameReader(connection.Transport.Input, this, plane.Received);
         _requests = new InboundRequests(plane, _outbox);
     }

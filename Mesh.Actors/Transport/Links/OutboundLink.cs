@@ -27,7 +27,10 @@ internal sealed class OutboundLink : IEntrySink, IAsyncDisposable
         _plane = plane;
         _events = events;
         _outbox = new Outbox(
-            connection.Transport.Output, plane.RequestClock, plane.Options.Links.MaxOutboxBytes, _ => connection.Abort(), plane.Sent);
+            connection.Transport.Output, plane.RequestClock, plane.Options.Links.MaxOutboxBytes, _ => connection.Abort(), plane.Sent)
+        {
+            Pool = plane.Pool,
+        };
         Pings = new SentPings(plane, _outbox);
         _frames = new FrameReader(connection.Transport.Input, this, plane.Received);
     }

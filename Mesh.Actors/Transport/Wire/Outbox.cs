@@ -35,6 +35,9 @@ internal sealed class Outbox(PipeWriter output, TimeProvider clock, int maxBytes
     private TaskCompletionSource? _room;
     private TaskCompletionSource? _written;
 
+    /// <summary>Runs queued writes; null for the thread pool.</summary>
+    public Action<IThreadPoolWorkItem>? Pool { get; init; }
+
     /// <summary>Everything up to this position was handed to the connection, and may have reached the peer.</summary>
     public long Taken
     {
@@ -265,6 +268,11 @@ internal sealed class Outbox(PipeWriter output, TimeProvider clock, int maxBytes
         if (PostponedWrites.TryAdd(this) || BlockedBatchMonitor.OfThisThread?.TryPostpone(this) == true)
         {
             _flush = Flush.Postponed;
+        }
+        else if (Pool is { } pool)
+        {
+            _flush = Flush.Queued;
+            pool(this);
         }
         else
         {

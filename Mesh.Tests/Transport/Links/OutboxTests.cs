@@ -152,6 +152,21 @@ public sealed class OutboxTests
         Assert.Single(_sink.Entries);
     }
 
+    [Fact]
+    public async Task Append_WithAPool_WritesWhenThePoolRunsTheItem()
+    {
+        var queued = new List<IThreadPoolWorkItem>();
+        var outbox = new Outbox(_pipe.Writer, new FakeTimeProvider(), MaxBytes, _failed.SetResult) { Pool = queued.Add };
+
+        outbox.Append(1UL, PingEntry.Size, PingEntry.WritePing);
+        outbox.Append(2UL, PingEntry.Size, PingEntry.WritePing);
+        Assert.Equal(0, outbox.Taken);
+        Assert.Single(queued).Execute();
+        await _reader.ReadAsync(CancellationToken.None);
+
+        Assert.Equal([1UL, 2UL], Pings());
+    }
+
     private long Append(ulong ping)
     {
         var end = new long[1];

@@ -36,16 +36,22 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
         ? batch.JoinAsync(request, cancellationToken)
         : RunAsync(request, mayStartBatch: request is { Kind: RequestKind.Call, AttemptsId: not null }, cancellationToken);
 
-    private async ValueTask<Reply> RunAsync(Request request, bool mayStartBatch, CancellationToken cancellationToken)
+    /// <summary>Is not an async method, because a state machine would hold a second copy of the request.</summary>
+    private ValueTask<Reply> RunAsync(in Request request, bool mayStartBatch, CancellationToken cancellationToken)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
-        var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+        var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        return RunAsync(new(request, deadline, cancellationToken), mayStartBatch);
+    }
+
+    private async ValueTask<Reply> RunAsync(PendingCall<TState> call, bool mayStartBatch)
+    {
+        using var deadline = call.Deadline;
+        var (loaded, rejection) = await context.LoadAsync(call.Request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
             return rejection;
         }
 
-        var call = new PendingCall<TState>(request, deadline, cancellationToken);
         if (_runner.NeedsLookup(call) && await _runner.FindEarlierReplyAsync(call).ConfigureAwait(false) is { } earlierReply)
         {
             return earlierReply;

@@ -21,6 +21,7 @@ internal static class BenchmarksCommandLine
         SoakVerb.Command,
         CollectionsVerb.Command,
         WorkflowsVerb.Command,
+        DatabaseVerb.ShortWorkflows.Command,
         JobsVerb.Command,
         PairVerb.Tls.Command,
         PairVerb.Telemetry.Command,

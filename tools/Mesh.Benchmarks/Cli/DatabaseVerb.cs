@@ -61,6 +61,15 @@ internal sealed class DatabaseVerb
             Note = "- request: calls a random key, and ends after its commit",
         });
 
+    /// <summary><c>short-workflows</c>: workflows of three steps, for a comparison with another build.</summary>
+    internal static DatabaseVerb ShortWorkflows { get; } = new(
+        "short-workflows",
+        "Workflows of three steps in PostgreSQL. Use --former to compare two builds.",
+        new("Workflows of three steps", [MeshContender.Workflows], "1,64", Nodes: 1, KeyCount: 100)
+        {
+            Note = "- request: starts an instance under a new key, and ends with its result",
+        });
+
     internal Command Command { get; }
 
     private async Task<Findings> RunAsync(ParseResult result, CancellationToken cancellationToken)

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using System.Diagnostics;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
+using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Jobs;
 using Mesh.Benchmarks.Processes;
 using Mesh.Benchmarks.Reports;
@@ -10,13 +12,21 @@ namespace Mesh.Benchmarks.Cli;
 /// <summary><c>jobs</c>: workflows of one step under a concurrency limit, beside Hangfire with the same number of workers.</summary>
 internal static class JobsVerb
 {
-    private const int QuickJobs = 100;
+    private const int QuickJobs = 60;
+    private const int MaxJobMilliseconds = 1_000;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    private static readonly Option<int> Count = Options.Number("--jobs", "The number of jobs in each round.", 10_000);
-    private static readonly Option<int> WarmUp = Options.Number("--warm-up", "The number of jobs before the first round.", 5_000);
-    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender is measured.", 3);
+    private static readonly Option<string> Contenders = Options.List(
+        "--contenders",
+        "The contenders. The first is compared with the others.",
+        $"{MeshContender.Jobs.Name},{HangfireContender.Polling.Name}");
+
+    private static readonly Option<string> Latency = LoopOptions.CreateLatencies("0,2");
+    private static readonly Option<string> Duration = Options.List("--duration", "The milliseconds that each job takes.", "0,20");
+    private static readonly Option<int> Count = Options.Number("--jobs", "The number of jobs in each measurement.", 10_000);
+    private static readonly Option<int> WarmUp = Options.Number("--warm-up", "The number of jobs before the first round.", 10_000);
+    private static readonly Option<int> Rounds = Options.Number("--rounds", "How often each contender gets each load.", 3);
     private static readonly Option<bool> Quick = Options.Flag("--quick", "Checks only that the benchmark runs.");
     private static readonly Option<FileInfo?> Document = Options.Document();
 
@@ -24,9 +34,15 @@ internal static class JobsVerb
 
     private static Command Create()
     {
+        Contenders.Validators.Add(Options.All(
+            "--contenders", name => Contestants.WithJobs.Any(known => known.Name == name), Contestants.Names(Contestants.WithJobs, ", ")));
+        Duration.Validators.Add(Options.All(
+            "--duration",
+            text => int.TryParse(text, out var number) && number is >= 0 and <= MaxJobMilliseconds,
+            $"whole numbers from 0 to {MaxJobMilliseconds:N0}"));
         var command = new Command("jobs", "Background jobs with a concurrency limit in PostgreSQL, beside Hangfire.")
         {
-            Count, WarmUp, Rounds, Quick, Document,
+            Contenders, Latency, Duration, Count, WarmUp, Rounds, Quick, Document,
         };
         command.SetAction(async (result, cancellationToken) =>
             Report.Write(await RunAsync(result, cancellationToken), result.GetValue(Document)));
@@ -38,47 +54,62 @@ internal static class JobsVerb
         var (count, warmUp, rounds) = result.GetValue(Quick)
             ? (QuickJobs, 1, 1)
             : (result.GetValue(Count), result.GetValue(WarmUp), result.GetValue(Rounds));
-        await using var mesh = await ContenderCluster.StartAsync(MeshContender.Jobs, nodes: 1, Plan.Timeout);
-        await using var hangfire = await ContenderCluster.StartAsync(HangfireContender.Jobs, nodes: 1, Plan.Timeout);
-        await MeasureBothAsync(warmUp);
-        var samples = new List<(JobTimes Mesh, JobTimes Hangfire)>();
-        for (var round = 0; round < rounds; round++)
+        IContender[] contenders = [.. result.GetValue(Contenders)!.Split(',').Distinct().Select(Contestants.Find)];
+        var loads =
+            from latency in LoopOptions.ParseNumbers(result.GetValue(Latency))
+            from duration in LoopOptions.ParseNumbers(result.GetValue(Duration))
+            select new JobLoad(latency, duration);
+        var clusters = new List<(string Name, ContenderCluster Cluster)>();
+        try
         {
-            samples.Add(await MeasureBothAsync(count));
+            foreach (var contender in contenders)
+            {
+                var cluster = await ContenderCluster.StartAsync(contender, nodes: 1, Plan.Timeout);
+                clusters.Add((contender.Name, cluster));
+                await MeasureAsync(contender.Name, cluster.Nodes[0], new(0, 0), warmUp, cancellationToken);
+            }
+
+            var samples = new List<JobSample>();
+            for (var round = 0; round < rounds; round++, clusters.Reverse())
+            {
+                foreach (var (load, (name, cluster)) in loads.SelectMany(load => clusters.Select(turn => (load, turn))))
+                {
+                    samples.Add(await MeasureAsync(name, cluster.Nodes[0], load, count, cancellationToken));
+                }
+            }
+
+            return JobsReport.Create(contenders, samples, warmUp);
         }
-
-        return new(
-            [
-                "# Background jobs",
-                "",
-                .. Surroundings.Lines(),
-                DurableReport.DatabaseLine,
-                $"- load: {RunJobs.Producers} producers enqueue {count:N0} empty jobs while the jobs run; one process for each contender",
-                $"- method: a warm-up of {warmUp:N0} jobs, and then {rounds} rounds for each contender in turn; a range covers the rounds",
-                "",
-                .. Contestants.WithJobs.Select(contender => $"- **{contender.Name}**: {contender.Description}"),
-                "",
-                .. Report.Head("figure", "Mesh", "Hangfire", "Mesh / Hangfire"),
-                CreateRow("jobs enqueued per second", times => count / times.EnqueuedSeconds),
-                CreateRow("jobs run per second", times => count / times.Seconds),
-            ],
-            IsWhole: true);
-
-        async Task<(JobTimes, JobTimes)> MeasureBothAsync(int jobs) => (
-            await MeasureAsync(MeshContender.Jobs.Name, mesh, jobs, cancellationToken),
-            await MeasureAsync(HangfireContender.Jobs.Name, hangfire, jobs, cancellationToken));
-
-        string CreateRow(string title, Func<JobTimes, double> figure) => Report.Row(
-            title,
-            Spread.Of(samples.Select(sample => figure(sample.Mesh))).ToRange("N0"),
-            Spread.Of(samples.Select(sample => figure(sample.Hangfire))).ToRange("N0"),
-            Spread.Of(samples.Select(sample => figure(sample.Mesh) / figure(sample.Hangfire))).ToRange("N2"));
+        finally
+        {
+            PostgresServer.SetLatency(TimeSpan.Zero);
+            await Task.WhenAll(clusters.Select(turn => turn.Cluster.DisposeAsync().AsTask()));
+        }
     }
 
-    private static async Task<JobTimes> MeasureAsync(string name, ContenderCluster cluster, int jobs, CancellationToken cancellationToken)
+    private static async Task<JobSample> MeasureAsync(
+        string name, NodeProcess node, JobLoad load, int count, CancellationToken cancellationToken)
     {
-        var times = await cluster.Nodes[0].AskAsync<JobTimes>(new RunJobs(jobs), Patience).WaitAsync(cancellationToken);
-        Console.Error.WriteLine($"{name}: {jobs:N0} jobs were enqueued after {times.EnqueuedSeconds:N1} s, and ran in {times.Seconds:N1} s");
-        return times;
+        PostgresServer.SetLatency(TimeSpan.FromMilliseconds(load.LatencyMilliseconds));
+        var watch = Stopwatch.StartNew();
+        var before = ReadProcessorSeconds(node);
+        var results = await node.AskAsync<JobResults>(new RunJobs(count, load.JobMilliseconds), Patience).WaitAsync(cancellationToken);
+        var after = ReadProcessorSeconds(node);
+        var (own, database) = (after.Node - before.Node, after.Database - before.Database);
+        var sample = new JobSample(name, load, count, results)
+        {
+            NodeMicroseconds = own * 1e6 / count,
+            DatabaseMicroseconds = database * 1e6 / count,
+            OtherProcessors = Math.Max(0, after.Machine - before.Machine - own - database) / watch.Elapsed.TotalSeconds,
+        };
+        Console.Error.WriteLine(
+            $"{name}, {load}: {count:N0} jobs, {sample.PerSecond:N0}/s, enqueued {sample.EnqueuedPerSecond:N0}/s,"
+            + $" CPU {sample.NodeMicroseconds:N0} + {sample.DatabaseMicroseconds:N0} us, at most {results.MaxRunning} at a time");
+        return sample;
     }
+
+    private static (double Node, double Database, double Machine) ReadProcessorSeconds(NodeProcess node) => (
+        Footprint.ProcessorSeconds([node.Id]),
+        PostgresServer.ProcessId is { } server ? Footprint.FamilySeconds(server) : 0,
+        Footprint.MachineSeconds());
 }

@@ -106,9 +106,11 @@ internal static class Contestants
         [MeshContender.Events, MeshContender.TransientEvents, OrleansContender.Streams, OrleansContender.BatchedStreams];
 
     /// <summary>Job queues in PostgreSQL.</summary>
-    internal static ImmutableArray<IContender> WithJobs { get; } = [MeshContender.Jobs, HangfireContender.Jobs];
+    internal static ImmutableArray<IContender> WithJobs { get; } =
+        [MeshContender.Jobs, HangfireContender.Polling, HangfireContender.LongPolling];
 
-    private static IEnumerable<IContender> WithRecords => [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, .. Stored];
+    private static IEnumerable<IContender> WithRecords =>
+        [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)

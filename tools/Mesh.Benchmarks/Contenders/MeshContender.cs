@@ -5,6 +5,7 @@ using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
 using Mesh.Benchmarks.Jobs;
+using Mesh.Benchmarks.Workflows;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -254,6 +255,18 @@ internal sealed class MeshContender : IContender
         $"replica mode; each job is a workflow with one step under a limit with Concurrency = {IJobNode.Workers}",
         MeshJobNode.AddServices,
         (host, place) => new MeshJobNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary>Workflows of three steps.</summary>
+    internal static MeshContender Workflows { get; } = new(
+        "mesh-workflows",
+        "replica mode; each request starts a workflow of three steps, and waits for its result",
+        ShortWorkflows.AddServices,
+        (host, place) => new TypedNode(host, place, static (mesh, _, options) => ShortWorkflows.RunAsync(mesh, options), idempotent: null),
         hasCallerOutside: false)
     {
         IsStored = true,

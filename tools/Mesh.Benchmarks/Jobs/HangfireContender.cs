@@ -7,20 +7,25 @@ using Mesh.Benchmarks.Contenders.Postgres;
 namespace Mesh.Benchmarks.Jobs;
 
 /// <summary>Hangfire with its PostgreSQL storage. The client and the server are in one process.</summary>
-internal sealed class HangfireContender : IContender
+/// <param name="usesLongPolling">Whether workers wait for notifications of PostgreSQL.</param>
+internal sealed class HangfireContender(bool usesLongPolling) : IContender
 {
-    /// <summary>The storage's minimum. Its long polling is slower under load, because each fetch opens a listening connection.</summary>
+    /// <summary>The storage's minimum. Enqueuing a job also wakes a worker of the same process.</summary>
     private const int PollMilliseconds = 50;
 
-    internal static HangfireContender Jobs { get; } = new();
+    internal static HangfireContender Polling { get; } = new(usesLongPolling: false);
+
+    /// <summary>Slower under load, because each fetch sets up a listening connection, and each job sends a notification.</summary>
+    internal static HangfireContender LongPolling { get; } = new(usesLongPolling: true);
 
     /// <inheritdoc/>
-    public string Name => "hangfire";
+    public string Name => usesLongPolling ? "hangfire-long-polling" : "hangfire";
 
     /// <inheritdoc/>
     public string Description =>
         $"Hangfire {Versions.Of<BackgroundJobServer>()} with Hangfire.PostgreSql {Versions.Of<PostgreSqlStorage>()}, "
-        + $"{IJobNode.Workers} workers, QueuePollInterval {PollMilliseconds} ms, prepared statements";
+        + $"{IJobNode.Workers} workers, QueuePollInterval {PollMilliseconds} ms, prepared statements"
+        + (usesLongPolling ? ", EnableLongPolling" : "");
 
     /// <inheritdoc/>
     public IDisposable Prepare(ContenderPlace place) => new ClusterDatabase(place);
@@ -33,35 +38,47 @@ internal sealed class HangfireContender : IContender
             .UseSimpleAssemblyNameTypeSerializer()
             .UseRecommendedSerializerSettings()
             .UseNoOpLogProvider();
-        var connectionString = $"{ClusterDatabase.ConnectionTo(place)};Max Auto Prepare=50;Auto Prepare Min Usages=2;No Reset On Close=true";
-        var options = new PostgreSqlStorageOptions { QueuePollInterval = TimeSpan.FromMilliseconds(PollMilliseconds) };
+
+        // With long polling, a connection that returns to the pool without a reset would keep listening.
+        var connectionString =
+            $"{ClusterDatabase.ConnectionTo(place)};Max Auto Prepare=50;Auto Prepare Min Usages=2;No Reset On Close={!usesLongPolling}";
+        var options = new PostgreSqlStorageOptions
+        {
+            QueuePollInterval = TimeSpan.FromMilliseconds(PollMilliseconds),
+            EnableLongPolling = usesLongPolling,
+        };
         return Task.FromResult<IContenderNode>(new Node(new(new NpgsqlConnectionFactory(connectionString, options), options)));
     }
 
     private sealed class Node(PostgreSqlStorage storage) : IJobNode
     {
+        private static readonly TimeSpan ServerStartTime = TimeSpan.FromMilliseconds(300);
+
         private readonly BackgroundJobClient _client = new(storage);
-        private readonly BackgroundJobServer _server = new(new() { WorkerCount = IJobNode.Workers }, storage);
 
         public Task ReadyAsync(CancellationToken cancellation) => Task.CompletedTask;
 
         public ValueTask<bool> EchoAsync(string key, byte[] payload) => throw new NotSupportedException("Hangfire answers no requests.");
 
-        /// <summary>Uses a thread of its own, because Hangfire's client is synchronous.</summary>
-        public Task EnqueueAsync(IEnumerable<int> numbers) =>
-            Task.Factory.StartNew(() => Enqueue(numbers), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-
-        public ValueTask DisposeAsync()
+        /// <summary>Idle workers poll the database, which would slow the other contenders down.</summary>
+        public async Task<IDisposable?> StartWorkersAsync(CancellationToken cancellationToken)
         {
-            _server.Dispose();
-            return default;
+            var server = new BackgroundJobServer(new() { WorkerCount = IJobNode.Workers }, storage);
+            await Task.Delay(ServerStartTime, cancellationToken);
+            return server;
         }
 
-        private void Enqueue(IEnumerable<int> numbers)
+        /// <summary>Uses a thread of its own, because Hangfire's client is synchronous.</summary>
+        public Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds) => Task.Factory.StartNew(
+            () => Enqueue(numbers, milliseconds), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+
+        public ValueTask DisposeAsync() => default;
+
+        private void Enqueue(IEnumerable<int> numbers, int milliseconds)
         {
             foreach (var number in numbers)
             {
-                _client.Enqueue(() => JobCounter.Run(number));
+                _client.Enqueue(() => JobCounter.RunAsync(number, milliseconds));
             }
         }
     }

@@ -2,12 +2,15 @@ using Mesh.Benchmarks.Contenders;
 
 namespace Mesh.Benchmarks.Jobs;
 
-/// <summary>A process that stores jobs and runs them. Each job calls <see cref="JobCounter.Run"/>.</summary>
+/// <summary>A process that stores jobs and runs them. The code of each job is in <see cref="JobCounter"/>.</summary>
 internal interface IJobNode : IContenderNode
 {
     /// <summary>How many jobs may run at a time.</summary>
     const int Workers = 20;
 
+    /// <summary>Starts the workers for one measurement, and returns what stops them; null if idle workers cost nothing.</summary>
+    Task<IDisposable?> StartWorkersAsync(CancellationToken cancellationToken) => Task.FromResult<IDisposable?>(null);
+
     /// <summary>Enqueues jobs one after the other, each when the previous one is stored.</summary>
-    Task EnqueueAsync(IEnumerable<int> numbers);
+    Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds);
 }

@@ -7,7 +7,10 @@ namespace Mesh.Benchmarks.Jobs;
 
 /// <summary>A job: a workflow with one step.</summary>
 [MeshService("job")]
-internal interface IJob : IWorkflow<int>;
+internal interface IJob : IWorkflow<JobInput>;
+
+/// <summary>The arguments of <see cref="JobCounter.RunAsync"/>.</summary>
+internal sealed record JobInput(int Number, int Milliseconds);
 
 /// <summary>Runs jobs whose steps share one concurrency limit.</summary>
 internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshContenderNode(host, place, idempotent: null), IJobNode
@@ -24,29 +27,22 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
         .AddLimit(Limit, limit => limit.Concurrency = IJobNode.Workers);
 
     /// <inheritdoc/>
-    public async Task EnqueueAsync(IEnumerable<int> numbers)
+    public async Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds)
     {
         foreach (var number in numbers)
         {
-            await _mesh.Get<IJob>($"{number}", Options).StartAsync(number);
+            await _mesh.Get<IJob>($"{number}", Options).StartAsync(new(number, milliseconds));
         }
     }
 
     /// <summary>Only for the probes.</summary>
     protected override ValueTask<RequestResult> SendAsync(string key, byte[] payload) => _client.SendAsync(Service, key, payload, Options);
 
-    private sealed class Job : IWorkflowDefinition<int>
+    private sealed class Job : IWorkflowDefinition<JobInput>
     {
         private static readonly StepOptions Limited = new() { Limit = Limit };
 
-        public Task RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken) => context.StepAsync(
-            "run",
-            _ =>
-            {
-                JobCounter.Run(input);
-                return Task.CompletedTask;
-            },
-            Limited,
-            cancellationToken);
+        public Task RunAsync(IWorkflowContext context, JobInput input, CancellationToken cancellationToken) =>
+            context.StepAsync("run", _ => JobCounter.RunAsync(input.Number, input.Milliseconds), Limited, cancellationToken);
     }
 }

@@ -4,9 +4,10 @@ using Mesh.Benchmarks.Processes;
 
 namespace Mesh.Benchmarks.Jobs;
 
-/// <summary>Enqueues jobs as fast as they are stored, and waits until all have run.</summary>
+/// <summary>Enqueues jobs as fast as they are stored, and waits until each of them has run.</summary>
 /// <param name="Count">The number of jobs.</param>
-internal sealed record RunJobs(int Count) : NodeCommand
+/// <param name="Milliseconds">How long each job takes.</param>
+internal sealed record RunJobs(int Count, int Milliseconds) : NodeCommand
 {
     internal const int Producers = 16;
 
@@ -14,20 +15,27 @@ internal sealed record RunJobs(int Count) : NodeCommand
 
     internal override async Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation)
     {
+        var queue = (IJobNode)node;
+        using var workers = await queue.StartWorkersAsync(cancellation);
         var first = JobCounter.Count;
         var watch = Stopwatch.StartNew();
-        await Task.WhenAll(Enumerable.Range(first, Count).GroupBy(number => number % Producers).Select(((IJobNode)node).EnqueueAsync));
+        await Task.WhenAll(Enumerable.Range(first, Count)
+            .GroupBy(number => number % Producers)
+            .Select(numbers => queue.EnqueueAsync(numbers, Milliseconds)));
         var enqueued = watch.Elapsed;
         while (JobCounter.Count < first + Count)
         {
             await Task.Delay(PollInterval, cancellation);
         }
 
-        return new JobTimes(enqueued.TotalSeconds, watch.Elapsed.TotalSeconds);
+        var (maxRunning, repeats) = JobCounter.TakeCounts();
+        return new JobResults(enqueued.TotalSeconds, watch.Elapsed.TotalSeconds, maxRunning, repeats);
     }
 }
 
 /// <summary>The answer to <see cref="RunJobs"/>. Both times begin with the first job.</summary>
 /// <param name="EnqueuedSeconds">The time until the last job was stored.</param>
 /// <param name="Seconds">The time until the last job had run.</param>
-internal sealed record JobTimes(double EnqueuedSeconds, double Seconds) : NodeAnswer;
+/// <param name="MaxRunning">The most jobs that ran at a time.</param>
+/// <param name="Repeats">How often a job ran that had already run.</param>
+internal sealed record JobResults(double EnqueuedSeconds, double Seconds, int MaxRunning, int Repeats) : NodeAnswer;

@@ -17,7 +17,7 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(RemoteKey), "remote-key")]
 [JsonDerivedType(typeof(HeapSize), "heap")]
 [JsonDerivedType(typeof(EventCount), "events")]
-[JsonDerivedType(typeof(JobTimes), "jobs")]
+[JsonDerivedType(typeof(JobResults), "jobs")]
 internal abstract record NodeAnswer;
 
 /// <summary>All nodes see each other. Sent once, without a command.</summary>

@@ -82,7 +82,7 @@ internal sealed class WorkflowNode : IAsyncDisposable
         _database.Dispose();
     }
 
-    private sealed class CountWorkflow : IWorkflowDefinition<int, int>
+    internal sealed class CountWorkflow : IWorkflowDefinition<int, int>
     {
         public async Task<int> RunAsync(IWorkflowContext context, int input, CancellationToken cancellationToken)
         {

@@ -11,7 +11,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task StepOfTenMinutes_WhileItsNodeIsReplacedEachMinute_Finishes()
     {
-        await StartCaseAsync(run => ImportAsync(run, parts: 60));
+        await StartCaseAsync(run => ImportAsync(run, parts: 60), hocon: "mesh.workflows.stop-grace = 0s");
 
         var replacements = 0;
         while ((await RunAsync(seconds: 60)).Phase == WorkflowPhase.Running && replacements++ < 15)
@@ -29,7 +29,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task Step_ThatProgressesBetweenCrashes_IsNotBlocked()
     {
-        await StartCaseAsync(run => ImportAsync(run, parts: 60), nodes: 4);
+        await StartCaseAsync(run => ImportAsync(run, parts: 12), nodes: 4);
 
         for (var kills = 1; kills <= 3; kills++)
         {

@@ -32,10 +32,12 @@ internal sealed class PrintJobs(ScenarioContext context, RepeatingCaller caller)
         var batches = new Queue<int[]>(Enumerable.Range(0, Instances).Chunk(Instances / WorkflowScenarios.Faults.Length));
         var faults = new BankFaults(context, cluster, database, relays, book: null)
         {
-            BeforeEach = () =>
+            // Each fault meets steps that hold a slot and have stored a checkpoint.
+            BeforeEach = async () =>
             {
                 callers.AddRange(batches.Dequeue().Select(jobs.RunAsync));
-                return context.DelayAsync(2.5);
+                await Mailboxes.SettleAsync(context, database.AskAsync, $"select 1 - least(({Claims}), 1)", seconds: 30);
+                await context.DelayAsync(1.5);
             },
         };
         await faults.RunAndPromiseAsync(WorkflowScenarios.Faults, TimeSpan.Zero);
@@ -123,10 +125,11 @@ internal sealed class PrintJobs(ScenarioContext context, RepeatingCaller caller)
             .ToArray();
         var stored = lines.Where(line => !line.IsBegin).ToLookup(line => line.Job);
         var begins = lines.Where(line => line.IsBegin).ToArray();
+        var continued = begins.Count(begin => begin.Page > 0);
         context.Promise(
-            "no attempt begins before a stored checkpoint",
-            !begins.Any(begin => stored[begin.Job].Any(line => line.At < begin.At && line.Page > begin.Page)),
-            $"{begins.Count(begin => begin.Page > 0)} of {begins.Length} attempts have continued from one");
+            "interrupted steps continue at their last checkpoint",
+            continued > 0 && !begins.Any(begin => stored[begin.Job].Any(line => line.At < begin.At && line.Page > begin.Page)),
+            $"{continued} of {begins.Length} attempts have continued from one");
 
         static long Parse(string text) => long.Parse(text, CultureInfo.InvariantCulture);
     }

@@ -8,6 +8,7 @@ namespace Mesh.Faults.Services;
 /// </summary>
 [MeshService("print-job")]
 [AllowHttpControl]
+[AllowHttpQueries]
 internal interface IPrintJob : IWorkflow<PrintPlan, int>, IWorkflowView<PrintView>, IWorkflowControl<PrintPlan>
 {
     /// <summary>Returns the number of pages so far.</summary>
@@ -69,7 +70,7 @@ internal sealed class PrintJobWorkflow(TimeProvider clock) : IWorkflowDefinition
         Write("begin");
         while (page < pages)
         {
-            await Task.Delay(TimeSpan.FromSeconds(0.1), clock, step.CancellationToken);
+            await Task.Delay(TimeSpan.FromSeconds(0.5), clock, step.CancellationToken);
             await step.CheckpointAsync(++page);
             Write("stored");
         }

@@ -226,16 +226,12 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
     public async Task Grants_ThatHavePiledUp_DoNotBeginTogether()
     {
         LimitSettings = limit => limit.Rate = new(1, TimeSpan.FromSeconds(12));
-        await StartClusterAsync(ShipAsync);
+        await StartClusterAsync(ShipOrIdleAsync);
         await StartEachAsync("a1", "a2", "a3", "a4");
         await RunAsync("a1", seconds: 11);
         Configure = await ReplaceWithNodeWithoutCaseAsync();
-        for (var seconds = 0; seconds < 45 && Cluster.Database.Tables.AllMail.Count() < 3; seconds++)
-        {
-            await Cluster.Pass(TimeSpan.FromSeconds(1));
-        }
+        await PassAsync(TimeSpan.FromSeconds(35));
 
-        await Cluster.Pass(TimeSpan.FromSeconds(3));
         await Cluster.StartNode();
 
         var ends = new List<DateTimeOffset>();
@@ -262,6 +258,20 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal(WorkflowPhase.Completed, (await RunAsync("a2", seconds: 90)).Phase);
     }
 
+    [Fact]
+    public async Task Rate_OfAnIdleLimit_OutlastsExpireAfter()
+    {
+        LimitSettings = limit => limit.Rate = new(1, Day);
+        await StartClusterAsync(ShipOrIdleAsync, hocon: "mesh.service-defaults.expire-after = 1h");
+        await StartEachAsync("a1");
+        await Cluster.RunToEnd(Get("a1"));
+        await PassAsync(TimeSpan.FromHours(3));
+
+        await StartEachAsync("a2");
+
+        Assert.Equal(["a1"], Effects);
+    }
+
     [Theory]
     [InlineData("carier", null, "names the limit 'carier'")]
     [InlineData(null, "acme", "no effect without Limit")]
@@ -283,6 +293,16 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
             return "shipped";
         },
         new() { Limit = Limit, Partition = run.Input });
+
+    private async Task<string> ShipOrIdleAsync(Run run) =>
+        run.Input == "idle" ? (await run.Context.ReceiveAsync<Payment>("payment")).Note : await ShipAsync(run);
+
+    /// <summary>Moves the test's clock through the due times of the limit. The script must be <see cref="ShipOrIdleAsync"/>.</summary>
+    private async Task PassAsync(TimeSpan time)
+    {
+        await Job.StartAsync("idle");
+        await Cluster.RunFor(Job, time);
+    }
 
     /// <summary>Starts instances whose partitions are the first letters of their keys.</summary>
     private async Task StartEachAsync(params string[] keys)

@@ -17,7 +17,7 @@ internal sealed class LimitSlots
     private SortedSet<string>? _candidates; // if not null, it includes every partition that has a waiter and a free slot
     private int? _maxPerPartition; // the setting for which the candidates were listed
 
-    public WaiterQueue Waiters { get; } = new();
+    public WaiterQueue Waiters { get; init; } = new();
 
     public IReadOnlyDictionary<string, SlotClaim> Holders => _holders;
 

@@ -63,14 +63,15 @@ public sealed class LimitPartTests
     [Fact]
     public async Task LimitSlots_WithManyFullPartitions_ServesTheOthersInTurnWithoutReadingTheFullOnes()
     {
-        var (slots, holders, waiters) = (new LimitSlots(), new FakeStateMap<string, RawJson>(), new FakeStateMap<string, RawJson>());
+        var slots = new LimitSlots { Waiters = new(pageSize: 5, maxCached: 100) };
+        var (holders, waiters) = (new FakeStateMap<string, RawJson>(), new FakeStateMap<string, RawJson>());
         var (counted, last) = (new CountedReads(waiters), "");
         var queue = new SortedDictionary<string, SlotClaim>(StringComparer.Ordinal);
-        for (var number = 0; number < 25_000; number++)
+        for (var number = 0; number < 1_200; number++)
         {
-            var claim = new SlotClaim(new("limit", $"{number % 500}", $"{number:D5}"), "case", "key", "step", default);
+            var claim = new SlotClaim(new("limit", $"{number % 100}", $"{number:D5}"), "case", "key", "step", default);
             slots.AddWaiter(waiters, queue[claim.Ticket.EntryKey] = claim);
-            if (number < 500)
+            if (number < 100)
             {
                 Grant(claim);
             }

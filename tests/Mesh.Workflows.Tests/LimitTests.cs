@@ -186,13 +186,13 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task Limit_OwnedByANodeWithoutIt_HasTheSettingsOfItsWaiters()
     {
-        await StartClusterAsync(ShipAsync);
-        var first = Cluster.Nodes[0];
+        var names = Enumerable.Range(0, 40).Select(number => $"limit-{number}").ToList();
+        ConfigureMore = mesh => names.ForEach(name => mesh.AddLimit(name, limit => limit.Concurrency = 1));
+        var chosen = "";
+        await StartClusterAsync(run => ShipAsync(run, chosen));
         Configure = mesh => mesh.AddLimit("other", limit => limit.Concurrency = 5);
-        while (Cluster.OwnerOf(LimitCalls.Service, Limit) == first)
-        {
-            await Cluster.StartNode();
-        }
+        var second = await Cluster.StartNode();
+        chosen = names.First(name => Cluster.OwnerOf(LimitCalls.Service, name).Name == second.Name);
 
         await StartEachAsync("a1", "a2");
 
@@ -284,7 +284,9 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
 
     private ICase Get(string key) => Cluster.Get<ICase>(key);
 
-    private Task<string> ShipAsync(Run run) => run.Context.StepAsync(
+    private Task<string> ShipAsync(Run run) => ShipAsync(run, Limit);
+
+    private Task<string> ShipAsync(Run run, string limit) => run.Context.StepAsync(
         "ship",
         async step =>
         {
@@ -292,7 +294,7 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
             await Task.Delay(Work, run.Clock, step.CancellationToken);
             return "shipped";
         },
-        new() { Limit = Limit, Partition = run.Input });
+        new() { Limit = limit, Partition = run.Input });
 
     private async Task<string> ShipOrIdleAsync(Run run) =>
         run.Input == "idle" ? (await run.Context.ReceiveAsync<Payment>("payment")).Note : await ShipAsync(run);

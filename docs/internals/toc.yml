@@ -23,6 +23,8 @@
     href: benchmarks/collections.md
   - name: Workflows
     href: benchmarks/workflows.md
+  - name: Background jobs
+    href: benchmarks/jobs.md
   - name: Timers
     href: benchmarks/timers.md
   - name: Events

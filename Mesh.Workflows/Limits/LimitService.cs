@@ -81,7 +81,8 @@ internal sealed class LimitService(
         {
             if (limits.IsMissing(holder.Service))
             {
-                // Nobody would answer. If the workflow returns, the holder's grant or its lease has expired, so it asks again.
+                // Nobody would answer. If the workflow returns, the holder asks again, because its grant or its lease has expired.
+                // The grant of a replacement ticket does not expire, so that one attempt can exceed the limit.
                 slots.RemoveHolder(holders, holder.Ticket);
                 slots.MissingServices.Add(holder.Service);
                 commit.OnCommitted(() => limits.Log.Of(name.Value).LimitedWorkflowMissing(holder.Service, name.Value));

@@ -81,8 +81,13 @@ internal sealed class AnswerStore(WorkflowEngine engine, IStateMap<string, RawJs
 
         var count = 0;
         var expired = answers.Entries(KeyRange.Before(OpenRequest.GetIdPrefix(oldest)), limit: MaxRemovals);
-        await foreach (var (id, _) in expired.ConfigureAwait(false))
+        await foreach (var (id, answer) in expired.ConfigureAwait(false))
         {
+            if (answer.ToRecord<OperationOutcome>().At > oldest) // the request has waited for long, and its caller may ask again
+            {
+                continue;
+            }
+
             answers.Remove(id);
             if (OpenRequest.FindCallId(id) is { } callId)
             {

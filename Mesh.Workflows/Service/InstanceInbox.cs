@@ -50,6 +50,9 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
 
     private string CreateId() => OpenRequest.GetIdPrefix(store.Now) + engine.CreateId();
 
+    private bool HasWaitingSender(string method, OpenRequest? request) => request is { IsCall: true } or { ReplyTo: not null }
+        || (!store.IsOneWay && engine.Definition.Contract.Find(method)?.On is null);
+
     private async ValueTask AddAsync(SignalDelivery delivery, OpenRequest? request)
     {
         var life = new InstanceLife(engine, key, store);
@@ -59,12 +62,16 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         {
             instance = life.CreateRun(input);
         }
-        else if (instance.EndedAt is not null && (store.IsOneWay || engine.Definition.Contract.Find(method)?.On is not null))
+        else if (instance.EndedAt is not null && !HasWaitingSender(method, request))
         {
             // The sender would never see a refusal, and no retry could succeed.
             var (monitor, instanceKey) = (engine.Monitor, key);
             store.AfterCommit(() => monitor.OnSignalDropped(instanceKey, method));
             return;
+        }
+        else if (delivery.Restart != WorkflowRestart.Never && HasWaitingSender(method, request))
+        {
+            life.ThrowIfBeingCancelled();
         }
 
         Events.ThrowIfNotActive(instance);

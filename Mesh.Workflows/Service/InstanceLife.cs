@@ -22,15 +22,14 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         }
 
         var existing = EndIfTimedOut();
+        if (options is { Restart: not WorkflowRestart.Never })
+        {
+            ThrowIfBeingCancelled();
+        }
+
         if (InstanceEvents.MayStart(existing, options?.Restart ?? default))
         {
             await BeginAsync(CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
-        }
-        else if (existing is { IsActive: true, CancelledAt: not null } && options is { Restart: not WorkflowRestart.Never })
-        {
-            // Taking this for a repeated start would leave the caller without a run.
-            throw MeshException.Refused(
-                "not-ended", $"The workflow instance {Name} is being cancelled. Wait until it has ended, and then start it again.");
         }
         else if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
         {
@@ -39,6 +38,16 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         }
 
         store.MessageAnswer?.Result = ChildWatch.WriteRun(store.Instance.Id);
+    }
+
+    /// <summary>Refuses a restart. Passing it to the run that is ending would leave the caller without a run.</summary>
+    public void ThrowIfBeingCancelled()
+    {
+        if (store.Instance is { IsActive: true, CancelledAt: not null })
+        {
+            throw MeshException.Refused(
+                "not-ended", $"The workflow instance {Name} is being cancelled. Wait until it has ended, and then start it again.");
+        }
     }
 
     /// <summary>The reminder can be late, and a run whose time has passed must not accept a start or a signal.</summary>

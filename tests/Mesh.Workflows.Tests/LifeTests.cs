@@ -97,6 +97,7 @@ public sealed class LifeTests(ITestOutputHelper output) : CaseTest(output)
         await Case.CancelAsync();
 
         await AssertRefusedAsync("not-ended", () => Case.StartAsync("input", Again));
+        await AssertRefusedAsync("not-ended", () => Case.StartAndPay("input", new(1)));
         await Case.StartAsync("input");
     }
 

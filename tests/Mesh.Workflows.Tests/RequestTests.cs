@@ -4,6 +4,13 @@ namespace Mesh.Workflows.Tests;
 
 public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
 {
+    [MeshService("receipt")]
+    internal interface IReceipt : IWorkflow<string>
+    {
+        [On<Shipped>]
+        ValueTask<int> OnShipped(Shipped shipped);
+    }
+
     [Fact]
     public async Task Request_ThatIsAnsweredOrRefused_ReachesItsCallerAndTheInstanceContinues()
     {
@@ -214,6 +221,40 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal(1, CountAnswers());
     }
 
+    [Fact]
+    public async Task Answer_AfterAWaitOfDays_IsKeptForADay()
+    {
+        await StartCaseAsync(async run =>
+        {
+            await run.Context.SleepAsync("pause", 2 * Day);
+            return await ServeAsync(run);
+        });
+        var repeated = Cluster.Get<ICase>(Key, new() { RequestId = "late" });
+        var first = repeated.Withdraw(new(30)).AsTask();
+        await WaitForUnreceivedAsync(1);
+        Clock.Advance(Day);
+        await Assert.ThrowsAsync<MeshException>(() => first);
+        await RunAsync(seconds: Day.TotalSeconds);
+
+        Assert.Equal(69, await Case.Withdraw(new(1))); // removes the expired answers
+
+        Assert.Equal(70, await repeated.Withdraw(new(30)));
+    }
+
+    [Fact]
+    public async Task Request_ThatAlsoHandlesEvents_IsRefusedAfterTheEnd()
+    {
+        ConfigureMore = mesh => mesh.AddWorkflow<IReceipt, EmptyWorkflow>();
+        await StartClusterAsync(async run => await GetCodeAsync(
+            () => run.Context.To<IReceipt>(Key).CallAsync("ask", receipt => receipt.OnShipped(new(1)))));
+        var ended = Cluster.Get<IReceipt>(Key);
+        await ended.StartAsync("input");
+        await Job.StartAsync("caller");
+
+        Assert.Equal("already-ended", await GetCodeAsync(async () => await ended.OnShipped(new(1))));
+        Assert.Equal("already-ended", await Job.GetResultAsync().WaitAsync(Timeout));
+    }
+
     [Theory]
     [InlineData("twice", "invalid-operation", "is answered twice")]
     [InlineData("as a signal", "invalid-operation", "Use ReceiveRequestAsync<Withdrawal, ")]
@@ -272,5 +313,10 @@ public sealed class RequestTests(ITestOutputHelper output) : CaseTest(output)
                 call.Result = -cents;
             }
         }
+    }
+
+    private sealed class EmptyWorkflow : IWorkflowDefinition<string>
+    {
+        public Task RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

@@ -90,6 +90,43 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
         Assert.Equal(["pack", "ship"], Effects.Order(StringComparer.Ordinal));
     }
 
+    [Fact]
+    public async Task Retry_AfterTheCancelledChildWasDeleted_StartsThatChildAgain()
+    {
+        await StartCaseAsync(async run =>
+        {
+            if (run.Input == "child")
+            {
+                var wasDown = await run.Context.StepAsync("check", _ => _isDown);
+                await run.Context.SleepAsync("wait", wasDown ? 100 * Day : TimeSpan.Zero, run.Token);
+                return "wrapped";
+            }
+
+            using var others = new CancellationTokenSource();
+            var gift = run.Context.To<ICase>("gift").RunAsync("gift", "child", others.Token);
+            try
+            {
+                await Flaky(run, "ship");
+            }
+            catch (MeshException)
+            {
+                others.Cancel();
+                throw;
+            }
+
+            return await gift;
+        });
+        var child = Cluster.Get<ICase>("gift");
+        Assert.Equal(WorkflowPhase.Failed, (await Cluster.RunToEnd(Case)).Phase);
+        Assert.Equal(WorkflowPhase.Cancelled, (await child.GetStatusAsync()).Phase);
+
+        _isDown = false;
+        await child.DeleteAsync();
+        await Case.RetryAsync();
+
+        Assert.Equal("wrapped", (await Cluster.RunToEnd(Case)).Result);
+    }
+
     [Theory]
     [InlineData(0, null)]
     [InlineData(2, "round 1")]

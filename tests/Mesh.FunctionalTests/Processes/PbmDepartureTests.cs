@@ -26,6 +26,9 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         Assert.EndsWith("This node is leaving the cluster.", drained.Lines[^1], StringComparison.Ordinal);
         Assert.Equal(ExitCode.Stopped, await nodes[1].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1");
+
+        // Without a quorum, this node exits after about 19 s. On a busy machine, that is just when the next test has restarted its peers.
+        await nodes[0].KillAsync();
     }
 
     [Fact]

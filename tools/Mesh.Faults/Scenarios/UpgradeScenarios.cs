@@ -30,6 +30,7 @@ internal static class UpgradeScenarios
         ["1.2.2"] = "95d1f9baea4af821585a001621a0d637508283a2",
         ["1.3.0"] = "169841cfb018a34a8b3541db31b6b5d48ecbe034",
         ["1.4.0"] = "528ab85b1abd76cdb954e5f76f379877ad873b7c",
+        ["1.5.0"] = "44bf8bbb2ac1c6150cebb64f057b3c503adb2d1e",
     };
 
     internal static Scenario[] All { get; } =
@@ -45,6 +46,7 @@ internal static class UpgradeScenarios
         OfBank("23u", "1.2.2"),
         OfBank("23v", "1.3.0"),
         OfBank("23w", "1.4.0"),
+        OfBank("23x", "1.5.0"),
         OfUpstreams("23k", "0.3.0"),
         OfUpstreams("23l", "0.4.0"),
         OfUpstreams("23m", "0.5.0"),

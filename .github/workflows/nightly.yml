@@ -20,7 +20,7 @@ jobs:
         steps:
           - simulations handovers
           - banks
-          - topics workflows properties
+          - topics workflows features properties
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards
           - bank replicas events alerts

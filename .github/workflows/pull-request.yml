@@ -26,7 +26,7 @@ jobs:
       fail-fast: false
       matrix:
         steps:
-          - format secrets words fast sbom
+          - format secrets words github fast sbom
           - slow
           - compat faults
           - packages previous
@@ -61,4 +61,4 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/setup
-      - run: dotnet test
+      - run: dotnet test -p:Optimize=false # as on a contributor's machine; the Linux jobs test optimized code

@@ -20,7 +20,7 @@ jobs:
         steps:
           - simulations handovers
           - banks
-          - topics workflows features properties
+          - topics workflows features properties unoptimized
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards
           - bank replicas events alerts

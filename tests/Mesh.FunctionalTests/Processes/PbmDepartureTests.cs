@@ -27,7 +27,7 @@ public sealed class PbmDepartureTests(ThreeProcesses three)
         Assert.Equal(ExitCode.Stopped, await nodes[1].EndedAsync(Patience));
         await SeesAsync(nodes, nodes[0], "node1");
 
-        // Without a quorum, this node exits after about 19 s. On a busy machine, that is just when the next test has restarted its peers.
+        // Without a quorum, node1 exits after about 19 s. Kill node1 now, so that it does not exit during the next test.
         await nodes[0].KillAsync();
     }
 

@@ -130,7 +130,7 @@ internal sealed partial class HoconParser
         }
     }
 
-    private static string WithoutSign(string key, string? comma) => comma is not null && char.IsAsciiDigit(key[0])
+    private static string WithoutSign(string key, string? comma) => comma is not null && key is [>= '0' and <= '9', ..]
         ? $"has the number {comma},{key} with a decimal comma; use a decimal point: {comma}.{key}"
         : $"has the key {SettingsTree.Quote(key)} without a value; add '=' and a value, or start the line with '#' if it is a comment";
 

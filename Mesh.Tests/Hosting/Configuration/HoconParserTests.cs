@@ -178,6 +178,14 @@ public sealed class HoconParserTests
         Assert.NotEmpty(MeshConfig.Load([new HoconSource("x", text)], TestDeployment.Variables()).Faults);
 
     [Fact]
+    public void Parse_EmptyKeyAfterANumberAndAComma_ReportsAKeyWithoutAValue()
+    {
+        var faults = HoconParser.Parse(new HoconSource("x.conf", "a = 3,\"\"")).Faults;
+
+        Assert.Contains("the key \"\" without a value", Assert.Single(faults), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void AKeyOfAVariableGoesWithItsWholeName()
     {
         var read = HoconParser.Parse(new HoconSource("x.conf", "a = 1, my key.\"b\\\"c\" = # why\n  ${?B}\nd = 2"));

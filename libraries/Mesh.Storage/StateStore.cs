@@ -172,7 +172,7 @@ internal sealed class StateStore : IAsyncDisposable
 
         if (commit.Sent.Count > 0 && !Older.AreThere)
         {
-            commit = commit with { Sent = [.. commit.Sent.Select(message => message with { Id = message.Id ?? NewId() })] };
+            commit = commit with { Sent = [.. commit.Sent.Select(message => message with { Id = message.Id ?? NewMessageId() })] };
         }
 
         if (commit.Transaction is { } transaction)
@@ -192,7 +192,7 @@ internal sealed class StateStore : IAsyncDisposable
     public Task<SendResult> SendAsync(IReadOnlyList<InboxItem> items, CancellationToken cancellationToken)
     {
         InboxItem[] named =
-            [.. items.Select(item => item with { Messages = [.. item.Messages.Select(message => message with { Id = NewId() })] })];
+            [.. items.Select(item => item with { Messages = [.. item.Messages.Select(message => message with { Id = NewMessageId() })] })];
         var entry = new SendEntry(named, _options.Resumption, cancellationToken);
         return RunAsync(_sends, entry, entry.Result);
     }
@@ -369,6 +369,8 @@ internal sealed class StateStore : IAsyncDisposable
             return await result.ConfigureAwait(false);
         }
     }
+
+    private Guid? NewMessageId() => NewId() is { } random ? MessageIds.Create(random, DueClock.GetUtcNow()) : null;
 
     private Task<StoredRow?> ReadRowAsync(DurableKey key, Func<DurableKey, Task<StoredRow?>> read, CancellationToken giveUp) =>
         key.Fault() is null ? _reads.RunAsync(() => read(key), giveUp) : Task.FromResult<StoredRow?>(null);

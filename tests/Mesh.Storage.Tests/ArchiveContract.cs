@@ -219,9 +219,50 @@ public abstract class ArchiveContract : StoreTest
         await Store.PostponeAsync(Key("ben"), (await WaitingAsync("ben"))[0].Name, 10, null, default);
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("carl"), Reminders = Json("{}"), Wake = Noon }, default);
 
-        Assert.Equal([new Backlog("account", Waiting: 1, Parked: 1, Late: 0)], await Archive.CountAsync(Noon));
-        Assert.Equal([new Backlog("account", Waiting: 1, Parked: 1, Late: 1)], await Archive.CountAsync(Noon + TimeSpan.FromSeconds(10)));
+        Assert.True(await Archive.CountAsync(Noon) is [("account", Waiting: 1, Parked: 1, Late: 0)]);
+        Assert.True(await Archive.CountAsync(Noon + TimeSpan.FromSeconds(10)) is [("account", Waiting: 1, Parked: 1, Late: 1)]);
         await Archive.PingAsync(default);
+    }
+
+    [StoreFact]
+    public async Task CountAsync_WorkOfSeveralAges_ReturnsTheOldestThatIsNotParked()
+    {
+        var toCart = SentAgo("eva", 20) with { To = new("cart", "eva") };
+        OutgoingMessage[] messages = [SentAgo("dora", 50), SentAgo("carl", 40), SentAgo("ben", 30), toCart];
+        var commit = new KeyCommit { Before = await ClaimAsync("anna"), Sent = messages, Reminders = Json("{}"), Wake = Noon.AddHours(-1) };
+        await Store.CommitAsync(commit, default);
+        Assert.Equal(TimeSpan.FromSeconds(50), (await Archive.CountAsync(Noon))[0].MessageAge);
+
+        await Store.PostponeAsync(Key("dora"), (await WaitingAsync("dora"))[0].Name, 10, null, default);
+        await Store.PostponeAsync(Key("carl"), (await WaitingAsync("carl"))[0].Name, 1, Noon.AddHours(1), default);
+
+        Assert.Equal(
+            [
+                new Backlog("account", 2, 1, 1) { MessageAge = TimeSpan.FromSeconds(40), ReminderAge = TimeSpan.FromHours(1) },
+                new Backlog("cart", 1, 0, 0) { MessageAge = TimeSpan.FromSeconds(20) },
+            ],
+            await Archive.CountAsync(Noon));
+
+        static OutgoingMessage SentAgo(string key, int seconds) => To(key, 1) with { Id = Guid.CreateVersion7(Noon.AddSeconds(-seconds)) };
+    }
+
+    [StoreFact]
+    public async Task CountAsync_MessageOfACommit_HasTheTimeOfTheCommit()
+    {
+        var before = TimeProvider.System.GetUtcNow().AddSeconds(-1);
+        await SendAsync("anna", "ben");
+        var later = TimeProvider.System.GetUtcNow().AddHours(1);
+
+        Assert.InRange((await Archive.CountAsync(later))[0].MessageAge!.Value, TimeSpan.FromHours(1), later - before);
+    }
+
+    [StoreFact]
+    public async Task CountAsync_RandomIdThatLooksLikeVersion7_HasNoAge()
+    {
+        var message = To("ben", 1) with { Id = Guid.Parse("f3a1c2d4-55e6-7abc-9def-0123456789ab") };
+        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Sent = [message] }, default);
+
+        Assert.Null((await Archive.CountAsync(Noon))[0].MessageAge);
     }
 
     [StoreFact]
@@ -240,10 +281,15 @@ public abstract class ArchiveContract : StoreTest
     [StoreFact]
     public async Task ABacklogHidesThatOfNoOtherService()
     {
-        var messages = Enumerable.Repeat(To("ben", 1), 10_001).Append(new OutgoingMessage(new DurableKey("cart", "ben"), "add", Json("1")));
-        await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Sent = [.. messages] }, default);
+        await Beside.QueryAsync($"""
+            with recursive numbers(n) as (select 0 union all select n + 1 from numbers where n <= {Backlog.MaxCount})
+            insert into mesh_message (service, key, method, body)
+            select case n when 0 then 'cart' else 'account' end, 'ben', 'add', '1' from numbers
+            """);
 
-        Assert.Equal([new Backlog("account", 10_000, 0, 0), new Backlog("cart", 1, 0, 0)], await Archive.CountAsync(Noon));
+        var counts = await Archive.CountAsync(Noon);
+
+        Assert.Equal([("account", Backlog.MaxCount), ("cart", 1L)], counts.Select(count => (count.Service, count.Waiting)));
     }
 
     private static OutgoingMessage To(string key, int number) => new(Key(key), "deposit", Json($"{{\"n\":{number}}}"));

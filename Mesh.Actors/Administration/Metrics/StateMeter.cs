@@ -49,6 +49,18 @@ internal static class StateMeter
             "{key}",
             "Keys with a reminder that is at least 10 seconds overdue.");
         meter.CreateObservableGauge(
+            "mesh.state.messages.age",
+            () => backlog.Current
+                .Where(one => one.MessageAge is not null)
+                .Select(one => Labels.Of(one.MessageAge!.Value.TotalSeconds, Labels.Service, one.Service)),
+            "s",
+            "Time since the oldest waiting message was sent.");
+        meter.CreateObservableGauge(
+            "mesh.state.reminders.age",
+            () => backlog.Current.Select(one => Labels.Of(one.ReminderAge.TotalSeconds, Labels.Service, one.Service)),
+            "s",
+            "Time since the oldest late reminder was due.");
+        meter.CreateObservableGauge(
             "mesh.state.store.up", () => UpOf(store), "{state}", "Whether the state store accepts writes from this node: 1 or 0.");
     }
 

@@ -29,18 +29,27 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
                 return [];
             }
 
-            var (now, askedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _askedAt));
-            if (store.Connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
-                && Interlocked.CompareExchange(ref _askedAt, now.Ticks, askedAt) == askedAt)
-            {
-                _ = CountAsync(now);
-            }
-
-            var last = _last;
-            return last.At == TimeSpan.MinValue || now - last.At > MaxAge
-                ? []
-                : services.Select(service => last.Services.FirstOrDefault(one => one.Service == service) ?? new(service, 0, 0, 0));
+            return GetRecentCounts() is { } counts
+                ? services.Select(service => counts.FirstOrDefault(one => one.Service == service) ?? new(service, 0, 0, 0))
+                : [];
         }
+    }
+
+    /// <summary>The last count for all services, on any node; empty before the first count, and while the store does not answer.</summary>
+    public IReadOnlyList<Backlog> All => GetRecentCounts() ?? [];
+
+    /// <summary>Returns the last count unless it is too old, and starts the next count if that is due.</summary>
+    private IReadOnlyList<Backlog>? GetRecentCounts()
+    {
+        var (now, askedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _askedAt));
+        if (store.Connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
+            && Interlocked.CompareExchange(ref _askedAt, now.Ticks, askedAt) == askedAt)
+        {
+            _ = CountAsync(now);
+        }
+
+        var last = _last;
+        return last.At == TimeSpan.MinValue || now - last.At > MaxAge ? null : last.Services;
     }
 
     /// <summary>The services whose mail this node looks after.</summary>

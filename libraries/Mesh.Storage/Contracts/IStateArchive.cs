@@ -54,7 +54,7 @@ internal interface IStateArchive
     /// <param name="count">The maximum number of keys.</param>
     Task<IReadOnlyList<KeyItem>> ListKeysAsync(DurableKey from, int count);
 
-    /// <summary>Counts the waiting work of each service that has any. Each count stops at 10,000.</summary>
+    /// <summary>Counts the waiting work of each service that has any.</summary>
     Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now);
 
     /// <summary>Checks that the database accepts the kind of write that a request makes.</summary>

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Mesh.Storage.Queries;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -178,7 +179,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => connections.RunAsync<IReadOnlyList<Backlog>>(
-        Backlog.Count("$1", "$2"),
+        BacklogSql.Create("$1", "$2"),
         parameters =>
         {
             parameters.Add(Nullable((now - Backlog.LateAfter).UtcDateTime, NpgsqlDbType.TimestampTz));
@@ -189,7 +190,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
             var services = new List<Backlog>();
             while (await rows.ReadAsync().ConfigureAwait(false))
             {
-                services.Add(new Backlog(rows.GetString(0), rows.GetInt64(1), rows.GetInt64(2), rows.GetInt64(3)));
+                services.Add(BacklogSql.Read(rows, rows.GetFieldValue<Guid?>(4), rows.GetFieldValue<DateTimeOffset?>(5), now));
             }
 
             return services;

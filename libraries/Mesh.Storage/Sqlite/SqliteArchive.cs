@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
+using Mesh.Storage.Queries;
 using Microsoft.Data.Sqlite;
 
 namespace Mesh.Storage.Sqlite;
@@ -167,8 +168,12 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<Backlog>> CountAsync(DateTimeOffset now) => reader.RunAsync<IReadOnlyList<Backlog>>(session => session.All(
-        Backlog.Count("$0", "$1"),
-        row => new Backlog(row.GetString(0), row.GetInt64(1), row.GetInt64(2), row.GetInt64(3)),
+        BacklogSql.Create("$0", "$1"),
+        row => BacklogSql.Read(
+            row,
+            SqliteStatements.Bytes(row, 4) is { } id ? new Guid(id, bigEndian: true) : null,
+            row.IsDBNull(5) ? null : DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(5)),
+            now),
         (now - Backlog.LateAfter).ToUnixTimeMilliseconds(),
         KeyWake.Earliest.ToUnixTimeMilliseconds()));
 

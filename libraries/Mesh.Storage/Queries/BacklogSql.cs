@@ -1,0 +1,60 @@
+using System.Data.Common;
+
+namespace Mesh.Storage.Queries;
+
+/// <summary>The query for the <see cref="Backlog"/> of each service, in SQL that both databases accept.</summary>
+/// <remarks>
+/// The query finds the services through the indexes, and has a limit for each service, so that one service's backlog cannot hide
+/// another's. No index has only the parked messages, so their count also passes the index entries of messages that wait for a retry.
+/// </remarks>
+internal static class BacklogSql
+{
+    /// <summary>Returns the query. Its last two columns are the ID of the oldest message and the time of the oldest reminder.</summary>
+    /// <param name="late">The parameter with the time before which reminders are late.</param>
+    /// <param name="earliest">The parameter with <see cref="KeyWake.Earliest"/>.</param>
+    /// <param name="limit">The number at which each count stops.</param>
+    public static string Create(string late, string earliest, int limit = Backlog.MaxCount)
+    {
+        // These stay separate, because SQLite would evaluate their union only for the first service.
+        var ready = $"from ({Rows("seq", "mesh_message", "not parked", "key, seq", limit)}) as few";
+        var postponed = $"from ({Rows("seq", "mesh_message", "parked and due is not null", "due, key", limit)}) as few";
+        var isLate = $"wake between {earliest} and {late}";
+        return $"""
+            with recursive
+              {Services("waiting", "mesh_message", "not parked", "key")},
+              {Services("aside", "mesh_message", "parked", "key")},
+              {Services("reminded", "mesh_state", "wake is not null", "wake")}
+            select service,
+              (select count(*) {ready}) + (select count(*) {postponed}),
+              (select count(*) from ({Rows("1", "mesh_message", "parked and due is null", "key", limit)}) as few),
+              (select count(*) from ({Rows("1", "mesh_state", isLate, "wake, key", limit)}) as few),
+              (select id from mesh_message where seq in ((select min(seq) {ready}), (select min(seq) {postponed}))
+                order by seq limit 1),
+              ({Rows("wake", "mesh_state", isLate, "wake, key", 1)})
+              from (select service from waiting union select service from aside union select service from reminded) as s
+             where service is not null order by service
+            """;
+    }
+
+    /// <summary>Reads a row. The caller reads the last two columns, because their types depend on the database.</summary>
+    public static Backlog Read(DbDataReader row, Guid? oldestMessage, DateTimeOffset? oldestReminder, DateTimeOffset now)
+    {
+        var waiting = Math.Min(row.GetInt64(1), Backlog.MaxCount);
+        return new(row.GetString(0), waiting, row.GetInt64(2), row.GetInt64(3))
+        {
+            MessageAge = waiting == 0 ? TimeSpan.Zero : MessageIds.GetAge(oldestMessage, now),
+            ReminderAge = now - (oldestReminder ?? now),
+        };
+    }
+
+    private static string Services(string name, string table, string condition, string next) => $"""
+        {name}(service) as (
+            select (select service from {table} where {condition} order by service, {next} limit 1)
+            union all
+            select (select service from {table} where {condition} and service > {name}.service order by service, {next} limit 1)
+              from {name} where service is not null)
+        """;
+
+    private static string Rows(string column, string table, string condition, string order, int limit) =>
+        $"select {column} from {table} where service = s.service and {condition} order by {order} limit {limit}";
+}

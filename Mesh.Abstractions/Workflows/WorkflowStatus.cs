@@ -73,6 +73,10 @@ public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, 
     /// <summary>The limit whose slot the step holds if it is running, and otherwise waits for; null for none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Limit { get; init; }
+
+    /// <summary>Since when the step has waited for a free worker; null if it does not wait for a worker.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public DateTimeOffset? QueuedAt { get; init; }
 }
 
 /// <summary>An entry in the history of a workflow instance.</summary>

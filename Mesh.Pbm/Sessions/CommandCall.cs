@@ -17,7 +17,7 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
     /// <exception cref="PbmException">It failed, or did not end in time.</exception>
     /// <exception cref="OperationCanceledException">The user interrupted.</exception>
     public async Task<int> RunAsync(
-        CommandRequest request, IEnumerable<IReadOnlyList<CommandFile>> runs, TimeSpan limit, CancellationToken interrupted)
+        CommandRequest request, IEnumerable<IReadOnlyList<CommandFile>> runs, CommandLimit limit, CancellationToken interrupted)
     {
         var (done, sent) = (0L, 0L);
         using var parts = runs.GetEnumerator();
@@ -59,9 +59,9 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
     }
 
     private async Task RunAsync(
-        CommandRequest request, IReadOnlyList<CommandFile> files, TimeSpan limit, CancellationToken interrupted)
+        CommandRequest request, IReadOnlyList<CommandFile> files, CommandLimit limit, CancellationToken interrupted)
     {
-        using var late = new CancellationTokenSource(limit, clock);
+        using var late = new CancellationTokenSource(limit.Time, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(late.Token, interrupted);
         try
         {
@@ -71,9 +71,16 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
             }
 
             await session.StartAsync(request, either.Token);
-            while (!Print(await session.ReceiveAsync(either.Token)))
+            InspectionMessage response;
+            do
             {
+                response = await session.ReceiveAsync(either.Token);
+                if (limit.IsPerResponse)
+                {
+                    late.CancelAfter(limit.Time);
+                }
             }
+            while (!Print(response));
         }
         catch (OperationCanceledException)
         {
@@ -81,7 +88,7 @@ internal sealed class CommandCall(NodeSession session, OutputPrinter printer, Ti
             interrupted.ThrowIfCancellationRequested();
             throw new PbmException(ExitCode.TimedOut, string.Create(
                 CultureInfo.InvariantCulture,
-                $"\"{request.Palette} {request.Command}\" timed out after {limit.TotalSeconds} s. Use --timeout to allow more time."));
+                $"\"{request.Palette} {request.Command}\" timed out after {limit.Time.TotalSeconds} s. Use --timeout to allow more time."));
         }
     }
 

@@ -17,6 +17,12 @@ internal static class CommandLimits
     /// <summary>
     /// The limit for a command, given the user's own limit. The default is infinite for a command that runs until it is interrupted.
     /// </summary>
-    public static TimeSpan ForCommand(CommandDescription command, TimeSpan? asked) =>
-        asked ?? (command.Streams ? Timeout.InfiniteTimeSpan : Default);
+    public static CommandLimit ForCommand(CommandDescription command, TimeSpan? asked) => asked is null && command.ReportsProgress
+        ? new(Default, IsPerResponse: true)
+        : new(asked ?? (command.Streams ? Timeout.InfiniteTimeSpan : Default), IsPerResponse: false);
 }
+
+/// <summary>The time limit of a command.</summary>
+/// <param name="Time">How long the client waits.</param>
+/// <param name="IsPerResponse">Whether the time starts again with each response of the node.</param>
+internal readonly record struct CommandLimit(TimeSpan Time, bool IsPerResponse);

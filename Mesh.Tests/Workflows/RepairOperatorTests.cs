@@ -80,6 +80,19 @@ public sealed class RepairOperatorTests(RepairNode node) : IClassFixture<RepairN
     }
 
     [Fact]
+    public async Task RetryAll_AnInstanceFailsAgain_RetriesItOnce()
+    {
+        var repair = await RepairWorkflow.StartAsync(
+            node.Host, "all-1", RepairWorkflow.Hopeless, status => status.Phase == WorkflowPhase.Failed);
+        var failedAt = (await repair.GetStatusAsync()).EndedAt;
+
+        Mentions.All(await RunAsync("retry", "repair", "--all", "--prefix", "all-"), "Retried 1 instance of repair.");
+
+        await Assert.ThrowsAsync<MeshException>(() => repair.GetResultAsync());
+        Assert.NotEqual(failedAt, (await repair.GetStatusAsync()).EndedAt);
+    }
+
+    [Fact]
     public async Task Retry_InTheDashboard_NeedsAConfirmation()
     {
         await using var host = await RepairWorkflow.StartHostAsync(DashboardGateway.Tokens);

@@ -33,6 +33,15 @@ internal sealed class WorkflowOperations(
         return await query.GetPageAsync(limit, continuationToken, cancellationToken).ConfigureAwait(false);
     }
 
+    /// <summary>Lists the instances in a phase by key. That is the order of the index, so a page reads no other instances.</summary>
+    public async Task<MeshQueryPage<WorkflowInfo>> ListByKeyAsync(
+        string service, WorkflowPhase phase, string? keyPrefix, int limit, string? continuationToken, CancellationToken cancellationToken)
+    {
+        var query = CreateQuery(service).Where(info => info.Phase == phase);
+        query = keyPrefix is null ? query : query.WithKeyPrefix(keyPrefix);
+        return await query.GetPageAsync(limit, continuationToken, cancellationToken).ConfigureAwait(false);
+    }
+
     public async Task<MeshQueryPage<WorkflowInfo>> ListRetryingAsync(
         string service, string? keyPrefix, int limit, string? continuationToken, CancellationToken cancellationToken)
     {
@@ -80,9 +89,17 @@ internal sealed class WorkflowOperations(
     public Task<WorkflowStatus<JsonElement?>> RetryAsync(string service, string key, CancellationToken cancellationToken) =>
         CallAsync<WorkflowStatus<JsonElement?>>(service, key, "$retry", new { }, isReadOnly: false, cancellationToken);
 
-    /// <summary>Deletes an instance that has ended.</summary>
-    public Task DeleteAsync(string service, string key, CancellationToken cancellationToken) =>
-        SendAsync(Find(service).Definition.Service, key, "$delete", [], isReadOnly: false, cancellationToken);
+    /// <summary>Deletes an instance that has ended. Returns its last status.</summary>
+    public async Task<WorkflowStatus<JsonElement?>> DeleteAsync(string service, string key, CancellationToken cancellationToken)
+    {
+        var status = await GetStatusAsync(service, key, cancellationToken).ConfigureAwait(false);
+        if (status.Phase != WorkflowPhase.NotStarted)
+        {
+            await SendAsync(service, key, "$delete", [], isReadOnly: false, cancellationToken).ConfigureAwait(false);
+        }
+
+        return status;
+    }
 
     public async Task<LimitStatus> GetLimitAsync(string name, int count, CancellationToken cancellationToken)
     {

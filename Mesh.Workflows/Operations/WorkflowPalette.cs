@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Inspection;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;
@@ -15,6 +16,9 @@ internal static class WorkflowPalette
 
     private static readonly ArgumentDefinition Service = StoreAccess.Service("the name of the workflow");
     private static readonly ArgumentDefinition Key = ArgumentDefinition.Positional("key", "the key of the instance");
+    private static readonly ArgumentDefinition Yes = ArgumentDefinition.FlagOf(
+        "yes", "confirm --all; without this flag, the command only counts the instances", "-y", "--yes");
+
     private static readonly WorkflowPhase[] Phases = [.. Enum.GetValues<WorkflowPhase>().Except([WorkflowPhase.NotStarted])];
 
     public static Palette Create() => new("workflows", "Inspects and manages workflow instances.",
@@ -51,32 +55,24 @@ internal static class WorkflowPalette
             "Sends a signal to an instance.",
             [Service, Key, ArgumentDefinition.Positional("method", "the signal's method"), ArgumentDefinition.Positional("value", "the value as JSON")],
             (operations, context) => SendAsync(operations, context, context.Arguments.Required("method"), "value")),
-        Command(
-            "cancel",
+        ChangeCommand(
+            InstanceAction.Cancel,
             "Cancels an instance, whose code can then compensate.",
-            [Service, Key],
-            (operations, context) => ChangeAsync(context, operations.CancelAsync)),
-        Command(
-            "resume",
-            "Lets a blocked instance try again now.",
-            [Service, Key],
-            (operations, context) => ChangeAsync(context, operations.ResumeAsync)),
-        Command(
-            "terminate",
+            (operations, _) => operations.CancelAsync),
+        ChangeCommand(InstanceAction.Resume, "Lets a blocked instance try again now.", (operations, _) => operations.ResumeAsync),
+        ChangeCommand(
+            InstanceAction.Terminate,
             "Ends an instance without running its code. Nothing is compensated, and this cannot be undone.",
-            [Service, Key, ArgumentDefinition.Switch("reason", "the reason, which callers can see in the status", null, "--reason")],
-            (operations, context) => ChangeAsync(
-                context, (service, key, token) => operations.TerminateAsync(service, key, context.Arguments.Value("reason"), token))),
-        Command(
-            "retry",
+            (operations, arguments) => (service, key, token) => operations.TerminateAsync(service, key, arguments.Value("reason"), token),
+            ArgumentDefinition.Switch("reason", "the reason, which callers can see in the status", null, "--reason")),
+        ChangeCommand(
+            InstanceAction.Retry,
             "Continues a failed instance from its failed steps, unless it has compensated.",
-            [Service, Key],
-            (operations, context) => ChangeAsync(context, operations.RetryAsync)),
-        Command(
-            "delete",
+            (operations, _) => operations.RetryAsync),
+        ChangeCommand(
+            InstanceAction.Delete,
             "Deletes an instance that has ended, so that its key can be started again. This cannot be undone.",
-            [Service, Key],
-            DeleteAsync),
+            (operations, _) => operations.DeleteAsync),
         Command(
             "limits",
             "Shows the steps that hold a slot of a limit, and those that wait. Without a limit, counts them for each.",
@@ -96,6 +92,36 @@ internal static class WorkflowPalette
         async IAsyncEnumerable<Output> RunAsync(CommandContext context)
         {
             yield return await context.UseStoreAsync(_ => run(context.Services.GetRequiredService<WorkflowOperations>(), context)).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Defines a command that changes one instance, or with <c>--all</c> each instance that matches a filter.</summary>
+    private static CommandDefinition ChangeCommand(
+        InstanceAction action,
+        string description,
+        Func<WorkflowOperations, CommandArguments, InstanceChange> getChange,
+        params ArgumentDefinition[] options)
+    {
+        var all = ArgumentDefinition.FlagOf(
+            "all", $"instead of KEY: all instances that match ({InstanceFilter.Format(action.Phases)})", "--all");
+        ImmutableArray<ArgumentDefinition> arguments =
+            [Service, Key with { Mandatory = false }, .. options, all, .. InstanceFilter.GetArguments(action)];
+        return new(action.Verb, description, action.IsDestructive ? arguments.Add(Yes) : arguments, Run) { ReportsProgress = true };
+
+        IAsyncEnumerable<Output> Run(CommandContext context)
+        {
+            StoreAccess.StoreOf(context);
+            var operations = context.Services.GetRequiredService<WorkflowOperations>();
+            var change = getChange(operations, context.Arguments);
+            if (context.Arguments.Has("key") || !context.Arguments.Has("all"))
+            {
+                return ChangeOneAsync(context, action, change).ExplainFailuresAsync();
+            }
+
+            var clock = context.Services.GetRequiredService<NodeStore>().Clock;
+            return new BulkInstanceCommand(operations, action, InstanceFilter.Parse(context.Arguments, action), change, clock)
+                .RunAsync(isConfirmed: !action.IsDestructive || context.Arguments.Has("yes"), context.Cancellation)
+                .ExplainFailuresAsync();
         }
     }
 
@@ -120,7 +146,8 @@ internal static class WorkflowPalette
     private static async Task<Output> ListAsync(WorkflowOperations operations, CommandContext context)
     {
         var (arguments, service) = (context.Arguments, context.Arguments.Required("service"));
-        var (phase, prefix, count) = (ParsePhase(arguments.Value("phase")), arguments.Value("prefix"), arguments.CountOf(MaxCount));
+        var phase = InstanceFilter.ParsePhase(arguments.Value("phase"), Phases);
+        var (prefix, count) = (arguments.Value("prefix"), arguments.CountOf(MaxCount));
         if (arguments.Has("retrying") && phase is not (null or WorkflowPhase.Running))
         {
             throw new CommandFailedException("--retrying shows only running instances. Leave --phase out.");
@@ -130,14 +157,6 @@ internal static class WorkflowPalette
             ? operations.ListRetryingAsync(service, prefix, count, arguments.Value("after"), context.Cancellation)
             : operations.ListAsync(service, phase, prefix, count, arguments.Value("after"), context.Cancellation);
         return WorkflowOutput.DescribePage(service, await page.ConfigureAwait(false));
-    }
-
-    private static async Task<Output> DeleteAsync(WorkflowOperations operations, CommandContext context)
-    {
-        var (service, key) = (context.Arguments.Required("service"), context.Arguments.Required("key"));
-        ThrowIfMissing(service, key, await operations.GetStatusAsync(service, key, context.Cancellation).ConfigureAwait(false));
-        await operations.DeleteAsync(service, key, context.Cancellation).ConfigureAwait(false);
-        return WorkflowOutput.DescribeDeletion(service, key);
     }
 
     private static async Task<Output> ShowLimitsAsync(WorkflowOperations operations, CommandContext context)
@@ -185,29 +204,28 @@ internal static class WorkflowPalette
             ? operations.StartAsync(service, key, value, context.Cancellation)
             : operations.SignalAsync(service, key, signal, value, context.Cancellation);
         await sending.ConfigureAwait(false);
-        return await ChangeAsync(context, operations.GetStatusAsync).ConfigureAwait(false);
+        var status = await operations.GetStatusAsync(service, key, context.Cancellation).ConfigureAwait(false);
+        return WorkflowOutput.DescribeStatus(ThrowIfMissing(service, key, status));
     }
 
-    private static async Task<Output> ChangeAsync(CommandContext context, Func<string, string, CancellationToken, Task<WorkflowStatus<JsonElement?>>> change)
+    private static async IAsyncEnumerable<Output> ChangeOneAsync(CommandContext context, InstanceAction action, InstanceChange change)
     {
-        var (service, key) = (context.Arguments.Required("service"), context.Arguments.Required("key"));
-        return WorkflowOutput.DescribeStatus(ThrowIfMissing(service, key, await change(service, key, context.Cancellation).ConfigureAwait(false)));
+        var service = context.Arguments.Required("service");
+        var key = context.Arguments.Value("key")
+            ?? throw new CommandFailedException($"KEY is missing. Name an instance, or use --all to {action.Verb} all that match.");
+        if (context.Arguments.Has("all") || InstanceFilter.GetArguments(action).Any(filter => context.Arguments.Has(filter.Name)))
+        {
+            throw new CommandFailedException("KEY cannot be combined with --all or a filter. Nothing was changed.");
+        }
+
+        var status = ThrowIfMissing(service, key, await change(service, key, context.Cancellation).ConfigureAwait(false));
+        yield return action == InstanceAction.Delete
+            ? WorkflowOutput.DescribeDeletion(service, key)
+            : WorkflowOutput.DescribeStatus(status);
     }
 
     private static WorkflowStatus<JsonElement?> ThrowIfMissing(string service, string key, WorkflowStatus<JsonElement?> status) =>
         status.Phase != WorkflowPhase.NotStarted
             ? status
             : throw new CommandFailedException($"The workflow instance {service}/{key} does not exist. It was never started, or was deleted after it had ended.");
-
-    private static WorkflowPhase? ParsePhase(string? text)
-    {
-        if (text is null)
-        {
-            return null;
-        }
-
-        return Array.FindIndex(Phases, phase => text.Equals($"{phase}", StringComparison.OrdinalIgnoreCase)) is var index and >= 0
-            ? Phases[index]
-            : throw new CommandFailedException($"--phase is \"{text}\"; it must be one of these: {string.Join(", ", Phases).ToLowerInvariant()}.");
-    }
 }

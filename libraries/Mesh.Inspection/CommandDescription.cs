@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 
 namespace Mesh.Inspection;
 
@@ -17,6 +18,13 @@ public sealed record CommandDescription(
 {
     /// <summary>Gets the role that the command requires, or null if the node's version does not support roles.</summary>
     public PbmRole? Role { get; init; }
+
+    /// <summary>
+    /// Gets a value that indicates whether the command responds regularly while it works. The default timeout then applies to the time
+    /// between two responses, regardless of <see cref="Streams"/>.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ReportsProgress { get; init; }
 }
 
 /// <summary>Describes a palette, which is a named group of commands, in the form that the client downloads.</summary>

@@ -198,6 +198,26 @@ public abstract class ArchiveContract : StoreTest
     }
 
     [StoreFact]
+    public async Task Parked_WithAFilter_IgnoresOtherAndPostponedMessages()
+    {
+        await SendAsync("anna", "ben", "ben", "ben", "benno", "carl");
+        var messages = (await ExportAsync("account", null)).OfType<MessageItem>().ToArray();
+        var numbers = Array.ConvertAll(messages, message => message.Message.Seq);
+        foreach (var (index, message) in messages.Index().Skip(1))
+        {
+            await Store.PostponeAsync(message.Key, message.Message.Name, 3, index == 1 ? Noon : null, default);
+        }
+
+        Assert.Equal(numbers[2..3], await FindAsync(new("account") { Keys = TextRange.Only("ben") }));
+        Assert.Equal(numbers[2..4], await FindAsync(new("account") { Keys = TextRange.WithPrefix("ben") }));
+        Assert.Equal(numbers[2..], await FindAsync(new("account") { Methods = ["other", messages[0].Message.Method] }));
+        Assert.Empty(await FindAsync(new("account") { Methods = ["other"] }));
+        Assert.Equal((1, 2), (await Archive.Parked.RetryAsync(numbers[..3]), await Archive.Parked.DropAsync(numbers)));
+
+        ValueTask<List<long>> FindAsync(ParkedFilter filter) => Archive.Parked.FindAsync(filter, 10, default).ToListAsync();
+    }
+
+    [StoreFact]
     public async Task APageOfLargeMessagesHasNoMoreThanFitIntoAMegabyte()
     {
         var body = Json($"\"{new string('x', 400_000)}\"");

@@ -11,6 +11,7 @@ internal sealed class CommandRun(
 {
     // Set before the final message is sent: anything that the client sends after that is its next request.
     private volatile bool _ending;
+    private bool _reportsProgress;
 
     /// <summary>The files that the client uploaded, by argument.</summary>
     public IReadOnlyDictionary<string, string> Files { get; init; } = new Dictionary<string, string>();
@@ -86,6 +87,7 @@ internal sealed class CommandRun(
     private IAsyncEnumerable<Output> Start(CommandRequest request, CancellationToken cancellation)
     {
         var command = palettes.Find(request.Palette, request.Command);
+        _reportsProgress = command.ReportsProgress;
         request = UploadedFiles.Insert(Files, request, command.Arguments);
         permit.Authorize(command, request);
         var arguments = CommandArguments.Bind(command.Describe(), request.Arguments, out ImmutableArray<string> faults)
@@ -112,6 +114,12 @@ internal sealed class CommandRun(
             if (!await more)
             {
                 return;
+            }
+
+            if (_reportsProgress && json && output.Current.Document is null)
+            {
+                // JSON output has no progress lines. An empty response restarts the client's timeout instead.
+                await channel.SendAsync(batch.Take(final: false), stop);
             }
 
             foreach (var part in PartsOf(output.Current, json))

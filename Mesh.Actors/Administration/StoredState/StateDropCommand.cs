@@ -1,43 +1,91 @@
+using System.Text.Json.Nodes;
 using Mesh.Inspection;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
 
-/// <summary><c>state drop</c>: deletes a parked message, or the state of a key.</summary>
+/// <summary><c>state drop</c>: deletes parked messages, or the state of a key.</summary>
 internal static class StateDropCommand
 {
     public static CommandDefinition Definition { get; } = new(
         "drop",
-        "Deletes a parked message, which then never runs, or deletes the state and the collections of a key. "
+        "Deletes parked messages, which then never run, or deletes the state and the collections of a key. "
         + "The key's reminders and messages are kept.",
         [
             ArgumentDefinition.Positional("what",
-                "a message number from \"state parked\", or a service name if KEY is given") with { Kind = ValueKinds.Service },
+                "a message number from \"state parked\", or a service name with KEY or --parked") with { Kind = ValueKinds.Service },
             ArgumentDefinition.Positional("key", "the key whose state to delete") with { Mandatory = false },
+            ArgumentDefinition.FlagOf("parked", "delete all parked messages of the service that match", "--parked"),
+            .. ParkedArguments.Filters,
             ArgumentDefinition.FlagOf("yes",
                 "confirm the deletion; without this flag, the command only shows what would be lost", "-y", "--yes"),
         ],
-        Run);
+        context => context.Arguments.Has("parked") ? DropAllAsync(context).ExplainFailuresAsync() : DropOneAsync(context))
+    { ReportsProgress = true };
 
-    private static async IAsyncEnumerable<Output> Run(CommandContext context)
+    private static async IAsyncEnumerable<Output> DropAllAsync(CommandContext context)
     {
+        var service = context.Arguments.Required("what");
+        if (context.Arguments.Has("key") || ParkedArguments.ParseNumber(service) is not null)
+        {
+            throw new CommandFailedException("--parked needs the name of a service, and no KEY. To select one key, use --key.");
+        }
+
+        var selection = context.SelectParked(service);
+        await foreach (var line in selection.FindAsync(context.Cancellation))
+        {
+            yield return line;
+        }
+
+        if (selection.Count == 0)
+        {
+            throw new CommandFailedException(ParkedArguments.DescribeNoMatch(context.Arguments, service));
+        }
+
+        if (!context.Arguments.Has("yes"))
+        {
+            yield return new(CreateDocument(), []);
+        }
+
+        Confirm(context, Describe(selection.Count));
+        yield return new(null, [Output.LineOf($"Deleting {Describe(selection.Count)}.")]);
+        await foreach (var line in selection.DropAsync(context.Cancellation))
+        {
+            yield return line;
+        }
+
+        yield return new(CreateDocument(), [Output.LineOf($"Deleted {Describe(selection.Changed)}.")]);
+
+        JsonObject CreateDocument() => new() { ["matched"] = selection.Count, ["dropped"] = selection.Changed };
+
+        string Describe(long count) => $"{CommandProgress.FormatCount(count, "parked message")} to {service}";
+    }
+
+    private static async IAsyncEnumerable<Output> DropOneAsync(CommandContext context)
+    {
+        if (ParkedArguments.HasFilter(context.Arguments))
+        {
+            throw new CommandFailedException("--key, --prefix and --method need --parked. Nothing was deleted.");
+        }
+
         var what = context.Arguments.Required("what");
         yield return context.Arguments.Value("key") is { } key ? await DropStateAsync(context, new(what, key))
-            : StateRetryCommand.NumberOf(what) is { } number ? await DropMessageAsync(context, number)
-            : throw new CommandFailedException($"WHAT is \"{what}\"; it must be a message number, or a service name followed by a KEY.");
+            : ParkedArguments.ParseNumber(what) is { } number ? await DropMessageAsync(context, number)
+            : throw new CommandFailedException(
+                $"WHAT is \"{what}\"; it must be a message number, or a service name followed by a KEY or --parked.");
     }
 
     private static async Task<Output> DropMessageAsync(CommandContext context, long number)
     {
-        var found = await context.AskStoreAsync(store => store.ListParkedAsync(service: null, number - 1, most: 1));
-        if (found is not [var message] || message.Message.Seq != number)
+        var found = await context.AskStoreAsync(store => store.Parked.ReadAsync([number]));
+        if (found is not [var message])
         {
             throw new CommandFailedException($"There is no parked message {number}.");
         }
 
         Confirm(context, $"{message.Message.Method} {StoredJson.OneLine(message.Message.Body)}, to {message.Key}");
-        return await context.AskStoreAsync(store => store.DropAsync(number))
+        return await context.AskStoreAsync(store => store.Parked.DropAsync([number])) > 0
             ? new(MessageOutput.DocumentOf(message), [Output.LineOf($"Message {number} to {message.Key} was deleted.")])
             : throw new CommandFailedException($"Message {number} was not deleted, because it is no longer parked.");
     }

@@ -1,5 +1,4 @@
 using Mesh.Inspection;
-using Mesh.Storage;
 
 namespace Mesh.Administration;
 
@@ -7,6 +6,10 @@ namespace Mesh.Administration;
 internal static class StateParkedCommand
 {
     private const int MostMessages = 100_000;
+    private const int PageSize = 1_000;
+
+    /// <summary>Up to this many parked messages, even a short list starts with the oldest. Sorting more would read all of them.</summary>
+    private const int MinSorted = 1_000;
 
     public static CommandDefinition Definition { get; } = new(
         "parked",
@@ -15,40 +18,40 @@ internal static class StateParkedCommand
         [
             StoreAccess.Service("show only messages to this service") with { Mandatory = false },
             ArgumentDefinition.Switch("count", $"the maximum number of messages to show, from 1 to {MostMessages}", "50", "-n", "--count"),
+            .. ParkedArguments.Filters,
         ],
-        Run);
+        context => RunAsync(context).ExplainFailuresAsync());
 
-    private static async IAsyncEnumerable<Output> Run(CommandContext context)
+    private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
-        var (service, left, last) = (context.Arguments.Value("service"), context.Arguments.CountOf(MostMessages), 0L);
-        while (true)
+        var (service, count) = (context.Arguments.Value("service"), context.Arguments.CountOf(MostMessages));
+        var filter = ParkedArguments.ParseFilter(context.Arguments, service);
+        var parked = StoreAccess.StoreOf(context).Archive.Parked;
+        var limit = Math.Max(count, MinSorted) + 1; // one more, to know whether there are more
+        var numbers = await parked.FindAsync(filter, limit, context.Cancellation).Order().ToArrayAsync(context.Cancellation);
+        foreach (var page in numbers.Take(count).Chunk(PageSize))
         {
-            // One more than wanted, to know whether there are more. Large messages come in several pages.
-            var page = await context.AskStoreAsync(store => store.ListParkedAsync(service, last, left + 1));
-            if (page.Count == 0)
+            var unread = page; // large messages need several reads
+            while (unread.Length > 0 && await parked.ReadAsync(unread) is [.., var last] messages)
             {
-                break;
-            }
+                foreach (var message in messages)
+                {
+                    yield return new(MessageOutput.DocumentOf(message), []);
+                }
 
-            MessageItem[] shown = [.. page.Take(left)];
-            foreach (var message in shown)
-            {
-                yield return new(MessageOutput.DocumentOf(message), []);
+                yield return new(null, [.. MessageOutput.Table(messages, hasKey: true)]);
+                unread = [.. unread.Where(number => number > last.Message.Seq)];
             }
-
-            yield return new(null, [.. shown is [] ? [] : MessageOutput.Table(shown, hasKey: true)]);
-            if (page.Count > shown.Length)
-            {
-                yield return new(null, [Output.LineOf("There are more messages. Use -n to show them.")]);
-                yield break;
-            }
-
-            (left, last) = (left - shown.Length, page[^1].Message.Seq);
         }
 
-        if (last == 0)
+        if (numbers.Length == 0)
         {
-            yield return new(null, [Output.LineOf(service is null ? "No message is parked." : $"No message to {service} is parked.")]);
+            yield return new(null, [Output.LineOf(ParkedArguments.DescribeNoMatch(context.Arguments, service))]);
+        }
+        else if (numbers.Length > count)
+        {
+            var order = numbers.Length == limit ? " Some of them may be older." : "";
+            yield return new(null, [Output.LineOf($"There are more messages. Use -n to show them.{order}")]);
         }
     }
 }

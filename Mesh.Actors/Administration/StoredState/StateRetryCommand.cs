@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
 
@@ -10,23 +9,46 @@ internal static class StateRetryCommand
     public static CommandDefinition Definition { get; } = new(
         "retry",
         "Retries one parked message, or all parked messages of a service. Each message gets as many attempts as a new message.",
-        [ArgumentDefinition.Positional("what", "a message number or a service name") with { Kind = ValueKinds.Service }],
-        Run);
+        [
+            ArgumentDefinition.Positional("what", "a message number or a service name") with { Kind = ValueKinds.Service },
+            .. ParkedArguments.Filters,
+        ],
+        Run)
+    { ReportsProgress = true };
 
-    private static async IAsyncEnumerable<Output> Run(CommandContext context)
+    private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var what = context.Arguments.Required("what");
-        var number = NumberOf(what);
-        var count = await context.AskStoreAsync(store => store.RetryAsync(number is null ? what : null, number));
-        yield return count > 0
-            ? new(
-                new JsonObject { ["retried"] = count },
-                [Output.LineOf(string.Create(CultureInfo.InvariantCulture,
-                    $"{count:N0} {(count == 1 ? "message" : "messages")} will be retried within seconds."))])
-            : throw new CommandFailedException(number is null ? $"No message to {what} is parked." : $"There is no parked message {what}.");
+        return ParkedArguments.ParseNumber(what) is { } number
+            ? RetryOneAsync(context, number)
+            : RetryAllAsync(context, what).ExplainFailuresAsync();
     }
 
-    /// <summary>Reads a message's number; null if it is none. Names of services begin with a letter.</summary>
-    internal static long? NumberOf(string text) =>
-        long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+    private static async IAsyncEnumerable<Output> RetryOneAsync(CommandContext context, long number)
+    {
+        if (ParkedArguments.HasFilter(context.Arguments))
+        {
+            throw new CommandFailedException("--key, --prefix and --method need the name of a service instead of a message number.");
+        }
+
+        var count = await context.AskStoreAsync(store => store.Parked.RetryAsync([number]));
+        yield return count > 0 ? Describe(count) : throw new CommandFailedException($"There is no parked message {number}.");
+    }
+
+    private static async IAsyncEnumerable<Output> RetryAllAsync(CommandContext context, string service)
+    {
+        var selection = context.SelectParked(service);
+        await foreach (var line in selection.FindAsync(context.Cancellation).Concat(selection.RetryAsync(context.Cancellation)))
+        {
+            yield return line;
+        }
+
+        yield return selection.Count > 0
+            ? Describe(selection.Changed)
+            : throw new CommandFailedException(ParkedArguments.DescribeNoMatch(context.Arguments, service));
+    }
+
+    private static Output Describe(long count) => new(
+        new JsonObject { ["retried"] = count },
+        [Output.LineOf($"{CommandProgress.FormatCount(count, "message")} will be retried within seconds.")]);
 }

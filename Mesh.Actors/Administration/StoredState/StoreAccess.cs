@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using Mesh.Inspection;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -39,11 +38,21 @@ internal static class StoreAccess
     }
 
     /// <summary>Reads from the store what belongs to a service or a key.</summary>
-    public static async IAsyncEnumerable<StoredItem> ReadStoreAsync(
+    public static IAsyncEnumerable<StoredItem> ReadStoreAsync(
         this CommandContext context, string? service, string? key, long mostMessages, bool includesEntries,
-        [EnumeratorCancellation] CancellationToken cancellation)
+        CancellationToken cancellation) =>
+        StoreOf(context).Archive.ExportAsync(service, key, mostMessages, includesEntries, cancellation).ExplainFailuresAsync();
+
+    /// <summary>Selects the parked messages of a service that match the command's filter.</summary>
+    public static ParkedSelection SelectParked(this CommandContext context, string service) => new(
+        StoreOf(context).Archive.Parked,
+        ParkedArguments.ParseFilter(context.Arguments, service),
+        context.Services.GetRequiredService<NodeStore>().Clock);
+
+    /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
+    public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)
     {
-        await using var items = StoreOf(context).Archive.ExportAsync(service, key, mostMessages, includesEntries, cancellation).GetAsyncEnumerator(cancellation);
+        await using var items = source.GetAsyncEnumerator();
         while (await MoveNextAsync(items))
         {
             yield return items.Current;
@@ -74,7 +83,7 @@ internal static class StoreAccess
                 + $"{string.Join(" or ", others.Take(5))}.");
     }
 
-    private static async ValueTask<bool> MoveNextAsync(IAsyncEnumerator<StoredItem> items)
+    private static async ValueTask<bool> MoveNextAsync<T>(IAsyncEnumerator<T> items)
     {
         try
         {

@@ -33,6 +33,9 @@ internal readonly record struct StoredCall(string Method, byte[] Arguments)
     /// <summary>Where the answer to a message goes; null if the sender expects none.</summary>
     public ReplyAddress? ReplyTo { get; init; }
 
+    /// <summary>Returns each name under which a call of a method can be stored.</summary>
+    public static string[] GetStoredNames(string method) => [method, Prefix + method, Prefix + AskPrefix + method];
+
     /// <summary>Returns the method's name without the prefix.</summary>
     public static string GetMethod(string storedMethod) =>
         storedMethod.StartsWith(Prefix, StringComparison.Ordinal) ? storedMethod[Prefix.Length..] : storedMethod;

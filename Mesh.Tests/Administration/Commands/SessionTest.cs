@@ -32,6 +32,10 @@ public abstract class SessionTest : IAsyncLifetime
         [
             new("follow", "The feed.", [], Follow) { Streams = true },
             new("wait", "The feed, with a limit.", [], Follow),
+            new("work", "The feed as progress.", [], context => Follow(context).Select(line => line with { Document = null }))
+            {
+                ReportsProgress = true,
+            },
             new("many", "Many lines.", [ArgumentDefinition.Positional("count", "how many")], Many),
             new("break", "Throws.", [], _ => throw new InvalidDataException("out of\nrange")),
             new("wide", "One long line.", [], _ => Lines(new string('x', 8_001))),

@@ -70,6 +70,8 @@ public sealed class SessionTests : SessionTest
 
     [Theory]
     [InlineData("test wait", 30)]
+    [InlineData("test work", 30)]
+    [InlineData("test work --timeout 2.5", 2.5)]
     [InlineData("test wait --timeout 2.5", 2.5)]
     [InlineData("test follow --timeout 2.5", 2.5)]
     public async Task ACommandThatDoesNotEndInTimeIsCancelledAndExitsWith4(string line, double seconds)
@@ -83,6 +85,37 @@ public sealed class SessionTests : SessionTest
         Assert.Equal(new(4, "", error), await run);
         await Cancelled.Task;
     }
+
+    [Fact]
+    public async Task Command_ReportsProgress_OutlastsTheDefaultTimeout()
+    {
+        var output = new ReadAlong();
+        var run = ClientRun.Of([Node.Address, "test", "work"], Clock, output);
+        foreach (var line in new[] { "one", "two", "three" })
+        {
+            await Feed.Writer.WriteAsync(line);
+            await Eventually.Async(() => Task.FromResult($"{output}".Contains(line, StringComparison.Ordinal)), output.ToString, Patience);
+            Clock.Advance(TimeSpan.FromSeconds(20));
+        }
+
+        Feed.Writer.Complete();
+        Assert.Equal(new(0, "one\ntwo\nthree\n", ""), await run);
+    }
+
+    [Fact]
+    public async Task Command_ReportsProgressWithJson_SendsAnEmptyResponse()
+    {
+        using var client = await ConnectAsync();
+        await client.SendAsync(new CommandRequest("test", "work", [], true));
+
+        await Feed.Writer.WriteAsync("one");
+
+        Assert.True(await client.ReceiveAsync<CommandResponse>() is { Parts: [], Final: false });
+    }
+
+    [Fact]
+    public void Describe_CommandReportsProgress_TurnsOffTheTimeoutOfOlderClients() =>
+        Assert.True(Mesh.Administration.StateRetryCommand.Definition.Describe().Streams);
 
     [Fact]
     public async Task ACommandThatStreamsHasNoLimitOfItsOwn()

@@ -68,6 +68,36 @@ public sealed class StateCommandTests : IAsyncLifetime
         Assert.Equal("No message is parked.\n", await OutputAsync("parked"));
     }
 
+    [Theory]
+    [InlineData("", 5)]
+    [InlineData("--key ben", 3)]
+    [InlineData("--prefix ben", 4)]
+    [InlineData("--method pay", 4)]
+    [InlineData("--key ben --method pay", 2)]
+    public async Task DropParked_WithAFilter_CountsFirstAndDeletesOnlyMatches(string filter, int count)
+    {
+        await ParkAsync([("ben", "pay"), ("ben", "v2:pay"), ("ben", "close"), ("benno", "v2:ask:pay"), ("carl", "pay")]);
+
+        (await RunAsync($"drop account --parked {filter}")).AssertFailed(1, $"delete {count} parked messages to account", "--yes");
+        Assert.Equal(count, Lines(await OutputAsync($"parked account {filter} --json")).Count());
+        Assert.Equal($"{{\"matched\":{count},\"dropped\":{count}}}\n", await OutputAsync($"drop account --parked {filter} -y --json"));
+
+        Assert.Equal(5 - count, Lines(await OutputAsync("parked --json")).Count());
+        (await RunAsync($"retry account {filter}")).AssertFailed(1, "No ", "parked");
+    }
+
+    [Fact]
+    public async Task ParkedAndRetry_SeveralPages_CoverAllMessages()
+    {
+        await ParkAsync(Enumerable.Range(0, 1_200).Select(number => ($"k{number % 3}", "pay")));
+
+        Assert.Equal(Enumerable.Range(1, 1_200), Lines(await OutputAsync("parked -n 2000 --json")).Select(line => (int)line["number"]!));
+        Mentions.All(await OutputAsync("parked -n 1"), "more messages", "may be older");
+        Assert.Equal("{\"retried\":400}\n", await OutputAsync("retry account --key k1 --json"));
+        Assert.Equal("{\"retried\":800}\n", await OutputAsync("retry account --json"));
+        Assert.Equal("No message is parked.\n", await OutputAsync("parked"));
+    }
+
     [Fact]
     public async Task TheStateOfAKeyIsDropped()
     {
@@ -141,6 +171,11 @@ public sealed class StateCommandTests : IAsyncLifetime
     [InlineData("show account", 2, "KEY is missing: the key")]
     [InlineData("show account anna -n 0", 1, "-n is \"0\"", "1 to 1000")]
     [InlineData("drop one", 1, "WHAT is \"one\"", "message number", "KEY")]
+    [InlineData("drop account anna --parked -y", 1, "--parked needs", "--key")]
+    [InlineData("drop account anna --method pay -y", 1, "--key, --prefix and --method need --parked")]
+    [InlineData("retry 1 --key anna", 1, "--key", "name of a service")]
+    [InlineData("parked --key anna", 1, "--key", "name of a service")]
+    [InlineData("retry account --key a --prefix a", 1, "--key and --prefix cannot be combined")]
     [InlineData("export Sessions", 1, "Nothing was exported: no data is stored for", "\"Sessions\"", "echo, sessions")]
     [InlineData("import none.jsonl", 2, "Cannot read", "\"none.jsonl\"", "Could not find file")]
     public async Task BadInputIsExplained(string line, int exitCode, params string[] error)
@@ -189,6 +224,10 @@ public sealed class StateCommandTests : IAsyncLifetime
             await _store.PostponeAsync(new DurableKey("account", "ben"), message.Name, 20, null, default);
         }
     }
+
+    private async Task ParkAsync(IEnumerable<(string Key, string Method)> messages) => await _store.Archive.ImportAsync(
+        messages.Select(message => new MessageItem(new("account", message.Key), new(0, message.Method, [.. "{}"u8], 10), null, true)),
+        ImportMode.Add);
 
     private Task<ClientRun> RunAsync(string line) => ClientRun.Of($"{_node.Address} state {line}");
 

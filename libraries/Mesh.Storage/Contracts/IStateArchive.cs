@@ -4,6 +4,9 @@ namespace Mesh.Storage;
 /// <exception cref="DatabaseException">Every method reports each failure with this exception.</exception>
 internal interface IStateArchive
 {
+    /// <summary>The parked messages (dead letters).</summary>
+    IParkedMessages Parked { get; }
+
     /// <summary>
     /// Returns one consistent snapshot of the store, however long the export takes. The keys come first, in order. The messages follow,
     /// ordered by number.
@@ -25,24 +28,6 @@ internal interface IStateArchive
     /// <returns>The keys that already had a row. Only these keys can be in a node's memory.</returns>
     /// <exception cref="StoreRefusedException">Nothing was stored, because the store or one of the keys already has data.</exception>
     Task<IReadOnlyList<DurableKey>> ImportAsync(IEnumerable<StoredItem> items, ImportMode mode);
-
-    /// <summary>
-    /// Returns a page of parked messages (dead letters), ordered by number. The page has at most 1 MiB, unless its first message is larger.
-    /// </summary>
-    /// <param name="service">The service whose data to return; null for all services.</param>
-    /// <param name="after">The page starts after the message with this number.</param>
-    /// <param name="most">The maximum number of messages.</param>
-    Task<IReadOnlyList<MessageItem>> ListParkedAsync(string? service, long after, int most);
-
-    /// <summary>
-    /// Returns parked messages to their mailboxes, and resets their attempts. Selects one message by its number, or all parked messages of
-    /// a service.
-    /// </summary>
-    /// <returns>The number of affected messages.</returns>
-    Task<int> RetryAsync(string? service, long? seq);
-
-    /// <summary>Deletes a parked message. Returns false if no parked message has that number.</summary>
-    Task<bool> DropAsync(long seq);
 
     /// <summary>
     /// Deletes the state and the collections of a key, and invalidates its claim. Returns whether the key had state or collections.

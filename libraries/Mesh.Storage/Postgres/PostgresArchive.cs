@@ -12,7 +12,7 @@ namespace Mesh.Storage.Postgres;
 /// <param name="hasSeenCollectionTables">Whether the tables of collections existed when this node last checked.</param>
 internal sealed class PostgresArchive(PostgresConnections connections, bool hasSeenCollectionTables) : IStateArchive
 {
-    private const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
+    internal const string Columns = "seq, method, body, tries::integer, id, service, key, due, parked";
 
     /// <summary>See <see cref="StoredItem.Answers"/>. Those of a message that was a reminder have no number.</summary>
     private const string AnswersOfMessage = """
@@ -26,18 +26,8 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
              from mesh_origin o join mesh_answer a on a.origin = o.id and a.message is null where o.service = s.service and o.key = s.key) end
         """;
 
-    private const string IsParked = "parked and due is null"; // see the second step of PostgresSchema
-
     /// <summary>One snapshot for the whole export, however slow the reader is.</summary>
     private const string Snapshot = "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0";
-
-    /// <summary>Forces a sort: using the index on the numbers would read all waiting messages.</summary>
-    private const string List = $"""
-        select {Columns} from (
-          select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes from (
-            select * from mesh_message where {IsParked} and seq > $1 and ($2::text is null or service = $2) order by seq + 0 limit $3) a
-        ) b where place = 1 or bytes <= 1048576 order by seq
-        """;
 
     private const string Clear =
         "update mesh_state set claim = $3, version = version + 1, state = null where service = $1 and key = $2 and state is not null returning 1";
@@ -57,10 +47,8 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         select 1 from taken union all select 1 from removed
         """;
 
-    private const string Retry = $"""
-        update mesh_message set parked = false, tries = 0
-         where {IsParked} and ($1::text is null or service = $1) and ($2::bigint is null or seq = $2) returning 1
-        """;
+    /// <inheritdoc/>
+    public IParkedMessages Parked => new PostgresParkedMessages(connections);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
@@ -93,43 +81,6 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         var hasCollectionTables = await HasCollectionTablesAsync(session).ConfigureAwait(false);
         return await TryAsync(session, () => PostgresImport.RunAsync(session.Connection, items, mode, hasCollectionTables)).ConfigureAwait(false);
     }
-
-    /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageItem>> ListParkedAsync(string? service, long after, int most) =>
-        connections.RunAsync<IReadOnlyList<MessageItem>>(
-        List,
-        parameters =>
-        {
-            parameters.Add(new NpgsqlParameter<long> { TypedValue = after });
-            parameters.Add(Nullable(service, NpgsqlDbType.Text));
-            parameters.Add(new NpgsqlParameter<long> { TypedValue = most });
-        },
-        async rows =>
-        {
-            var messages = new List<MessageItem>();
-            while (await rows.ReadAsync().ConfigureAwait(false))
-            {
-                messages.Add(ReadMessage(rows));
-            }
-
-            return messages;
-        });
-
-    /// <inheritdoc/>
-    public Task<int> RetryAsync(string? service, long? seq) => connections.RunAsync(
-        Retry,
-        parameters =>
-        {
-            parameters.Add(Nullable(service, NpgsqlDbType.Text));
-            parameters.Add(Nullable(seq, NpgsqlDbType.Bigint));
-        },
-        CountAsync);
-
-    /// <inheritdoc/>
-    public async Task<bool> DropAsync(long seq) => await connections.RunAsync(
-        $"delete from mesh_message where seq = $1 and {IsParked} returning 1",
-        parameters => parameters.Add(new NpgsqlParameter<long> { TypedValue = seq }),
-        CountAsync).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
     public async Task<bool> ClearAsync(DurableKey key)
@@ -235,7 +186,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
             Answers = PostgresDatabase.Bytes(row, 7)
         };
 
-    private static MessageItem ReadMessage(NpgsqlDataReader row)
+    internal static MessageItem ReadMessage(NpgsqlDataReader row)
     {
         DateTimeOffset? due = row.IsDBNull(7) ? null : row.GetFieldValue<DateTimeOffset>(7);
         return new(
@@ -259,7 +210,7 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         return count;
     }
 
-    private static async Task<T> TryAsync<T>(PostgresSession session, Func<Task<T>> run)
+    internal static async Task<T> TryAsync<T>(PostgresSession session, Func<Task<T>> run)
     {
         try
         {

@@ -14,7 +14,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     private const int PageSize = 256;
     private const int MaxPageBytes = 1024 * 1024;
 
-    private const string Columns = "seq, method, body, tries, id, service, key, due, parked";
+    internal const string Columns = "seq, method, body, tries, id, service, key, due, parked";
 
     /// <summary>See <see cref="StoredItem.Answers"/>. Those of a message that was a reminder have no number.</summary>
     private const string AnswersOfMessage = """
@@ -32,7 +32,8 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
     /// <summary>UUIDs have dashes in PostgreSQL's.</summary>
     private const string ReadAnswers = "select unhex(value ->> 'id', '-'), cast(value ->> 'digest' as integer), unhex(value ->> 'answer')";
 
-    private const string IsParked = "parked and due is null"; // see the second step of SqliteSchema
+    /// <inheritdoc/>
+    public IParkedMessages Parked => new SqliteParkedMessages(file, writer, reader);
 
     /// <inheritdoc/>
     public async IAsyncEnumerable<StoredItem> ExportAsync(
@@ -119,28 +120,6 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
 
             return [.. known.Distinct()];
         });
-
-    /// <inheritdoc/>
-    public Task<IReadOnlyList<MessageItem>> ListParkedAsync(string? service, long after, int most) =>
-        reader.RunAsync<IReadOnlyList<MessageItem>>(session => session.All(
-            $"""
-            select {Columns} from (
-              select *, row_number() over (order by seq) as place, sum(length(cast(body as blob))) over (order by seq) as bytes from (
-                select * from mesh_message where {IsParked} and seq > $1 and ($0 is null or service = $0) order by +seq limit $2))
-             where place = 1 or bytes <= {MaxPageBytes} order by seq
-            """,
-            ReadMessage,
-            service, after, most));
-
-    /// <inheritdoc/>
-    public Task<int> RetryAsync(string? service, long? seq) => writer.WriteOnceAsync(isDurable: true, session => session.Execute(
-        $"update mesh_message set parked = 0, tries = 0 where {IsParked} and ($0 is null or service = $0) and ($1 is null or seq = $1)",
-        service, seq));
-
-    /// <inheritdoc/>
-    public async Task<bool> DropAsync(long seq) => await writer.WriteOnceAsync(
-        isDurable: true,
-        session => session.Execute($"delete from mesh_message where seq = $0 and {IsParked}", seq)).ConfigureAwait(false) > 0;
 
     /// <inheritdoc/>
     public Task<bool> ClearAsync(DurableKey key) => writer.WriteOnceAsync(isDurable: true, session =>
@@ -277,7 +256,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         return there > 0;
     }
 
-    private static Task<T> RunAsync<T>(Func<T> read, CancellationToken cancellation) => Task.Run(
+    internal static Task<T> RunAsync<T>(Func<T> read, CancellationToken cancellation) => Task.Run(
         () =>
         {
             try
@@ -313,7 +292,7 @@ internal sealed class SqliteArchive(string file, SqliteSession writer, SqliteSes
         Answers = SqliteStatements.Bytes(row, 7),
     };
 
-    private static MessageItem ReadMessage(SqliteDataReader row) => new(
+    internal static MessageItem ReadMessage(SqliteDataReader row) => new(
         new DurableKey(row.GetString(5), row.GetString(6)),
         SqliteMailboxes.ReadMessage(row, 0),
         TimeOf(row, 7),

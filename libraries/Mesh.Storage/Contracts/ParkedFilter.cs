@@ -1,0 +1,52 @@
+namespace Mesh.Storage;
+
+/// <summary>Selects parked messages.</summary>
+/// <param name="Service">The receiving service; null for all services.</param>
+internal sealed record ParkedFilter(string? Service)
+{
+    /// <summary>
+    /// An SQL condition for statements that select messages by number. The <c>case</c> hides the index of parked messages from the planner,
+    /// which would read all of that index if the statistics say that it is empty.
+    /// </summary>
+    public const string IsParked = "case when parked then due is null end";
+
+    /// <summary>The receiving keys.</summary>
+    public TextRange Keys { get; init; } = TextRange.All;
+
+    /// <summary>The stored names of the methods; empty for all methods.</summary>
+    public IReadOnlyList<string> Methods { get; init; } = [];
+
+    /// <summary>Returns the query for the numbers, for both databases, and the values of its parameters from <c>$1</c> on.</summary>
+    public (string Sql, IReadOnlyList<string> Values) ToQuery(long limit)
+    {
+        var values = new List<string>();
+        var conditions = new List<string> { "parked and due is null" }; // with a due time, a message only waits for its next attempt
+        if (Service is not null)
+        {
+            conditions.Add($"service = {Bind(Service)}");
+        }
+
+        if (Keys.From.Length > 0)
+        {
+            conditions.Add($"key >= {Bind(Keys.From)}");
+        }
+
+        if (Keys.To is not null)
+        {
+            conditions.Add($"key < {Bind(Keys.To)}");
+        }
+
+        if (Methods.Count > 0)
+        {
+            conditions.Add($"method in ({string.Join(", ", Methods.Select(Bind))})");
+        }
+
+        return ($"select seq from mesh_message where {string.Join(" and ", conditions)} order by service, key limit {limit}", values);
+
+        string Bind(string value)
+        {
+            values.Add(value);
+            return $"${values.Count}";
+        }
+    }
+}

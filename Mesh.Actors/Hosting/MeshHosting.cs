@@ -160,6 +160,7 @@ public static class MeshHosting
             provider.GetRequiredService<ActorSystem>(),
             provider.GetRequiredService<IMeshState>(),
             provider.GetRequiredService<MeshRuntime>().Queries));
+        services.AddSingleton<RecentWorkflowBacklogs>();
         services.AddSingleton<IClusterSnapshotSource>(provider => new ClusterSnapshotSource(
             options.Node.Name,
             provider.GetRequiredService<INodeQueryClient>(),
@@ -167,6 +168,8 @@ public static class MeshHosting
             () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()) with
             {
                 Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeStore>().Topics),
+                Backlog = BacklogTable.Create(
+                    provider.GetRequiredService<StoreBacklog>().All, provider.GetRequiredService<RecentWorkflowBacklogs>().Read()),
             },
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh")));

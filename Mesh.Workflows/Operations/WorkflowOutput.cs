@@ -112,6 +112,7 @@ internal static class WorkflowOutput
         var state = open switch
         {
             { IsRunning: true } => "running",
+            { QueuedAt: { } since } => $"queued for a worker since {Format(since)}",
             { Limit: { } limit } => $"waiting for the limit '{limit}'",
             { HasEnded: true } => "ended; its outcome is kept",
             { DueAt: { } due, Kind: WorkflowOperationKind.Step } => $"next attempt at {Format(due)}",

@@ -35,4 +35,7 @@ internal sealed record ClusterSnapshot(
 
     /// <summary>The topics that the node knows.</summary>
     public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
+
+    /// <summary>The work that waits in the store.</summary>
+    public ImmutableArray<BacklogTable> Backlog { get; init; } = [];
 }

@@ -99,6 +99,7 @@ internal sealed class ClusterSnapshotBuilder
             Start = facts.Start,
             IsReplicaMode = facts.View.Self is { IsReplica: true },
             Topics = facts.Topics,
+            Backlog = facts.Backlog,
         };
 
         NodeSnapshot NodeOf(MeshMember member)

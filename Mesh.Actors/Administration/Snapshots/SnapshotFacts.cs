@@ -35,6 +35,9 @@ internal sealed record SnapshotFacts(
     /// <summary>The topics that it knows.</summary>
     public ImmutableArray<TopicSnapshot> Topics { get; init; } = [];
 
+    /// <summary>The work that waits in the store.</summary>
+    public ImmutableArray<BacklogTable> Backlog { get; init; } = [];
+
     public static SnapshotFacts Of(ManagedNode node)
     {
         var (state, clock) = (node.State, node.Context.Clock);

@@ -13,6 +13,7 @@ internal static class StatePalette
         StateEntriesCommand.Definition,
         StateIndexesCommand.Definition,
         StateInboxCommand.Definition,
+        StateBacklogCommand.Definition,
         StateParkedCommand.Definition,
         StateRetryCommand.Definition,
         StateDropCommand.Definition,

@@ -37,6 +37,9 @@ public sealed record PageModel(
     /// <summary>The rows of the table of topics.</summary>
     public ImmutableArray<TopicRow> Topics { get; init; } = [];
 
+    /// <summary>The work that waits in the store.</summary>
+    internal ImmutableArray<BacklogTable> Backlog { get; init; } = [];
+
     internal static PageModel Of(ClusterSnapshot snapshot, PageQuery query, RingMemory memory)
     {
         var service = ServiceOf(snapshot, query.Service);
@@ -59,6 +62,7 @@ public sealed record PageModel(
             service?.Name ?? "")
         {
             Topics = TopicRow.Of(snapshot),
+            Backlog = snapshot.Backlog,
         };
     }
 

@@ -67,6 +67,7 @@ internal static class WorkflowText
     public static string DescribeState(WorkflowOperation open) => open switch
     {
         { IsRunning: true } => "in progress",
+        { QueuedAt: { } since } => $"queued for a worker since {FormatTime(since)} UTC",
         { Limit: not null } => "waiting for a slot",
         { HasEnded: true } => "ended; its outcome is kept",
         { DueAt: { } due, Kind: WorkflowOperationKind.Step } => $"next attempt at {FormatTime(due)} UTC",

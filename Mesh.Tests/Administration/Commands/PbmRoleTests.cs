@@ -174,7 +174,8 @@ public sealed class PbmRoleTests : IAsyncLifetime, IDisposable
             [
                 "cluster down", "cluster down-unreachable", "cluster join", "cluster leave", "log level", "mesh call", "mesh drain",
                 "mesh listen", "mesh route", "mesh voters",
-                "state drop", "state entries", "state export", "state import", "state inbox", "state indexes", "state list", "state parked",
+                "state backlog", "state drop",
+                "state entries", "state export", "state import", "state inbox", "state indexes", "state list", "state parked",
                 "state retry", "state show", "state unsubscribe",
             ],
             registry.Descriptions

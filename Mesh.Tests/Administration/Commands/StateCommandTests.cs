@@ -99,6 +99,18 @@ public sealed class StateCommandTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Backlog_WaitingAndParkedMessages_CountsBoth()
+    {
+        Assert.Equal("No work is waiting.\n", await OutputAsync("backlog"));
+        await FillAsync();
+
+        var account = Lines(await OutputAsync("backlog --json")).Single()["services"]![0]!;
+
+        Assert.Equal((1, 2), ((int)account["waiting"]!["count"]!, (int)account["parked"]!));
+        Assert.Matches("WAITING MESSAGES.*\naccount +1 .* 2 ", await OutputAsync("backlog"));
+    }
+
+    [Fact]
     public async Task TheStateOfAKeyIsDropped()
     {
         await FillAsync();

@@ -1,6 +1,7 @@
 using Mesh.Faults.Databases;
 using Mesh.Faults.Monitoring;
 using Mesh.Faults.Processes;
+using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
 
 namespace Mesh.Faults.Scenarios;
@@ -30,7 +31,7 @@ internal static class AlertScenarios
         await ConfigureAsync(settings, holdsReminders: false);
         var cluster = await context.StartAsync(Nodes, setUp: (setup, _) =>
         {
-            setup = certificates.Apply(setup).WithStore(database.ConnectionString);
+            setup = WorkflowScenarios.WithWorkflows(context, certificates.Apply(setup).WithStore(database.ConnectionString));
             return setup with { Arguments = [.. setup.Arguments, "--config", settings] };
         });
         var prometheus = context.DisposeAtEnd(await PrometheusServer.StartAsync(context.Folder, context.OwnAddress, cluster.Nodes));
@@ -39,6 +40,7 @@ internal static class AlertScenarios
 
         await RaiseErrorsAsync(context, alerts, cluster[1]);
         await RaiseHangAsync(context, alerts, cluster[1]); // its failed requests would also raise the previous alerts
+        await RaiseBacklogAsync(alerts, cluster[1]);
         await RaiseMailAsync(context, alerts, cluster[1], database);
         await alerts.RaiseAsync("the database stops", ["MeshStoreLost"], () => database.StopAsync(isCrash: true), database.StartAsync, "store-lost");
         await alerts.RaiseAsync(
@@ -110,6 +112,25 @@ internal static class AlertScenarios
             ["MeshErrorRatio", "MeshRetryBudgetUsedUp"],
             () => Task.Run(() => callers.Start(seed: 1)),
             callers.EndAsync);
+    }
+
+    /// <summary>One tenant starts one more job than its partition of the limit has slots. Each job holds its slot for 100 s.</summary>
+    private static Task RaiseBacklogAsync(AlertStage alerts, FaultyNode node)
+    {
+        const string Pages = """{"input":{"run":1,"tenant":"a"},"pages":{"count":100}}""";
+        return alerts.RaiseAsync(
+            "a message and a job wait for a minute",
+            ["MeshMessageBacklog", "MeshJobBacklog"],
+            async () =>
+            {
+                await alerts.SendAsync(HttpMethod.Post, node, "/v1/services/trouble/a/send", """{"to":"c"}""");
+                await CallJobsAsync("add", Pages);
+                await CallJobsAsync("add", Pages);
+            },
+            () => CallJobsAsync("cancel", "{}"));
+
+        Task CallJobsAsync(string method, string body) => Task.WhenAll(Enumerable.Range(0, (PrintJobWorkflow.Concurrency / 4) + 1)
+            .Select(job => alerts.SendAsync(HttpMethod.Post, node, $"/v1/services/print-job/{job}/{method}", body)));
     }
 
     /// <summary>A message's ten tries take eight minutes, so the database says, while it waits for the next one, that nine were made.</summary>

@@ -173,3 +173,24 @@ tests:
       - expr: count by (alertname, mesh_alarm) (ALERTS{alertstate="firing"})
         eval_time: 120s
         exp_samples: [{ labels: '{alertname="MeshAlarm",mesh_alarm="workflow-blocked"}', value: 1 }]
+
+  - name: a lasting backlog fires one alert, and a burst, a fast queue or scheduled jobs fire none
+    interval: 1m
+    input_series:
+      - { series: 'mesh_state_messages_age_seconds{job="mesh",instance="node1:8080",mesh_service="mail"}', values: '0+60x20 0x5' }
+      - { series: 'mesh_state_messages_age_seconds{job="mesh",instance="node1:8080",mesh_service="burst"}', values: '0+60x9 0x15' }
+      - { series: 'mesh_state_messages_age_seconds{job="mesh",instance="node1:8080",mesh_service="fast"}', values: '20x25' }
+      - series: 'mesh_workflows_waiting_age_seconds{job="mesh",instance="node1:8080",mesh_service="export",mesh_reason="worker"}'
+        values: '0+60x20 0x5'
+      - series: 'mesh_workflows_waiting_age_seconds{job="mesh",instance="node2:8080",mesh_service="export",mesh_reason="worker"}'
+        values: '0+60x20 0x5'
+      - series: 'mesh_workflows_waiting{job="mesh",instance="node1:8080",mesh_service="export",mesh_reason="scheduled"}'
+        values: '200000x25'
+    promql_expr_test:
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 9m }
+      - expr: count by (alertname, mesh_service, mesh_reason) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - { labels: '{alertname="MeshMessageBacklog",mesh_service="mail"}', value: 1 }
+          - { labels: '{alertname="MeshJobBacklog",mesh_service="export",mesh_reason="worker"}', value: 1 }
+      - { expr: 'count(ALERTS{alertstate="firing"})', eval_time: 22m }

@@ -316,7 +316,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Log = Node.ThrottledLog,
                 Pool = pool,
                 KeyedServices = Options.Services.Count(one => one.IsKeyed),
-                IsForActiveOnly = service.IsDurable ? static payload => KeyCalls.Classify(payload.Span) == RequestKind.Refresh : null,
+                AnswerWithoutActivation = service.IsDurable ? KeyCalls.AnswerWithoutActivation : null,
             }
             : new HandlerHost(
                 service,

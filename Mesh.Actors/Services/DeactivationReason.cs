@@ -5,7 +5,7 @@ public enum DeactivationReason
 {
     /// <summary>
     /// The actor received no request for the duration of the service's <c>passivate-after</c> setting, or was stopped earlier to stay
-    /// within <c>key-limit</c>.
+    /// within <c>key-limit</c> or the node's memory.
     /// </summary>
     Idle,
 

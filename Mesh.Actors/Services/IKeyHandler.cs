@@ -13,6 +13,9 @@ internal interface IKeyHandler
     /// <summary>Whether nothing is lost when the key is stopped.</summary>
     bool IsEmpty => true;
 
+    /// <summary>Whether background work waits outside the key's queue, and would activate a stopped key again.</summary>
+    bool HasWaitingWork => false;
+
     /// <summary>
     /// Whether changes count only once they are stored. Then a reply holds even if the node has lost its lease meanwhile, and a request
     /// that was interrupted changed nothing.

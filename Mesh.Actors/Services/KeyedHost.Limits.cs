@@ -6,14 +6,15 @@ namespace Mesh.Services;
 /// <content>Requests that exceed a limit.</content>
 internal sealed partial class KeyedHost
 {
-    private const int BytesPerKey = 2_048; // an actor takes about 1 KB, and is there for what it holds
-
-    private static readonly long KeysInMemory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / BytesPerKey;
+    public KeyMemory Memory { get; init; } = KeyMemory.Process;
 
     /// <summary>How many keyed services the node has, this one included: they share its memory.</summary>
     public int KeyedServices { get; init; } = 1;
 
-    public override int KeyLimit => Definition.KeyLimit ?? (int)Math.Clamp(KeysInMemory / KeyedServices, 1, int.MaxValue);
+    public override int KeyLimit => Definition.KeyLimit ?? Memory.GetKeyLimit(KeyedServices);
+
+    /// <summary>The number of keys above which idle keys leave while memory is short. A configured key limit replaces it.</summary>
+    public int CacheLimit => Definition is { IsDurable: true, KeyLimit: null } ? Memory.GetCacheLimit(KeyedServices) : int.MaxValue;
 
     /// <summary>The current monotonic time.</summary>
     public TimeSpan Now => _clock.Monotonic();

@@ -53,10 +53,10 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     }
 
     /// <summary>
-    /// Whether a request matters only to an active key; for an inactive one it gets an empty reply at once. Null if no request is of that
-    /// kind.
+    /// Returns the reply to a request for which an inactive key need not be activated, and null for any other request. It takes the
+    /// payload and the service's background slots. Null if every request activates its key.
     /// </summary>
-    public Func<ReadOnlyMemory<byte>, bool>? IsForActiveOnly { get; init; }
+    public Func<ReadOnlyMemory<byte>, BackgroundSlots, AttemptReply?>? AnswerWithoutActivation { get; init; }
 
     /// <summary>Runs all calls; null for the threads of this process.</summary>
     public Action<IThreadPoolWorkItem>? Pool { get; init; }

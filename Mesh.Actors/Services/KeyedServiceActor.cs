@@ -105,12 +105,13 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     private void CreateFor(Activate waiting)
     {
-        if (_host.IsForActiveOnly?.Invoke(waiting.Request.Payload) == true)
+        if (_host.AnswerWithoutActivation?.Invoke(waiting.Request.Payload, _host.Background) is { } answer)
         {
-            _host.TurnAway(waiting.Request, AttemptReply.Replied(default));
+            _host.TurnAway(waiting.Request, answer);
             return;
         }
 
+        TrimIfMemoryIsShort();
         if (_keys >= _host.KeyLimit && !TryMakeRoom())
         {
             _host.RejectKey(waiting.Request);
@@ -137,7 +138,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         {
             var idle = _host.IdleTime(activation);
             var forgets = _host.Definition.ForgetAfter > TimeSpan.Zero && idle >= _host.Definition.ForgetAfter;
-            if (idle >= _host.Definition.PassivateAfter && activation.TryClose(forgets))
+            if (idle >= _host.Definition.PassivateAfter && !activation.Handler.HasWaitingWork && activation.TryClose(forgets))
             {
                 Stop(activation, DeactivationReason.Idle);
             }

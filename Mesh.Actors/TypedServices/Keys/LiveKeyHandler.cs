@@ -16,6 +16,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 
     public bool IsStored => inner.IsStored;
 
+    public bool HasWaitingWork => inner.HasWaitingWork;
+
     public bool AwaitsStore => inner.AwaitsStore;
 
     /// <summary>Starts the due reminders of a key that is kept active. Returns false if the key must be activated first. Thread-safe.</summary>

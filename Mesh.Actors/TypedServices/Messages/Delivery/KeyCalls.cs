@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Services;
 
 namespace Mesh.TypedServices;
 
@@ -17,6 +18,15 @@ internal static class KeyCalls
 
     /// <summary>The reply to <see cref="Mail"/> from a key that cannot check its mailbox soon. Otherwise the reply is empty.</summary>
     public static ReadOnlyMemory<byte> Delayed { get; } = "delayed"u8.ToArray();
+
+    /// <summary>Answers a system call for an inactive key; null if the key must be activated.</summary>
+    /// <remarks>A key that could not even wait for a slot stays in the store, so a node wakes keys no faster than it runs them.</remarks>
+    public static AttemptReply? AnswerWithoutActivation(ReadOnlyMemory<byte> payload, BackgroundSlots slots) => Classify(payload.Span) switch
+    {
+        RequestKind.Refresh => AttemptReply.Replied(default),
+        RequestKind.MailboxNotification when slots.Count.Waiting >= BackgroundSlots.MaxWaiting => AttemptReply.Replied(Delayed),
+        _ => null,
+    };
 
     /// <summary>Returns the kind of a system call; null for any other payload.</summary>
     public static RequestKind? Classify(ReadOnlySpan<byte> payload)

@@ -86,6 +86,8 @@ internal static class StateHosting
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
                 HoldsReminders = options.HoldsReminders,
+                CrashLimit = options.CrashLimit,
+                BackgroundConnections = options.BackgroundConnections,
                 Json = options.Json,
                 Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),
                 StoredValues = new StoredValueCheck(runtime.Node),

@@ -69,6 +69,9 @@ public sealed record MeshMember(
     /// <summary>Whether it accepts continuation tokens that are bound to the conditions of a query. Releases before 1.4.0 don't.</summary>
     internal bool ChecksTokenConditions => Roles.Contains(NodeRoles.QueryTokens);
 
+    /// <summary>Whether the member's crash limit is above two. Releases up to 1.5.0 always park a message after two crashes.</summary>
+    internal bool RunsSuspectsTogether => Roles.Contains(NodeRoles.Suspects);
+
     /// <summary>Whether the member runs in replica mode.</summary>
     internal bool IsReplica => Roles.Contains(NodeRoles.Replica);
 

@@ -74,6 +74,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
         _observedConnection = context.Database.GetDbConnection();
         _observedConnection.StateChange += OnStateChange;
+        part.AddPool(context.GetType(), () => _observedConnection.ConnectionString);
         _secondContexts = SecondContextCheck.Start(this);
     }
 

@@ -8,11 +8,11 @@ internal sealed class CollectionStore(IStateDatabase database, StoreOptions opti
 {
     private readonly ReadQueue _reads = new(places: 4, options);
 
-    /// <inheritdoc cref="ICollectionTables.ReadAsync"/>
+    /// <inheritdoc cref="IEntryReader.ReadAsync"/>
     public Task<EntryPage> ReadAsync(EntryRead read, CancellationToken cancellationToken) =>
         _reads.RunAsync(() => database.Collections.ReadAsync(read), cancellationToken);
 
-    /// <inheritdoc cref="ICollectionTables.CountAsync"/>
+    /// <inheritdoc cref="IEntryReader.CountAsync"/>
     public Task<EntryCount> CountAsync(DurableKey key, string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken) =>
         _reads.RunAsync(() => database.Collections.CountAsync(key, collection, excluded), cancellationToken);
 

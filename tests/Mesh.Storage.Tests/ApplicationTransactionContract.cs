@@ -100,7 +100,7 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
         var result = await Store.CommitAsync(CreateCommit(await ClaimAsync("anna"), transaction), default);
 
         Assert.Equal(ApplicationTransactionState.ConnectionLost, transaction.State);
-        Assert.True(result is { Outcome: CommitOutcome.Unavailable, MustRunAgain: true }, result.ToString());
+        Assert.True(result is { Outcome: CommitOutcome.Unavailable, HasLostTransaction: true }, result.ToString());
         await AssertStoredAsync(state: null, rows: 0);
     }
 

@@ -5,6 +5,9 @@ namespace Mesh.Tests.Support;
 /// <summary>A PgBouncer in transaction mode before a <see cref="PostgresServer"/>, with fewer connections than its clients have.</summary>
 public sealed class PgBouncer : IAsyncLifetime
 {
+    /// <summary>The number of connections to the server for each database.</summary>
+    public const int PoolSize = 4;
+
     private const string Program = "/usr/sbin/pgbouncer";
 
     private readonly PostgresServer _server = new();
@@ -34,7 +37,7 @@ public sealed class PgBouncer : IAsyncLifetime
             unix_socket_dir = {_server.SocketDirectory}
             auth_type = any
             pool_mode = transaction
-            default_pool_size = 4
+            default_pool_size = {PoolSize}
             ignore_startup_parameters = extra_float_digits
             """);
         _pooler = PostgresServer.Start([.. PostgresServer.Unprivileged(), "sh", "-c", "\"$@\" & cat; kill -TERM $!; wait", "sh", Program, settings]);

@@ -25,6 +25,7 @@ internal sealed class MeshInstruments : IHostedService
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
         StateMeter.Create(meters.Create(MeshMeters.Services), store, backlog);
         TopicMeter.Create(meters.Create(MeshMeters.Services), store.Topics.Counts);
+        BackgroundMeter.Create(meters.Create(MeshMeters.Services), store.Suspects, store.ConnectionBudget);
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);

@@ -89,6 +89,12 @@ public sealed record MeshOptions(
     /// <summary>Whether stored reminders wait until a start without this.</summary>
     internal bool HoldsReminders { get; init; }
 
+    /// <summary>The number of crashes after which a message or reminder is parked.</summary>
+    internal int CrashLimit { get; init; } = MailRules.DefaultCrashLimit;
+
+    /// <summary>How many keys that use the application's tables run background work at a time; null to derive the number.</summary>
+    internal int? BackgroundConnections { get; init; }
+
     /// <summary>Whether the node opens its store even if it has no stateful service, in order to send durable messages.</summary>
     internal bool AlwaysOpensStore { get; init; }
 

@@ -6,6 +6,7 @@ using Mesh.Administration;
 using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Primitives;
+using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.Logging;
 
@@ -93,6 +94,8 @@ public static class MeshOptionsReader
             ComparesReads = ClusterOptionsReader.HasDatabase(settings),
             FlexiblePorts = ClusterOptionsReader.GetFlexiblePorts(settings),
             HoldsReminders = settings.Flag("mesh.state.hold-reminders"),
+            CrashLimit = settings.Number("mesh.state.crash-limit", MailRules.MinCrashLimit, MailRules.DefaultCrashLimit),
+            BackgroundConnections = settings.NumberOr("auto", "mesh.state.background-connections", 1, 10_000),
             AlwaysOpensStore = settings.Flag("mesh.state.always-open"),
             InboxRetention = settings.Duration("mesh.state.inbox-retention", Minute, TimeSpan.FromDays(365)),
             Upstreams = UpstreamReader.Read(settings),

@@ -193,7 +193,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
     }
 
     private ValueTask<string?> ValidateMailboxesAsync(KeyChanges<TState> changes, StoreDeadline deadline) =>
-        Store.Mailboxes.ValidateAsync(Store.Store, changes.Sent, MailRules.MailboxLimit, deadline.Token);
+        context.ValidateMailboxesAsync(changes, changes.Sent.Select(message => message.To), MailRules.MailboxLimit, deadline);
 
     private void StartDueReminders(LoadedState<TState> before, KeyChanges<TState> changes)
     {

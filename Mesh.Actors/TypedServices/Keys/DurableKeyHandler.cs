@@ -26,6 +26,9 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public bool IsStored => true;
 
     /// <inheritdoc/>
+    public bool HasWaitingWork => _mailbox.IsWaiting;
+
+    /// <inheritdoc/>
     public bool AwaitsStore => !_context.IsRunningMethod || _requests.IsCommittingBatch;
 
     /// <inheritdoc/>

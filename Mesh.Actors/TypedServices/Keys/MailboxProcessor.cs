@@ -13,6 +13,9 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     private MailboxTurns? _turns; // any thread may create it
     private Processors? _processors; // created by the first turn; turns never overlap
 
+    /// <summary>Whether the key waits for a turn, or for its place among the suspects. Thread-safe.</summary>
+    public bool IsWaiting => Volatile.Read(ref _turns) is { HasTurn: true } || _processors is { SuspectGate.IsWaiting: true };
+
     private NodeStore Store => context.Store;
 
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
@@ -43,7 +46,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public async ValueTask<Reply> RunTurnAsync(Request request, CancellationToken cancellationToken)
     {
         Turns.OnTurnStarted();
-        var (messages, reminders) = _processors ??= CreateProcessors();
+        var (messages, reminders, _) = _processors ??= CreateProcessors();
         var turn = new RunningTurn(request, context.Served.Definition, Store.Clock, context.Stopping, cancellationToken);
         try
         {
@@ -80,11 +83,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     ? await reminders.ProcessNextAsync(loaded, turn).ConfigureAwait(false)
                         ?? await ExpireAsync(loaded, deadline).ConfigureAwait(false)
                     : await messages.ProcessBatchAsync(loaded, turn, deadline).ConfigureAwait(false);
-                if (context.Participants is { } participants)
-                {
-                    await participants.AbandonAsync().ConfigureAwait(false);
-                }
-
+                await context.AbandonParticipantsAsync().ConfigureAwait(false);
                 if (result is null)
                 {
                     idleSteps++;
@@ -155,15 +154,18 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
     private MailboxTurns CreateTurns()
     {
-        var created = new MailboxTurns(context.Key, context.Served, Store.Clock, Store.Log);
+        var created = new MailboxTurns(context.Key, context.Served, Store.Clock, Store.Log)
+        {
+            Budget = context.UsesTables ? Store.ConnectionBudget : null,
+        };
         return Interlocked.CompareExchange(ref _turns, created, null) ?? created;
     }
 
     private Processors CreateProcessors()
     {
-        var suspectGate = new SuspectGate(Store.Suspects, Turns, context.Stopping);
-        return new(new(context, suspectGate), new(context, suspectGate));
+        var suspectGate = new SuspectGate(Store.Suspects, Turns.RequestAsync, Store.Clock, Store.Store.Resumption, context.Stopping);
+        return new(new(context, suspectGate), new(context, suspectGate), suspectGate);
     }
 
-    private sealed record Processors(MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders);
+    private sealed record Processors(MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders, SuspectGate SuspectGate);
 }

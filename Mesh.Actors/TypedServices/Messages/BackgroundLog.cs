@@ -36,4 +36,21 @@ internal static partial class BackgroundLog
 
     [LoggerMessage(2384, LogLevel.Debug, "Key expired: '{Key}' of '{Service}' is deleted, because it has not changed for {ExpireAfter}")]
     public static partial void KeyExpired(this ILogger log, string service, string key, TimeSpan expireAfter);
+
+    [LoggerMessage(
+        2385,
+        LogLevel.Warning,
+        "Crash suspects found: a process ended while it had unfinished messages or reminders. They run a few at a time at first, in case "
+        + "one of them caused the crash. The metric mesh_state_suspects counts their keys. Find out why the process ended")]
+    public static partial void SuspectsFound(this ILogger log);
+
+    [LoggerMessage(2386, LogLevel.Information, "Crash suspects cleared: {Count} messages and reminders have run without another crash")]
+    public static partial void SuspectsCleared(this ILogger log, long count);
+
+    [LoggerMessage(
+        2387,
+        LogLevel.Information,
+        "Connection budget reached: {Limit} keys that use the application's tables are running messages or reminders, so keys of "
+        + "'{Service}' wait. If the database has connections to spare, raise mesh.state.background-connections")]
+    public static partial void ConnectionBudgetReached(this ILogger log, string service, int limit);
 }

@@ -1,7 +1,7 @@
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// The call's database transaction was lost, for example in a deadlock. The method is not at fault, and must run again from its start.
+/// The call's database transaction was lost, for example in a deadlock. The method can succeed if it runs again from its start.
 /// </summary>
 internal sealed class RolledBackException(string message, Exception? cause) : Exception(message, cause)
 {

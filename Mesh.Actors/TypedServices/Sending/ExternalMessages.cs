@@ -89,7 +89,12 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
     public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages)
     {
         var timeout = store.Deadlines.At(store.Clock.Monotonic() + CountTimeout);
-        var full = await store.Mailboxes.ValidateAsync(GetStore(), messages, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
+        var receivers = messages.Select(message => message.To);
+
+        // The sender's transaction may hold the pooler's last connection.
+        var full = GetStore().ApplicationTables is { IsPooled: true }
+            ? store.Mailboxes.ValidateWithoutWaiting(GetStore(), receivers, MailRules.MailboxLimit)
+            : await store.Mailboxes.ValidateAsync(GetStore(), receivers, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
         if (full is not null)
         {
             throw Rejected(Reason.Overloaded, full);

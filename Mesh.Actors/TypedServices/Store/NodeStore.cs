@@ -12,7 +12,6 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     private readonly NodeContext _node;
     private readonly Func<MeshView> _getView;
     private NodeTopics? _topics;
-    private Suspects? _suspects;
     private OutboxSettings? _outbox;
 
     /// <param name="connection">The store. This object disposes it.</param>
@@ -33,6 +32,12 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
         FailingReminders = new(node);
         Deadlines = new(node.RequestClock);
         Mailboxes = new(node.RequestClock);
+        Suspects = new(node.RequestClock, node.Log);
+        ParkGrace = new(node.RequestClock);
+        ConnectionBudget = new(poolSize => BackgroundConnections ?? ConnectionBudget.GetDefaultLimit(
+            poolSize,
+            connection.IsOpen ? Store.ApplicationTables?.ServerConnections : null,
+            getView().Members.Count(static member => member.KnowsKeyMetadata))); // the role of nodes with stored services
     }
 
     /// <summary>Creates the components for a store that no other cluster uses.</summary>
@@ -67,8 +72,21 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <summary>Keeps mailboxes bounded.</summary>
     public MailboxLimits Mailboxes { get; }
 
-    /// <summary>The calls that may have crashed a process. Available once the store is open.</summary>
-    public Suspects Suspects => _suspects ?? Interlocked.CompareExchange(ref _suspects, new(Store, Clock), null) ?? _suspects;
+    /// <summary>The calls that may have crashed a process.</summary>
+    public Suspects Suspects { get; }
+
+    public ParkGrace ParkGrace { get; }
+
+    /// <summary>Limits the background work that uses the application's connections.</summary>
+    public ConnectionBudget ConnectionBudget { get; }
+
+    public SharedConnections SharedConnections { get; } = new();
+
+    /// <summary>The value of <c>mesh.state.crash-limit</c>.</summary>
+    public int CrashLimit { private get; init; } = MailRules.DefaultCrashLimit;
+
+    /// <summary>The value of <c>mesh.state.background-connections</c>; null for auto.</summary>
+    public int? BackgroundConnections { private get; init; }
 
     /// <inheritdoc/>
     public NodeTopics Topics => _topics ?? LazyInitializer.EnsureInitialized(
@@ -137,6 +155,12 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="Safeguards.Applies(BatchRule)"/>
     public bool Applies(BatchRule rule) => _node.Safeguards.Applies(rule);
+
+    /// <summary>Returns the crash limit of a service. A member with the lower limit would park suspects that ran together.</summary>
+    public int GetCrashLimit(string service) =>
+        !_getView().Services.TryGetValue(service, out var offered) || offered.Members.All(member => member.RunsSuspectsTogether)
+            ? CrashLimit
+            : MailRules.MinCrashLimit;
 
     string? ITopicStore.ValidateReceiver(string service) => Peers.ValidateReceiver(service);
 

@@ -73,8 +73,8 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
             case CommitOutcome.InDoubt:
                 node.ThrottledLog.Of(service).CommitInDoubt(service);
                 break;
-            case CommitOutcome.Unavailable when result.MustRunAgain:
-                node.ThrottledLog.Of($"{service} tables").TableChangesRolledBack(service, result.Detail ?? "");
+            case CommitOutcome.Unavailable when result.HasLostTransaction:
+                node.ThrottledLog.Of($"{service} tables").TableChangesRolledBack(exception: null, service, result.Detail ?? "");
                 break;
             case CommitOutcome.Unavailable:
                 OnNotReached(service, result.Detail ?? "");

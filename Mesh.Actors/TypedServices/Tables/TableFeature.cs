@@ -8,8 +8,7 @@ internal sealed class TableFeature : IKeyFeature
 {
     private const string MeshDbName = "Mesh.IMeshDb`1";
 
-    public IEnumerable<ParameterBinding> Bindings =>
-        [new(typeof(IMeshTransaction), ServiceNeeds.Tables, _ => (in call) => TablePart.Get(call))];
+    public IEnumerable<ParameterBinding> Bindings => [new(typeof(IMeshTransaction), ServiceNeeds.Tables, Bind)];
 
     /// <summary>Without its feature, <c>IMeshDb</c> would only be reported as a service that the container lacks.</summary>
     public IEnumerable<string> Validate(ServiceParameters service) => service.All.Any(parameter => IsMeshDb(parameter.ParameterType))
@@ -30,6 +29,21 @@ internal sealed class TableFeature : IKeyFeature
     public static string DescribeMissingContext(Type service, Type meshDb) =>
         $"{TypeNames.Of(service)} takes {TypeNames.Of(meshDb)}, but that context was not added to Mesh. Call "
         + $"mesh.UseDbContext<{TypeNames.Of(meshDb.GenericTypeArguments[0])}>().";
+
+    private static ParameterFactory Bind(ParameterSite site)
+    {
+        var usesDataSource = !site.Service.All.Any(parameter => IsMeshDb(parameter.ParameterType));
+        return (in call) =>
+        {
+            var part = TablePart.Get(call);
+            if (usesDataSource)
+            {
+                part.AddPool(typeof(NpgsqlDataSource), () => part.Services.GetService<NpgsqlDataSource>()?.ConnectionString);
+            }
+
+            return part;
+        };
+    }
 
     private static bool IsMeshDb(Type type) => type.IsGenericType && type.GetGenericTypeDefinition().FullName == MeshDbName;
 }

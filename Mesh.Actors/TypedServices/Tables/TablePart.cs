@@ -2,6 +2,7 @@ using System.Data;
 using System.Data.Common;
 using System.Transactions;
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
@@ -21,6 +22,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private ITableSession? _session;
     private volatile Task<DbTransaction>? _beginning;
     private volatile IApplicationTransaction? _transaction;
+    private volatile BorrowedConnection? _borrowed;
     private Exception? _failure; // fails the call even if the method catches it
     private volatile bool _hasEnded;
     private bool _isEnlisted;
@@ -44,6 +46,12 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         var kind = call.Kind;
         return call.Work.GetPart(work => new TablePart(work, kind));
     }
+
+    /// <summary>Tells the node's budget of connections about a pool that the call can use.</summary>
+    /// <param name="source">The type of the context or data source.</param>
+    /// <param name="getConnectionString">Called once for each type.</param>
+    public void AddPool(Type source, Func<string?> getConnectionString) =>
+        _store.ConnectionBudget.AddPool(source, () => new NpgsqlConnectionStringBuilder(getConnectionString()).MaxPoolSize);
 
     /// <summary>Takes the connection from a <c>DbContext</c> instead of the container's data source.</summary>
     public void UseSession(ITableSession session)
@@ -76,10 +84,16 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <summary>Notes an error of the call's connection, so that the method cannot turn a deadlock into a stored refusal.</summary>
     public void OnDatabaseError(Exception exception)
     {
-        if (!_hasEnded && _store.Store.ApplicationTables?.IsTransient(exception) == true)
+        if (!_hasEnded && ApplicationErrors.IsTransient(exception))
         {
-            RollBack(exception.GetBaseException().Message, exception);
+            RollBack(exception);
         }
+        else if (!_hasEnded && _transaction?.State == ApplicationTransactionState.ConnectionLost)
+        {
+            OnConnectionLost(exception);
+        }
+
+        CheckForCollision(exception);
     }
 
     /// <inheritdoc/>
@@ -106,6 +120,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
             }
         }
 
+        CheckForCollision(exception);
         return FindFailure(exception);
     }
 
@@ -125,6 +140,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
         // As in any other call without a transaction, a dependency that fails in its disposal fails the call.
         await (_beginning ?? _scope.DisposeAsync().AsTask()).ConfigureAwait(false);
+        await ReturnBorrowedAsync().ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
@@ -158,7 +174,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_failure is RolledBackException rolledBack)
         {
             var service = _work.Contract.Name;
-            _store.Log.Of($"{service} tables").TableChangesRolledBack(service, rolledBack.Message);
+            _store.Log.Of($"{service} tables").TableChangesRolledBack(rolledBack.InnerException, service, rolledBack.Message);
         }
 
         return _isEnlisted || !_scope.IsKept ? default : new(ReleaseAsync());
@@ -191,6 +207,12 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
             connection = await session.OpenAsync(cancellationToken).ConfigureAwait(false);
             var transaction = _transaction = await tables.BeginAsync(connection, options, cancellationToken).ConfigureAwait(false);
             await session.UseAsync(transaction.Transaction, cancellationToken).ConfigureAwait(false);
+            if (tables.IsPooled && _store.SharedConnections.IsAllowed(_work.Contract.Name))
+            {
+                _borrowed = new(transaction, _store.Store.NewSemaphore(1), exception => RollBack(exception));
+                _work.Target.ReadThrough(_borrowed);
+            }
+
             return transaction.Transaction;
         }
         catch (StoreRefusedException refusal)
@@ -200,7 +222,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested
             && (exception is StoreUnavailableException or DbException { IsTransient: true } || connection?.State == ConnectionState.Closed))
         {
-            throw RollBack(exception.GetBaseException().Message, exception);
+            throw RollBack(exception);
         }
     }
 
@@ -239,7 +261,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
     private Exception? FindFailure(Exception? cause) => Volatile.Read(ref _failure) ?? _transaction?.State switch
     {
-        ApplicationTransactionState.ConnectionLost => RollBack("the connection to PostgreSQL was lost", cause),
+        ApplicationTransactionState.ConnectionLost => OnConnectionLost(cause),
         ApplicationTransactionState.EndedByApplication => Refuse(
             "Cannot store the method's changes, because the method has ended Mesh's transaction. Do not commit, roll back or dispose of "
             + "the transaction or its connection. To roll back, throw an exception.",
@@ -247,8 +269,34 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         _ => null,
     };
 
-    private Exception RollBack(string reason, Exception? cause) => Fail(new RolledBackException(
-        $"Failed to use the tables for {_work.Contract.Name}/{_work.Key}: {reason.TrimEnd('.')}. Nothing was stored.", cause));
+    /// <summary>If the method's own statement has made Npgsql close the connection, the method has failed like any other.</summary>
+    private Exception OnConnectionLost(Exception? cause) =>
+        cause is not null && ApplicationErrors.IsCausedByStatement(cause) ? Fail(cause) : RollBack(cause);
+
+    /// <summary>A method may read a collection and run SQL concurrently. It then runs again with separate connections.</summary>
+    private void CheckForCollision(Exception exception)
+    {
+        if (_borrowed is { WasUsed: true } && ApplicationErrors.Find<NpgsqlOperationInProgressException>(exception) is not null)
+        {
+            _store.SharedConnections.Exclude(_work.Contract.Name);
+            RollBack(exception);
+        }
+    }
+
+    private Task ReturnBorrowedAsync() => _borrowed?.ReturnAsync() ?? Task.CompletedTask;
+
+    private Exception RollBack(Exception? cause)
+    {
+        var reason = "the connection to PostgreSQL was closed, and the method has caught the error";
+        if (cause is not null)
+        {
+            _store.Store.ApplicationTables?.OnFailure(cause);
+            reason = ApplicationErrors.Describe(cause).TrimEnd('.');
+        }
+
+        return Fail(new RolledBackException(
+            $"Failed to use the tables for {_work.Contract.Name}/{_work.Key}: {reason}. Nothing was stored.", cause));
+    }
 
     /// <summary>Returns the call's first failure, because later ones are its consequences.</summary>
     private Exception Fail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) ?? failure;
@@ -259,6 +307,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         try
         {
             await ((Task?)_beginning ?? Task.CompletedTask).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReturnBorrowedAsync().ConfigureAwait(false);
             if (_transaction is { } transaction)
             {
                 await transaction.DisposeAsync().ConfigureAwait(false);

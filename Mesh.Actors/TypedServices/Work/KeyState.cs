@@ -51,6 +51,11 @@ internal abstract class KeyState
     /// <summary>Adds a participant to the commit of this working copy. Requires <see cref="ServiceNeeds.CommitParticipants"/>.</summary>
     public virtual void Enlist(ICommitParticipant participant) => throw new NotSupportedException("Only a stored key has commits.");
 
+    /// <summary>Makes further reads of collections use a connection that the method holds.</summary>
+    public virtual void ReadThrough(IBorrowedConnection connection)
+    {
+    }
+
     /// <summary>Lets reads from the store see newer commits, and continue after the request's deadline. Called for a stream.</summary>
     public virtual void FollowCommits()
     {

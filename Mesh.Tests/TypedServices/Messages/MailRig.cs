@@ -27,11 +27,7 @@ internal sealed class MailRig : IAsyncDisposable
     {
         Database = new(new SqliteDatabase(_directory));
         Node = new NodeContext("node1", Clock, NullLogger.Instance);
-        Store = new(new StateOptions(new SqliteStoreProvider("a file")), Node, maxPayloadBytes: 1_000, () => View)
-        {
-            Notices = new(key => OnNotice(key)),
-            HoldsReminders = holdsReminders,
-        };
+        Store = CreateStore(holdsReminders);
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(IAccount), typeof(AccountService)).Class!;
         var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
         var client = new TypedClient(null!, TimeSpan.FromSeconds(5), Clock); // this service makes no calls
@@ -44,7 +40,10 @@ internal sealed class MailRig : IAsyncDisposable
 
     public NodeContext Node { get; }
 
-    public NodeStore Store { get; }
+    public NodeStore Store { get; private set; }
+
+    /// <summary>The crash limit of the next process.</summary>
+    public int CrashLimit { get; set; } = MailRules.DefaultCrashLimit;
 
     /// <summary>The settings of the keys that are activated next.</summary>
     public ServiceDefinition Settings { get; set; } = TestOptions.Of().ServiceDefaults with { Name = "account", Type = typeof(KeyedActor) };
@@ -57,6 +56,9 @@ internal sealed class MailRig : IAsyncDisposable
 
     /// <summary>Called in the method <c>deposit</c>.</summary>
     public Func<int, CancellationToken, Task> OnDeposit { get; set; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>How often the method <c>transfer</c> has run.</summary>
+    public int Transfers { get; set; }
 
     public static async Task<MailRig> StartAsync(bool holdsReminders = false)
     {
@@ -80,8 +82,12 @@ internal sealed class MailRig : IAsyncDisposable
         Assert.Equal(CommitOutcome.Committed, (await _open.CommitAsync(commit, default)).Outcome);
     }
 
-    /// <summary>Acts as if the process had ended, with the suspect that it ran, if any.</summary>
-    public void EndProcess() => Store.Suspects.End();
+    /// <summary>Acts as if the process had ended. The keys that are activated next belong to a new process.</summary>
+    public void EndProcess()
+    {
+        Store = CreateStore(Store.HoldsReminders);
+        Store.Connection.Use(_open);
+    }
 
     /// <summary>Lets a node have a key.</summary>
     public Account Activate(string key, CancellationToken stopping = default)
@@ -97,6 +103,14 @@ internal sealed class MailRig : IAsyncDisposable
         await _open.DisposeAsync();
         Directory.Delete(_directory, recursive: true);
     }
+
+    private NodeStore CreateStore(bool holdsReminders) =>
+        new(new StateOptions(new SqliteStoreProvider("a file")), Node, maxPayloadBytes: 1_000, () => View)
+        {
+            Notices = new(key => OnNotice(key)),
+            HoldsReminders = holdsReminders,
+            CrashLimit = CrashLimit,
+        };
 }
 
 /// <summary>One activation of a key.</summary>
@@ -161,6 +175,7 @@ internal sealed class AccountService(IState<Balance> state, IMessages messages, 
 {
     public ValueTask Transfer(string to, int cents, bool fails)
     {
+        rig.Transfers++;
         state.Value = state.Value with { Cents = state.Value.Cents - cents };
         messages.To<IAccount>(to).Send(account => account.Deposit(cents));
         return fails ? throw new TimeoutException("as asked") : default;

@@ -7,13 +7,27 @@ namespace Mesh.Tests.TypedServices.Durable;
 public sealed class MailRulesTests
 {
     [Theory]
-    [InlineData(0, 0, nameof(MailStep.Run))]
-    [InlineData(9, 0, nameof(MailStep.Run))]
-    [InlineData(0, 1, nameof(MailStep.RunAlone))]
-    [InlineData(0, 2, nameof(MailStep.Park))]
-    [InlineData(10, 0, nameof(MailStep.Park))]
-    public void WhatMayHaveEndedAProcessRunsAloneOnceMore(int failures, int unknownEnds, string step) =>
-        Assert.Equal(step, MailRules.ChooseStep(failures, unknownEnds, MailRetries.Default).ToString());
+    [InlineData(0, 0, 3, nameof(MailStep.Run))]
+    [InlineData(9, 0, 3, nameof(MailStep.Run))]
+    [InlineData(0, 1, 3, nameof(MailStep.RunAsSuspect))]
+    [InlineData(0, 2, 3, nameof(MailStep.RunAlone))]
+    [InlineData(0, 3, 3, nameof(MailStep.Park))]
+    [InlineData(0, 1, 2, nameof(MailStep.RunAlone))]
+    [InlineData(0, 2, 2, nameof(MailStep.Park))]
+    [InlineData(10, 0, 3, nameof(MailStep.Park))]
+    public void ChooseStep_LastRunBeforeTheCrashLimit_IsAlone(int failures, int unknownEnds, int crashLimit, string step) =>
+        Assert.Equal(step, MailRules.ChooseStep(failures, unknownEnds, MailRetries.Default, crashLimit).ToString());
+
+    [Fact]
+    public void FailAttempt_AfterAnAttemptWithoutAnOutcome_CountsOneFailure()
+    {
+        var now = DateTimeOffset.UnixEpoch;
+        var crashed = MailRules.StartAttempt(new(now, "charge", default), now, MailRetries.Default);
+
+        var failed = MailRules.FailAttempt(MailRules.StartAttempt(crashed, now, MailRetries.Default), now, MailRetries.Default);
+
+        Assert.Equal((1, 0), (failed.Tries, failed.UnknownEnds));
+    }
 
     [Theory]
     [InlineData(0, 0, 0)]

@@ -61,6 +61,11 @@ public sealed class MailboxLimitTests : IAsyncLifetime
         Assert.StartsWith("Rejected StoreUnavailable the mailbox of account/b is full: 100000 messages", await d.Look(), StringComparison.Ordinal);
         Assert.Equal("\"0:\"", await d.Ask("show"));
 
+        var transfers = _rig.Transfers;
+        _rig.Clock.Advance(TimeSpan.FromSeconds(1));
+        await d.Look();
+        Assert.Equal(transfers, _rig.Transfers); // the method does not run again while the mailbox is full
+
         _rig.Database.WaitingMail = 99_999;
         _rig.Clock.Advance(TimeSpan.FromSeconds(1));
         Assert.Equal("", await d.Look());

@@ -6,33 +6,76 @@ namespace Mesh.Tests.TypedServices.Durable;
 /// <summary>Messages that were under way when their node ended: which of them may have caused that, and which have not.</summary>
 public sealed class SuspectMessageTests : MailTest
 {
-    [Fact]
-    public async Task Message_CrashesTwoProcesses_IsParked()
+    [Theory]
+    [InlineData(3, false, 3)]
+    [InlineData(2, false, 2)]
+    [InlineData(3, true, 2)]
+    public async Task Message_CrashesItsProcess_IsParkedAtTheCrashLimit(int crashLimit, bool hasOlderMembers, int expectedCrashes)
     {
-        var begun = 0;
         await PayAsync(1);
+        Rig.CrashLimit = crashLimit;
+        Rig.View = hasOlderMembers ? NewerVersionTests.ViewOf("5-1", "5-1", "account") : Rig.View;
+        var crashes = 0;
         for (var node = 0; node < 8; node++)
         {
-            var running = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            Rig.OnDeposit = (_, _) =>
-            {
-                begun++;
-                running.SetResult();
-                return new TaskCompletionSource().Task; // the node is gone
-            };
-            await Task.WhenAny(Rig.Activate("b").Look(), running.Task);
-            Rig.EndProcess();
-            Rig.Clock.Advance(MailRules.ParkGracePeriod);
+            crashes += await LookAndDieAsync(of: 1) ? 1 : 0;
         }
 
-        Assert.Equal(2, begun);
-        Assert.Equal(2, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+        Assert.Equal(expectedCrashes, crashes);
+        Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
+    }
+
+    [Fact]
+    public async Task Suspects_AfterOneCrash_RunConcurrently()
+    {
+        await PayAsync(1);
+        await Sender.Ask("transfer", """{"to":"c","cents":1}""");
+        await LookAndDieAsync(of: 1);
+        await LookAndDieAsync(of: 1, key: "c");
+        var (begun, bothRun) = (0, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        Rig.OnDeposit = (_, _) =>
+        {
+            if (Interlocked.Increment(ref begun) == 2)
+            {
+                bothRun.SetResult();
+            }
+
+            return bothRun.Task;
+        };
+
+        await Task.WhenAll(Rig.Activate("b").Look(), Rig.Activate("c").Look()).WaitAsync(TimeSpan.FromMinutes(1));
+
+        Assert.Equal((2, 0), (Rig.Store.Suspects.TotalRuns, Rig.Store.Suspects.Keys));
+    }
+
+    [Fact]
+    public async Task Crash_WhileSlowMessagesDrain_MakesTwoSuspectsForEachKey()
+    {
+        await PayAsync([.. Enumerable.Range(1, 40)]);
+        Rig.OnDeposit = (_, _) =>
+        {
+            Rig.Clock.Advance(TimeSpan.FromMilliseconds(200));
+            return Task.CompletedTask;
+        };
+        for (var turn = 0; turn < 20; turn++)
+        {
+            await Receiver.Look();
+        }
+
+        Rig.EndProcess();
+        Rig.OnDeposit = (_, _) => Task.CompletedTask;
+        var next = Rig.Activate("b");
+        await next.Look();
+
+        Assert.InRange(Rig.Store.Suspects.TotalRuns, 1, 2);
+        Assert.Equal($"\"820: {string.Join(' ', Enumerable.Range(1, 40))}\"", await next.Ask("show"));
     }
 
     [Fact]
     public async Task ASuspectThatStillRunsOnTheFormerOwnerIsNotParked()
     {
         await PayAsync(1, 2);
+        await LookAndDieAsync(of: 1);
         await LookAndDieAsync(of: 1);
         var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
         Rig.OnDeposit = (_, _) => running.TrySetResult() ? go.Task : Task.CompletedTask;
@@ -56,7 +99,7 @@ public sealed class SuspectMessageTests : MailTest
     public async Task Messages_InFlightWithACrashingMessage_AreProcessed()
     {
         await PayAsync(1, 2, 3);
-        for (var node = 0; node < 4; node++)
+        for (var node = 0; node < 5; node++)
         {
             await LookAndDieAsync(of: 2);
         }
@@ -65,8 +108,9 @@ public sealed class SuspectMessageTests : MailTest
     }
 
     [Fact]
-    public async Task OneNodeRunsOneSuspectAtATime()
+    public async Task Suspects_BeforeTheirLastCrash_RunOneAtATime()
     {
+        Rig.CrashLimit = 2;
         await PayAsync(1);
         await Sender.Ask("transfer", """{"to":"c","cents":1}""");
         await LookAndDieAsync(of: 1);
@@ -77,7 +121,7 @@ public sealed class SuspectMessageTests : MailTest
             running.TrySetResult();
             return go.Task;
         };
-        var first = Task.Run(() => Receiver.Look());
+        var first = Task.Run(() => Rig.Activate("b").Look());
         await running.Task;
         var c = Rig.Activate("c");
 
@@ -93,7 +137,7 @@ public sealed class SuspectMessageTests : MailTest
     public async Task WhatATurnHasTakenAndHadNoTimeForIsNoSuspect()
     {
         await PayAsync(1, 2, 3, 4);
-        Assert.True(Rig.Store.Suspects.TryBegin()); // so that no suspect could run
+        Assert.True(Rig.Store.Suspects.TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
         Rig.OnDeposit = (cents, _) =>
         {
             Rig.Clock.Advance(cents == 1 ? 2 * MailRules.TurnTime : default);
@@ -117,7 +161,7 @@ public sealed class SuspectMessageTests : MailTest
         };
         await Receiver.Look();
         await Receiver.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
-        Assert.True(Rig.Store.Suspects.TryBegin()); // so that no suspect could run
+        Assert.True(Rig.Store.Suspects.TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
 
         var next = Rig.Activate("b");
         await next.Look();
@@ -157,7 +201,7 @@ public sealed class SuspectMessageTests : MailTest
     }
 
     /// <summary>Lets a new owner of a key look at its mail, and end when it runs a deposit of so many cents.</summary>
-    private async Task LookAndDieAsync(int of, string key = "b")
+    private async Task<bool> LookAndDieAsync(int of, string key = "b")
     {
         var died = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         Rig.OnDeposit = (cents, _) =>
@@ -171,7 +215,12 @@ public sealed class SuspectMessageTests : MailTest
             return new TaskCompletionSource().Task;
         };
         await Task.WhenAny(Rig.Activate(key).Look(), died.Task);
-        Rig.EndProcess();
+        if (died.Task.IsCompleted)
+        {
+            Rig.EndProcess();
+        }
+
         Rig.Clock.Advance(MailRules.ParkGracePeriod);
+        return died.Task.IsCompleted;
     }
 }

@@ -1,66 +1,122 @@
-using Mesh.Storage;
-using Mesh.Storage.Memory;
+using Mesh.Tests.Support;
+using Mesh.Tests.Transport;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
-/// <summary>Keys whose mail may have ended a process wait for each other without asking the store.</summary>
-public sealed class SuspectsTests : IAsyncLifetime, IDisposable
+/// <summary>How many suspects run on a node. The tests have no synchronization context, so each wait ends on the test's thread.</summary>
+public sealed class SuspectsTests : IDisposable
 {
     private readonly FakeTimeProvider _clock = new();
-    private readonly List<(int Key, TaskCompletionSource End)> _looks = [];
-    private readonly CancellationTokenSource _stopping = new(); // as a key has one: each wait then ends on the thread that ends it
-    private StateStore _store = null!;
-    private Suspects _suspects = null!;
+    private readonly ListLogger _log = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly Queue<Action> _turns = new();
+    private readonly List<(SuspectGate Gate, MailStep Step)> _running = [];
+    private readonly Suspects _suspects;
 
-    public async Task InitializeAsync()
-    {
-        var options = new StoreOptions { Clock = _clock, Resumption = TaskCreationOptions.None };
-        _store = await StateStore.OpenAsync(new MemoryDatabase(), options, default);
-        _suspects = new(_store, _clock);
-    }
-
-    public async Task DisposeAsync() => await _store.DisposeAsync();
+    public SuspectsTests() => _suspects = new(_clock, _log);
 
     public void Dispose() => _stopping.Dispose();
 
     [Fact]
-    public Task NoKeyLooksWhileASuspectRunsAndThenTwoAtATimeInTheirOrder() => Task.Run(() =>
+    public Task Window_RoundsEndWithoutACrash_DoublesAndThenGrowsSlowly() => Task.Run(() =>
     {
-        Assert.True(_suspects.TryBegin());
-        Queue(keys: 100);
-        _clock.Advance(TimeSpan.FromSeconds(10));
-        Assert.Empty(_looks);
+        AddKeys(1_000, MailStep.RunAsSuspect);
+        Assert.Equal(1_000, _suspects.Keys);
 
-        _suspects.End();
-        Assert.Equal([0, 1], _looks.Select(look => look.Key).Order());
+        var rounds = RunRounds().Select(round => round.Length).ToArray();
 
-        _looks[0].End.SetResult();
-        Assert.Equal(2, Assert.Single(_looks.Skip(2)).Key);
+        Assert.Equal([8, 16, 32, 64, 72, 81], rounds[..6]);
+        Assert.Equal((1_000, 12), (rounds.Sum(), rounds.Length));
     });
 
     [Fact]
-    public Task KeysThatAreBusyDoNotHoldUpTheOthers() => Task.Run(() =>
+    public Task SuspectsOfASecondCrash_AmongOtherSuspects_RunAloneAndLast() => Task.Run(() =>
     {
-        Queue(keys: 3);
-        Assert.Equal(2, _looks.Count);
+        AddKeys(3, MailStep.RunAlone);
+        AddKeys(20, MailStep.RunAsSuspect);
 
-        _clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(3, _looks.Count);
+        var rounds = RunRounds().ToArray();
+
+        Assert.Equal([1, 9, 11, 1, 1], rounds.Select(round => round.Length));
+        Assert.All(rounds.Where(round => round.Contains(MailStep.RunAlone)), round => Assert.Single(round));
     });
 
-    private void Queue(int keys)
+    [Fact]
+    public Task InvitedKey_GetsNoTurn_DoesNotDelayTheNextKeyForLong() => Task.Run(() =>
     {
-        foreach (var key in Enumerable.Range(0, keys))
+        AddKeys(3, MailStep.RunAlone);
+        _running[0].Gate.Exit();
+        Assert.Single(_turns);
+
+        _clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal(2, _turns.Count);
+    });
+
+    [Fact]
+    public Task WaitingKeys_Stop_LeaveTheQueue() => Task.Run(() =>
+    {
+        AddKeys(5, MailStep.RunAlone);
+
+        _stopping.Cancel();
+
+        Assert.Single(RunRounds().ToArray());
+        Assert.Equal(0, _suspects.Keys);
+    });
+
+    [Fact]
+    public Task Recovery_IsOver_LogsTheCountAndResetsTheWindow() => Task.Run(() =>
+    {
+        AddKeys(37, MailStep.RunAsSuspect);
+        Assert.Equal(37, RunRounds().Sum(round => round.Length));
+
+        _clock.Advance(Suspects.QuietTime);
+        _suspects.EndRecoveryIfQuiet();
+        AddKeys(37, MailStep.RunAsSuspect);
+
+        Assert.Equal(SuspectRules.FirstWindow, _running.Count);
+        Mentions.Any(_log.All, "Crash suspects found");
+        Mentions.Any(_log.All, "Crash suspects cleared", "37");
+    });
+
+    private void AddKeys(int count, MailStep step)
+    {
+        for (var key = 0; key < count; key++)
         {
-            _ = _suspects.QueueAsync(
-                () =>
+            SuspectGate? gate = null;
+            gate = new(_suspects, RequestTurn, _clock, TaskCreationOptions.None, _stopping.Token);
+            RunTurn();
+
+            Task RequestTurn()
+            {
+                _turns.Enqueue(RunTurn);
+                return new TaskCompletionSource().Task;
+            }
+
+            void RunTurn()
+            {
+                if (gate!.TryEnter(step))
                 {
-                    _looks.Add((key, new()));
-                    return _looks[^1].End.Task;
-                },
-                _stopping.Token);
+                    _running.Add((gate, step));
+                }
+            }
+        }
+    }
+
+    /// <summary>Ends all running suspects, and gives the invited keys their turns, until no suspect is left.</summary>
+    private IEnumerable<MailStep[]> RunRounds()
+    {
+        while (_running.Count > 0)
+        {
+            yield return [.. _running.Select(suspect => suspect.Step)];
+            _running.ForEach(suspect => suspect.Gate.Exit());
+            _running.Clear();
+            while (_turns.TryDequeue(out var turn))
+            {
+                turn();
+            }
         }
     }
 }

@@ -68,11 +68,11 @@ public sealed class ReminderTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Reminder_CrashesTwoProcesses_BecomesAParkedMessage()
+    public async Task Reminder_CrashesThreeProcesses_BecomesAParkedMessage()
     {
         await _a.Ask("save", """{"cents":7,"inSeconds":0}""");
         var begun = 0;
-        for (var node = 0; node < 4; node++)
+        for (var node = 0; node < 5; node++)
         {
             var died = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             _rig.OnDeposit = (_, _) =>
@@ -86,10 +86,10 @@ public sealed class ReminderTests : IAsyncLifetime
             _rig.Clock.Advance(TimeSpan.FromMinutes(1));
         }
 
-        Assert.Equal(2, begun);
+        Assert.Equal(3, begun);
         Assert.Equal("\"0:\"", await _rig.Activate("a").Ask("show"));
         var parked = Assert.Single(await _rig.Store.Store.Archive.ListParkedAsync("account", 0, 10));
-        Assert.Equal(("a", "deposit", 2), (parked.Key.Key, parked.Message.Method, parked.Message.Tried.All));
+        Assert.Equal(("a", "deposit", 3), (parked.Key.Key, parked.Message.Method, parked.Message.Tried.All));
 
         _rig.OnDeposit = (_, _) => Task.CompletedTask;
         await _rig.Store.Store.Archive.RetryAsync(null, parked.Message.Seq);

@@ -31,10 +31,10 @@ internal enum CommitOutcome
 internal readonly record struct CommitResult(CommitOutcome Outcome, string? Detail = null)
 {
     /// <summary>
-    /// With <see cref="CommitOutcome.Unavailable"/>: the application's transaction was rolled back, for example after a deadlock. The store
-    /// may be healthy, and running the method again can succeed.
+    /// The application's transaction was rolled back (<see cref="CommitOutcome.Unavailable"/>), for example after a deadlock, or its
+    /// outcome is unknown (<see cref="CommitOutcome.InDoubt"/>). The store may be healthy, and running the method again can succeed.
     /// </summary>
-    public bool MustRunAgain { get; init; }
+    public bool HasLostTransaction { get; init; }
 
     /// <summary>With <see cref="CommitOutcome.Refused"/>: the method's own SQL is at fault, for example a deferred constraint.</summary>
     public Exception? MethodFailure { get; init; }

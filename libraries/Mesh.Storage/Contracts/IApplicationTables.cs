@@ -8,6 +8,22 @@ internal interface IApplicationTables
     /// <summary>Whether a transaction is open.</summary>
     bool IsBusy { get; }
 
+    /// <summary>Whether the store shares a pooler or a data source with the application, which can hold all of its connections.</summary>
+    bool IsPooled { get; }
+
+    /// <summary>The number of connections that all clients share; null before the first transaction.</summary>
+    int? ServerConnections { get; }
+
+    /// <summary>A count of outages, without the latest one while the application's pool may have connections from before it.</summary>
+    long KnownOutages { get; }
+
+    /// <summary>Returns whether the database is unavailable, or has been. The store's own connections are the evidence.</summary>
+    /// <param name="knownOutages">An earlier value of <see cref="KnownOutages"/>.</param>
+    Task<bool> HasOutageSinceAsync(long knownOutages);
+
+    /// <summary>Notes why a transaction was lost or could not begin. A server that refuses connections has an outage.</summary>
+    void OnFailure(Exception exception);
+
     /// <summary>Begins a read-committed transaction. If that fails, the caller must close the connection.</summary>
     /// <param name="connection">An open connection without a transaction. It must stay open until the transaction is disposed.</param>
     /// <param name="options">The time limit and the safeguards.</param>
@@ -17,9 +33,6 @@ internal interface IApplicationTables
     /// <exception cref="DbException">The connection failed.</exception>
     Task<IApplicationTransaction> BeginAsync(
         DbConnection connection, ApplicationTransactionOptions options, CancellationToken cancellationToken);
-
-    /// <summary>Whether an error of the application's SQL was caused by other transactions or by an unreachable server.</summary>
-    bool IsTransient(Exception exception);
 }
 
 /// <summary>
@@ -31,6 +44,9 @@ internal interface IApplicationTransaction : IAsyncDisposable
     DbTransaction Transaction { get; }
 
     ApplicationTransactionState State { get; }
+
+    /// <summary>Reads collections on the transaction's connection, one read at a time. It throws the exceptions of Npgsql.</summary>
+    IEntryReader Entries { get; }
 
     /// <summary>
     /// Stores a key's changes and commits the transaction, in one message that is never sent again. Call it at most once.

@@ -1,8 +1,7 @@
 namespace Mesh.Storage;
 
-/// <summary>Reads the collections of keys. Each method is one attempt, and sees one snapshot of the database.</summary>
-/// <exception cref="DatabaseException">Every method reports each failure with this exception.</exception>
-internal interface ICollectionTables
+/// <summary>Reads the entries of collections. Each method is one attempt, and sees one snapshot of the database.</summary>
+internal interface IEntryReader
 {
     /// <summary>Returns entries in the order of their keys. The page ends early at about <see cref="EntryRead.MaxPageBytes"/>.</summary>
     Task<EntryPage> ReadAsync(EntryRead read);
@@ -12,7 +11,12 @@ internal interface ICollectionTables
     /// <param name="collection">The collection's name.</param>
     /// <param name="excluded">The distinct keys of entries that must not be counted.</param>
     Task<EntryCount> CountAsync(DurableKey key, string collection, IReadOnlyList<string> excluded);
+}
 
+/// <summary>The collections of keys.</summary>
+/// <exception cref="DatabaseException">Every method reports each failure with this exception.</exception>
+internal interface ICollectionTables : IEntryReader
+{
     /// <summary>Returns the collections of a key that have entries, by name.</summary>
     Task<IReadOnlyList<CollectionSize>> ListAsync(DurableKey key);
 

@@ -24,8 +24,15 @@ internal static class MailboxBatch
     /// <summary>Returns the limit of the next read, after a commit has consumed messages of a batch.</summary>
     /// <remarks>
     /// A large batch has a cost if it is not finished: each of its messages is read again, released when the key moves, or treated as a
-    /// suspect after a crash. So the limit grows only while whole batches fit into one commit.
+    /// suspect after a crash. So the limit grows only while whole batches fit into one commit, and slow methods get small batches.
     /// </remarks>
-    public static int GetNextLimit(int limit, int consumed) =>
-        Math.Clamp(consumed >= limit ? 2 * limit : consumed + 1, FirstLimit, MaxLimit);
+    public static int GetNextLimit(int limit, int taken, int consumed)
+    {
+        if (consumed >= limit)
+        {
+            return Math.Min(2 * limit, MaxLimit);
+        }
+
+        return consumed > 0 && consumed < taken ? consumed + 1 : Math.Max(consumed + 1, FirstLimit);
+    }
 }

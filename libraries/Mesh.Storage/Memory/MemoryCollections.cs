@@ -40,7 +40,7 @@ internal sealed class MemoryCollections
         return new(collections.IsEmpty ? _byKey.Remove(key) : _byKey.SetItem(key, collections));
     }
 
-    /// <inheritdoc cref="ICollectionTables.ReadAsync"/>
+    /// <inheritdoc cref="IEntryReader.ReadAsync"/>
     public EntryPage Read(EntryRead read, RowVersion version)
     {
         var all = GetEntries(read.Key, read.Collection);
@@ -51,7 +51,7 @@ internal sealed class MemoryCollections
         int FindPosition(string key) => all.IndexOf(new(key, [])) is var position && position < 0 ? ~position : position;
     }
 
-    /// <inheritdoc cref="ICollectionTables.CountAsync"/>
+    /// <inheritdoc cref="IEntryReader.CountAsync"/>
     public long Count(DurableKey key, string collection, IReadOnlyList<string> excluded)
     {
         var entries = GetEntries(key, collection);

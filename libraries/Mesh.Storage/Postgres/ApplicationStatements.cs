@@ -9,9 +9,10 @@ namespace Mesh.Storage.Postgres;
 /// </remarks>
 internal static class ApplicationStatements
 {
-    /// <summary>Returns the schema of Mesh's tables and the search path of Mesh's connections, both quoted.</summary>
+    /// <summary>Returns the schema of Mesh's tables and Mesh's search path, both quoted, and the server's connection limit.</summary>
     public const string ReadLocation = """
-        select relnamespace::regnamespace::text, array_to_string(array(select quote_ident(unnest(current_schemas(false)))), ',')
+        select relnamespace::regnamespace::text, array_to_string(array(select quote_ident(unnest(current_schemas(false)))), ','),
+               current_setting('max_connections')::int
           from pg_class where oid = 'mesh_schema'::regclass
         """;
 

@@ -13,11 +13,30 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     public const string PrivilegeAdvice =
         "Grant the role of the application's connection the privileges that `Mesh.Node --state-schema` lists.";
 
+    /// <summary>A pooler does not report the size of its pool. PgBouncer's default is 20, and hosted poolers usually have more.</summary>
+    private const int AssumedPoolerConnections = 30;
+
+    private static readonly TimeSpan MaxCheckTime = TimeSpan.FromSeconds(5);
+
     private volatile Location? _location; // read on first use, so that other applications never run the query
+    private bool? _hasPooler; // of the application's connections; checked in the first transaction
     private int _openTransactions;
+    private long _refusedConnections;
+    private long _knownOutages;
 
     /// <inheritdoc/>
     public bool IsBusy => Volatile.Read(ref _openTransactions) > 0;
+
+    /// <inheritdoc/>
+    public bool IsPooled => connections.IsPooled;
+
+    /// <inheritdoc/>
+    public int? ServerConnections => _hasPooler == true ? AssumedPoolerConnections : _location?.MaxConnections;
+
+    /// <inheritdoc/>
+    public long KnownOutages => Volatile.Read(ref _knownOutages);
+
+    private long Outages => connections.Lost + Volatile.Read(ref _refusedConnections);
 
     /// <inheritdoc/>
     public async Task<IApplicationTransaction> BeginAsync(
@@ -31,6 +50,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         var location = _location ??= await ReadLocationAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var transaction = await npgsql.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
         await PrepareAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false);
+        _hasPooler ??= await HasPoolerAsync(npgsql, cancellationToken).ConfigureAwait(false);
+        Volatile.Write(ref _knownOutages, Outages);
         Interlocked.Increment(ref _openTransactions);
         return new PostgresApplicationTransaction(npgsql, transaction, options, database, connections)
         {
@@ -40,22 +61,46 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     /// <inheritdoc/>
-    /// <remarks>A timeout is not transient here: a statement that is always too slow would be repeated forever.</remarks>
-    public bool IsTransient(Exception exception) => exception switch
+    public async Task<bool> HasOutageSinceAsync(long knownOutages)
     {
-        PostgresException error => error.SqlState is PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure
-            or PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown
-            or PostgresErrorCodes.CannotConnectNow or PostgresErrorCodes.IdleSessionTimeout or PostgresErrorCodes.ConnectionFailure,
-        NpgsqlException failure => failure is { IsTransient: true, InnerException: not TimeoutException },
-        _ => exception.InnerException is { } inner && IsTransient(inner),
-    };
+        try
+        {
+            using var timeLimit = new CancellationTokenSource(MaxCheckTime);
+            await connections.PingAsync(timeLimit.Token).ConfigureAwait(false);
+        }
+        catch (Exception exception) when (exception is DatabaseException or ObjectDisposedException)
+        {
+            return true;
+        }
+
+        // Npgsql empties a pool when one of its connections breaks, so this outage explains no later attempt.
+        var outages = Outages;
+        Volatile.Write(ref _knownOutages, outages);
+        return outages != knownOutages;
+    }
+
+    /// <inheritdoc/>
+    public void OnFailure(Exception exception)
+    {
+        if (ApplicationErrors.IsRefusedConnection(exception))
+        {
+            Interlocked.Increment(ref _refusedConnections);
+        }
+    }
+
+    /// <summary>A pooler invents the process ID that a client gets when it connects.</summary>
+    private static async Task<bool> HasPoolerAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
+    {
+        await using var command = new NpgsqlCommand("select pg_backend_pid()", connection);
+        return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is int process && process != connection.ProcessID;
+    }
 
     private async Task<Location> ReadLocationAsync()
     {
         try
         {
             var rows = await connections
-                .QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1)))
+                .QueryAsync(ApplicationStatements.ReadLocation, [], row => new Location(row.GetString(0), row.GetString(1), row.GetInt32(2)))
                 .ConfigureAwait(false);
             return rows[0];
         }
@@ -95,5 +140,5 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         }
     }
 
-    private sealed record Location(string Schema, string SearchPath);
+    private sealed record Location(string Schema, string SearchPath, int MaxConnections);
 }

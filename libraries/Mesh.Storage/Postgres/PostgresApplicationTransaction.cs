@@ -38,6 +38,9 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         : _connectionState;
 
     /// <inheritdoc/>
+    public IEntryReader Entries => new ApplicationEntryReader(_connection, SearchPath);
+
+    /// <inheritdoc/>
     public async Task<CommitResult> CommitAsync(KeyCommit commit, CancellationToken cancellationToken)
     {
         if (_connectionState == ApplicationTransactionState.ConnectionLost || cancellationToken.IsCancellationRequested)
@@ -54,7 +57,7 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             // Cancelling the batch would end its wait for a standby, and make a commit visible that a failover can lose.
-            return new(CommitOutcome.InDoubt, Describe(commit, "the store has not answered yet"));
+            return InDoubt(commit, "the store has not answered yet");
         }
     }
 
@@ -87,7 +90,10 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         $"Failed to store {commit.Before.Key} and its table changes: {reason}.";
 
     private static CommitResult RolledBack(KeyCommit commit, string reason) =>
-        new(CommitOutcome.Unavailable, $"{Describe(commit, reason)} Nothing was stored.") { MustRunAgain = true };
+        new(CommitOutcome.Unavailable, $"{Describe(commit, reason)} Nothing was stored.") { HasLostTransaction = true };
+
+    private static CommitResult InDoubt(KeyCommit commit, string reason) =>
+        new(CommitOutcome.InDoubt, Describe(commit, reason)) { HasLostTransaction = true };
 
     private static CommitResult Failed(KeyCommit commit, string reason, Exception cause)
     {
@@ -106,10 +112,16 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
                 commit, "the method has returned while a command was running. Await each command, and dispose of each reader", exception);
         }
 
+        // An error inside a function, such as a deferred trigger, also proves a rollback if Npgsql has closed the connection after it.
+        if (!isConnectionOpen && exception is PostgresException { Where: not null } raised && ApplicationErrors.IsCausedByStatement(raised))
+        {
+            return Failed(commit, Explain(raised), raised);
+        }
+
         var failure = exception as DatabaseException ?? PostgresFaults.Explain(exception, isConnectionOpen);
         if (failure.Fault == DatabaseFault.InDoubt || exception is not PostgresException error)
         {
-            return new(CommitOutcome.InDoubt, Describe(commit, failure.Message));
+            return InDoubt(commit, failure.Message);
         }
 
         if (ApplicationStatements.IsFromGuard(error))

@@ -2,6 +2,9 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
+/// <summary>Runs a statement, and returns what each of its rows gives.</summary>
+internal delegate Task<List<T>> SqlQuery<T>(string sql, IReadOnlyList<object> values, Func<NpgsqlDataReader, T> read);
+
 /// <summary>The collections in PostgreSQL.</summary>
 internal sealed class PostgresCollections(PostgresConnections connections) : ICollectionTables
 {
@@ -35,21 +38,32 @@ internal sealed class PostgresCollections(PostgresConnections connections) : ICo
     /// <summary>The statements that read a page, by direction and by whether the range has an upper bound.</summary>
     private static readonly string[] Reads = [Read("", false), Read("", true), Read(" desc", false), Read(" desc", true)];
 
-    /// <inheritdoc/>
-    public async Task<EntryPage> ReadAsync(EntryRead read)
+    /// <summary>Reads a page with any connection.</summary>
+    public static async Task<EntryPage> ReadAsync(EntryRead read, SqlQuery<(RowVersion Version, string? Key, byte[]? Value)> query)
     {
         object[] values = [read.Key.Service, read.Key.Key, read.Collection, read.Limit, read.Range.From];
-        var rows = await connections.QueryAsync(
+        var rows = await query(
             Reads[(read.IsDescending ? 2 : 0) + (read.Range.To is null ? 0 : 1)],
             read.Range.To is { } to ? [.. values, to] : values,
-            row => (Version: ReadVersion(row), Key: row.GetTextOrNull(1), Value: PostgresDatabase.Bytes(row, 2))).ConfigureAwait(false);
+            row => (ReadVersion(row), row.GetTextOrNull(1), PostgresDatabase.Bytes(row, 2))).ConfigureAwait(false);
         var entries = rows.Where(row => row.Key is not null).Select(row => row.Value is null ? (StoredEntry?)null : new(row.Key!, row.Value));
         return EntryPage.Take(rows[0].Version, entries, read.Limit);
     }
 
+    /// <summary>Counts entries with any connection.</summary>
+    public static async Task<EntryCount> CountAsync(
+        DurableKey key, string collection, IReadOnlyList<string> excluded, SqlQuery<EntryCount> query)
+    {
+        object[] values = [key.Service, key.Key, collection, excluded.ToArray()];
+        return (await query(Count, values, row => new EntryCount(ReadVersion(row), row.GetInt64(1))).ConfigureAwait(false))[0];
+    }
+
     /// <inheritdoc/>
-    public async Task<EntryCount> CountAsync(DurableKey key, string collection, IReadOnlyList<string> excluded) => (await connections.QueryAsync(
-        Count, [key.Service, key.Key, collection, excluded.ToArray()], row => new EntryCount(ReadVersion(row), row.GetInt64(1))).ConfigureAwait(false))[0];
+    public Task<EntryPage> ReadAsync(EntryRead read) => ReadAsync(read, connections.QueryAsync);
+
+    /// <inheritdoc/>
+    public Task<EntryCount> CountAsync(DurableKey key, string collection, IReadOnlyList<string> excluded) =>
+        CountAsync(key, collection, excluded, connections.QueryAsync);
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<CollectionSize>> ListAsync(DurableKey key) => await connections.QueryAsync(

@@ -65,6 +65,8 @@ public sealed record Run(string Key, IMeshTransaction Transaction, IMesh Mesh)
 
     public LineRepository Repository { get; init; } = null!;
 
+    public IStateMap<string, int> Totals { get; init; } = null!;
+
     public void AddLine() => Db.Add(new Line { Key = Key });
 
     public Task<int> SaveLineAsync()
@@ -180,9 +182,10 @@ public interface ILedger
     ValueTask Write();
 }
 
-public sealed class LedgerService(IMeshTransaction transaction, IMesh mesh, MeshKey key, Scripts scripts) : ILedger
+public sealed class LedgerService(
+    IMeshTransaction transaction, IStateMap<string, int> totals, IMessages messages, IMesh mesh, MeshKey key, Scripts scripts) : ILedger
 {
-    public async ValueTask Write() => await scripts.RunAsync(new(key.Value, transaction, mesh));
+    public async ValueTask Write() => await scripts.RunAsync(new(key.Value, transaction, mesh) { Totals = totals, Messages = messages });
 }
 
 [MeshService("hooked")]

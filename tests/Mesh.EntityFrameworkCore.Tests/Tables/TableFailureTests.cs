@@ -159,7 +159,7 @@ public sealed class TableFailureTests(StockFixture fixture)
     }
 
     [PostgresFact]
-    public async Task Deadlock_InAMessageOrAReminder_RunsAgainWithoutCountingAFailure()
+    public async Task Deadlock_InAMessageOrAReminder_IsRetried()
     {
         var (message, reminder) = (AddDisturbedOnce(Deadlock), AddDisturbedOnce(Deadlock));
 
@@ -169,9 +169,7 @@ public sealed class TableFailureTests(StockFixture fixture)
         await Stock.AssertEventuallyStoredAsync(message, 1);
         await Stock.AssertEventuallyStoredAsync(reminder, 1);
         Mentions.Any(Stock.Log, "Table changes were rolled back", "stock");
-        Assert.DoesNotContain(
-            Stock.Log.Where(line => !line.Contains("Microsoft.Entity", StringComparison.Ordinal)),
-            line => (Mentions.Has(line, message) || Mentions.Has(line, reminder)) && !Mentions.Has(line, "Table changes were rolled back"));
+        Assert.Equal((2, 2), (Stock.Scripts.CountAttempts(message), Stock.Scripts.CountAttempts(reminder)));
 
         static Task Deadlock(Run run) => run.Db.Database.ExecuteSqlRawAsync(RaiseDeadlock);
     }

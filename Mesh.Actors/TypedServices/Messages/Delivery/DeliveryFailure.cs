@@ -24,9 +24,9 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     /// <summary>Whether the call was refused as forbidden. Its context never changes, so a retry would be refused too.</summary>
     public bool IsForbidden { get; init; }
 
-    /// <summary>Whether the call's transaction was rolled back through no fault of the method. The attempt does not count.</summary>
-    public bool MustRunAgain { get; init; }
+    /// <summary>Whether the call's transaction was lost. The attempt counts unless the database was unavailable.</summary>
+    public bool HasLostTransaction { get; init; }
 
-    public static DeliveryFailure FromRefusedCommit(in CommitResult result) =>
+    public static DeliveryFailure FromCommit(in CommitResult result) =>
         new(result.Detail ?? "the store refused the method's changes.", Exception: result.MethodFailure);
 }

@@ -62,6 +62,7 @@ internal sealed class MailSweep(
                 store.FailingReminders.RemoveStale(service);
             }
 
+            store.Suspects.EndRecoveryIfQuiet();
             Interlocked.Increment(ref _round);
             _ = StartRoundAsync(searches.Where(search => !search.IsRunning), began);
         }

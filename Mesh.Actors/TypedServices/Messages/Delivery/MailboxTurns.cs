@@ -23,6 +23,12 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Whether the next turn waits for a slot, or behind a slow turn. A notifier should not wait for such a turn.</summary>
     public bool IsDelayed => Volatile.Read(ref _current) is { IsDelayed: true };
 
+    /// <summary>Whether a turn is waiting or running.</summary>
+    public bool HasTurn => Volatile.Read(ref _current) is not null;
+
+    /// <summary>The budget in which a turn needs a place after it has got its slot; null if the service uses no tables.</summary>
+    public ConnectionBudget? Budget { get; init; }
+
     private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
@@ -87,12 +93,34 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         return false;
     }
 
+    /// <summary>Returns whether the turn has its place in the budget. Otherwise the turn is executed again when it gets one.</summary>
+    private bool TryAcquireConnection(MailboxTurn turn)
+    {
+        if (Budget is null || turn.HasAskedForConnection)
+        {
+            return true;
+        }
+
+        turn.HasAskedForConnection = true;
+        if (Budget.TryAcquire(key.Service, turn.Schedule))
+        {
+            return true;
+        }
+
+        turn.OnQueued();
+        log.Of($"{key.Service} connections").ConnectionBudgetReached(key.Service, Budget.Count.Limit);
+        return false;
+    }
+
+    private void Schedule(MailboxTurn turn) => served.Schedule(turn);
+
     private void Submit(MailboxTurn turn) => served.Accept(
         new IncomingRequest(0, turn, key.Service, key.Key, KeyCalls.Mail, Now + Timeout) { InternalKind = RequestKind.MailboxTurn });
 
     /// <summary>Called when a turn that had a slot has ended, possibly without having begun.</summary>
     private void OnReplied(MailboxTurn turn, in AttemptReply answer)
     {
+        Budget?.Release(key.Service);
         served.Background.Release();
         OnEnded(turn, answer);
     }
@@ -125,6 +153,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
 
         public Task<AttemptReply> End => _end.Task;
 
+        public bool HasAskedForConnection { get; set; }
+
         public bool IsDelayed => Began is { } began ? turns.Now - began >= SlowTurn : _wasQueued;
 
         /// <summary>A turn waits in the key's queue without a limit. Its timeout begins when it starts.</summary>
@@ -135,7 +165,15 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         public void OnQueued() => _wasQueued = true;
 
         /// <summary>Enters the key's queue. Called once the turn has a slot.</summary>
-        public void Execute() => turns.Submit(this);
+        public void Execute()
+        {
+            if (turns.TryAcquireConnection(this))
+            {
+                turns.Submit(this);
+            }
+        }
+
+        public void Schedule() => turns.Schedule(this);
 
         public void Begin() => Volatile.Write(ref _began, turns.Now.Ticks);
 

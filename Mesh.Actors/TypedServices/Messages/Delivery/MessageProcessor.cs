@@ -1,6 +1,5 @@
-using Mesh.Contracts;
+using Mesh.Primitives;
 using Mesh.Storage;
-using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
 
@@ -16,6 +15,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
+    private MessageName? _suspect; // the suspect that the current batch has run
+    private Setback? _setback;
 
     private NodeStore Store => context.Store;
 
@@ -30,59 +31,33 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
 
         var messages = await _mailbox.TakeAsync(deadline).ConfigureAwait(false);
-        var changes = context.BeginChanges(loaded);
-        var failed = new List<FailedMessage>(0);
-        if (!await TryRunBatchAsync(messages, changes, failed, turn).ConfigureAwait(false))
+
+        // The store has counted a start for each message, including those that this batch does not reach.
+        foreach (var message in messages)
         {
-            return null;
+            _mailbox.Track(message);
         }
 
-        // As after a failed commit, the messages stay in the mailbox, and the attempt does not count.
-        if (changes.Entries?.Failure is { } readFailure)
+        if (_setback is not null && await CheckSetbackAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
         {
-            using var reload = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
-            await context.StoredKey.RefreshAsync(reload.OrStopped).ConfigureAwait(false);
-            return new(readFailure.IsStale ? CommitOutcome.ClaimLost : CommitOutcome.Unavailable, readFailure.Message);
+            return delayed;
         }
 
-        if (failed is [{ Failure: { MustRunAgain: true } rolledBack }]) // such a message is alone in its batch
+        try
         {
-            return new(CommitOutcome.Unavailable, rolledBack.Detail) { MustRunAgain = true };
-        }
-
-        // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
-        var result = changes.DiffersFrom(loaded)
-            ? await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
-            : new(CommitOutcome.Committed);
-        if (result.Outcome == CommitOutcome.Committed)
-        {
-            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
-                && MailboxBatch.IsComplete(messages, _mailbox.Limit)
-                && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
-            _mailbox.OnConsumed(changes.Consumed);
-        }
-        else if (result.Outcome == CommitOutcome.Refused)
-        {
-            _commitSeparatelyUpTo = changes.Consumed.Select(message => message.Seq).Append(_commitSeparatelyUpTo).Max();
-            if (changes.Consumed.Count == 1)
+            var result = await RunAndCommitAsync(messages, loaded, turn).ConfigureAwait(false);
+            if (_suspect is { } suspect)
             {
-                var refused = messages.First(message => message.Name == changes.Consumed[0]);
-                failed.Add(new(refused, DeliveryFailure.FromRefusedCommit(result)));
+                await _mailbox.RecordSuspectEndAsync(suspect).ConfigureAwait(false);
             }
-        }
 
-        foreach (var (message, failure) in failed)
+            return result;
+        }
+        finally
         {
-            await _mailbox.RecordFailureAsync(message, _mailbox.Track(message), failure).ConfigureAwait(false);
+            _suspect = null;
+            suspectGate.Exit();
         }
-
-        if (failed.Count > 0 && !Store.Authority.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
-        {
-            using var refresh = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
-            await context.StoredKey.RefreshAsync(refresh.OrStopped).ConfigureAwait(false);
-        }
-
-        return messages.Count == 0 ? null : result;
     }
 
     /// <summary>Records a failure for each ready message without running it. Under strict order, only the first message fails.</summary>
@@ -99,6 +74,124 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) => _mailbox.ReleaseTakenAsync(cancellationToken);
 
+    /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
+    private async Task<CommitResult?> CheckSetbackAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
+    {
+        var setback = _setback!;
+        _setback = null;
+        if (messages.FirstOrDefault(message => message.Name == setback.Message) is not { } remaining)
+        {
+            return null;
+        }
+
+        if (setback.Counts)
+        {
+            var failure = DeliveryFailure.FromCommit(setback.Result);
+            await _mailbox.RecordFailureAsync(remaining, _mailbox.Track(remaining), failure).ConfigureAwait(false);
+            return new(CommitOutcome.Refused, failure.Detail);
+        }
+
+        if (Store.Clock.Monotonic() < setback.ResumesAt || await context.IsHeldUpAsync(setback.Receivers, deadline).ConfigureAwait(false))
+        {
+            _setback = setback;
+            return new(CommitOutcome.Unavailable, setback.Result.Detail);
+        }
+
+        return null;
+    }
+
+    private async Task<CommitResult?> RunAndCommitAsync(IReadOnlyList<StoredMessage> messages, LoadedState<TState> loaded, RunningTurn turn)
+    {
+        var outage = OutageCheck.Begin(context);
+        var changes = context.BeginChanges(loaded);
+        var failed = new List<FailedMessage>(0);
+        if (!await TryRunBatchAsync(messages, changes, failed, turn).ConfigureAwait(false))
+        {
+            return null;
+        }
+
+        // As after a failed commit, the messages stay in the mailbox, and the attempt does not count.
+        if (changes.Entries?.Failure is { } readFailure)
+        {
+            await RefreshAsync().ConfigureAwait(false);
+            return new(readFailure.IsStale ? CommitOutcome.ClaimLost : CommitOutcome.Unavailable, readFailure.Message);
+        }
+
+        // A message that uses tables is alone in its batch.
+        if (failed is [{ Failure.HasLostTransaction: true } lost] && await outage.HasOccurredAsync().ConfigureAwait(false))
+        {
+            return PauseForOutage(lost.Message.Name, lost.Failure.Detail);
+        }
+
+        // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
+        var result = changes.DiffersFrom(loaded)
+            ? await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
+            : new(CommitOutcome.Committed);
+        if (result.Outcome == CommitOutcome.Committed)
+        {
+            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
+                && MailboxBatch.IsComplete(messages, _mailbox.Limit)
+                && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
+            _mailbox.OnConsumed(changes.Consumed, messages.Count - failed.Count);
+        }
+        else if (result.Outcome == CommitOutcome.Refused)
+        {
+            _commitSeparatelyUpTo = changes.Consumed.Select(message => message.Seq).Append(_commitSeparatelyUpTo).Max();
+            if (changes.Consumed.Count == 1)
+            {
+                var refused = messages.First(message => message.Name == changes.Consumed[0]);
+                failed.Add(new(refused, DeliveryFailure.FromCommit(result)));
+            }
+        }
+        else if (changes.Consumed.Count > 0)
+        {
+            result = await RecordSetbackAsync(changes, result, outage).ConfigureAwait(false);
+        }
+
+        foreach (var (message, failure) in failed)
+        {
+            await _mailbox.RecordFailureAsync(message, _mailbox.Track(message), failure).ConfigureAwait(false);
+        }
+
+        if (failed.Count > 0 && !Store.Authority.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
+        {
+            await RefreshAsync().ConfigureAwait(false);
+        }
+
+        return messages.Count == 0 ? null : result;
+    }
+
+    private async Task<CommitResult> RecordSetbackAsync(KeyChanges<TState> changes, CommitResult result, OutageCheck outage)
+    {
+        var message = changes.Consumed[0];
+        if (!result.HasLostTransaction)
+        {
+            _setback = new(message, result) { Receivers = [.. changes.Sent.Select(sent => sent.To).Distinct()] };
+            return result;
+        }
+
+        if (await outage.HasOccurredAsync().ConfigureAwait(false))
+        {
+            return PauseForOutage(message, result.Detail);
+        }
+
+        // The commit may be in doubt, so the turn continues, and its next take shows whether the message has failed.
+        _setback = new(message, result) { Counts = true };
+        return new(CommitOutcome.Refused, result.Detail);
+    }
+
+    private CommitResult PauseForOutage(MessageName message, string? detail)
+    {
+        _setback = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + MailRules.OutagePause };
+        return _setback.Result;
+    }
+
+    private async Task RefreshAsync()
+    {
+        using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+        await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
+    }
+
     /// <summary>
     /// Runs as many messages as may share a commit. Returns false if a suspect has to wait; the messages behind it then wait too, which
     /// keeps their order.
@@ -106,13 +199,13 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     private async ValueTask<bool> TryRunBatchAsync(
         IReadOnlyList<StoredMessage> messages, KeyChanges<TState> changes, List<FailedMessage> failed, RunningTurn turn)
     {
-        // Track all messages first. The store has counted a start for each of them, including those that this batch does not reach.
-        var tracked = messages.Select(message => (message, _mailbox.Track(message))).ToArray();
         var isBatchEmpty = true;
-        foreach (var (message, tries) in tracked)
+        foreach (var message in messages)
         {
+            var tries = _mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var step = MailRules.ChooseStep(tries.Failures, unknownEnds, _mailbox.GetRetries(message));
+            var crashLimit = unknownEnds == 0 ? MailRules.DefaultCrashLimit : Store.GetCrashLimit(Key.Service);
+            var step = MailRules.ChooseStep(tries.Failures, unknownEnds, _mailbox.GetRetries(message), crashLimit);
             if (Store.HoldsReminders && tries.Failures > 0)
             {
                 var recheckAt = Store.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
@@ -130,18 +223,23 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 break;
             }
 
-            if (!TryBeginStep(message, tries, step))
+            if (!TryBeginStep(message, step, unknownEnds >= crashLimit))
             {
                 return false;
             }
 
             isBatchEmpty = false;
+            if (step is MailStep.RunAsSuspect or MailStep.RunAlone)
+            {
+                await _mailbox.RecordSuspectStartAsync(message.Name, tries, isAlone: step == MailStep.RunAlone).ConfigureAwait(false);
+                _suspect = message.Name;
+            }
+
             var failure = step switch
             {
-                MailStep.Park when tries.UnknownEnds < MailRules.MaxUnknownEnds => DeliveryFailure.NoAttemptsLeft,
+                MailStep.Park when unknownEnds < crashLimit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
-                MailStep.RunAlone => await DeliverSuspectAsync(message, tries, changes, turn).ConfigureAwait(false),
-                _ => await DeliverAsync(message, changes, turn).ConfigureAwait(false),
+                _ => await MessageCall.RunAsync(context, message, changes, turn).ConfigureAwait(false),
             };
             if (changes.Entries?.Failure is not null)
             {
@@ -156,14 +254,14 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             {
                 failed.Add(new(message, failure.Value));
             }
-            else if (step == MailStep.Run) // an interrupted suspect has already been returned
+            else // an interrupted attempt proves nothing, so a suspect stays a suspect
             {
                 var due = MailRules.GetImmediateDueTime(Store.Clock.GetUtcNow());
                 await _mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
-            if (step == MailStep.RunAlone || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
-                || context.Service.Class?.Has(ServiceNeeds.Tables) == true || (failure is not null && _mailbox.HasStrictOrder))
+            if (_suspect is not null || message.Seq <= _commitSeparatelyUpTo || changes.HasParticipants
+                || context.UsesTables || (failure is not null && _mailbox.HasStrictOrder))
             {
                 break;
             }
@@ -173,91 +271,38 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     }
 
     /// <summary>Returns whether a message may take its step now. Otherwise the key gets another mailbox turn later.</summary>
-    private bool TryBeginStep(StoredMessage message, in MessageTries tries, MailStep step)
+    private bool TryBeginStep(StoredMessage message, MailStep step, bool hasReachedCrashLimit)
     {
-        if (step == MailStep.RunAlone && !suspectGate.TryEnter())
+        if (step is MailStep.RunAsSuspect or MailStep.RunAlone && !suspectGate.TryEnter(step))
         {
             return false;
         }
 
         // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
         // has no grace period, because it was converted only to be parked.
-        if (tries.UnknownEnds >= MailRules.MaxUnknownEnds
-            && ParkedReminder.FindCallName(message.Body) is null
-            && Store.Suspects.MayStillRun(Key, message.Name))
+        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && Store.ParkGrace.MayStillRun(Key, message.Name))
         {
             return false;
         }
 
-        Store.Suspects.Forget(Key, message.Name);
+        Store.ParkGrace.Forget(Key, message.Name);
         return true;
     }
 
-    /// <summary>Runs a message that holds the node's slot for suspects, and releases the slot.</summary>
-    private async Task<DeliveryFailure?> DeliverSuspectAsync(
-        StoredMessage message, MessageTries tries, KeyChanges<TState> changes, RunningTurn turn)
-    {
-        try
-        {
-            await _mailbox.RecordSuspectStartAsync(message.Name, tries).ConfigureAwait(false);
-            var failure = await DeliverAsync(message, changes, turn).ConfigureAwait(false);
-
-            // Clear the suspicion before the commit, because a crash from here on has another cause. An interrupted attempt proves nothing.
-            var triesAfter = failure is not null && turn.WasInterrupted ? tries : tries with { UnknownEnds = 0 };
-            await _mailbox.RecordSuspectEndAsync(message.Name, triesAfter).ConfigureAwait(false);
-            return failure;
-        }
-        finally
-        {
-            suspectGate.Exit();
-        }
-    }
-
-    /// <summary>Calls a message's method. Returns null if the message is done.</summary>
-    private async Task<DeliveryFailure?> DeliverAsync(StoredMessage message, KeyChanges<TState> changes, RunningTurn turn)
-    {
-        if (StoredCall.Parse(message.Method, message.Body) is not { } stored)
-        {
-            return DeliveryFailure.UnreadableCall;
-        }
-
-        var topic = EventMethod.TopicOf(stored.Method);
-        if (topic is not null
-            && context.Service.Class?.Contract.FindOn(topic) is null
-            && !Store.Topics.Subscribers.IsTaken(topic, Key.Service))
-        {
-            Store.Log.Of($"{Key.Service} {message.Method}").EventsNotTaken(Key.Service, topic);
-            return null; // no version of the service handles the topic, so the event is dropped
-        }
-
-        var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, Key.Service, Store.NodeName) : null;
-        span?.SetTag(Labels.Topic, Key.Service == TopicKey.Service ? TopicKey.Parse(Key.Key)?.Topic : topic);
-        context.IsRunningMethod = true;
-        changes.IsRunningOneWayMessage = stored.ReplyTo is null;
-        var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(Store.Store, message), stored);
-        var answer = changes.RunningAnswer = stored.ReplyTo is { } replyTo ? new(replyTo) : null;
-        var failure = await turn.CallAsync(context.Service, changes, call, Store.MaxPayloadBytes).ConfigureAwait(false);
-        changes.IsRunningOneWayMessage = false;
-        changes.RunningAnswer = null;
-        context.IsRunningMethod = false;
-        if (failure is null && answer?.CreateMessage(turn.LastReply) is { } reply)
-        {
-            changes.Send(MessageTrace.AddCurrent([reply]));
-        }
-
-        if (span is not null)
-        {
-            RequestTrace.Finish(span, failure is null ? Outcome.Replied : Outcome.HandlerFailed, Reason.None);
-        }
-
-        // If a newer version of the service runs elsewhere, that version probably wrote the state that this version cannot read.
-        if (failure is { NeedsOtherVersion: false } && changes.State.Misfit is not null && Store.Versions.HasNewerVersion(Key.Service))
-        {
-            return failure.Value with { NeedsOtherVersion = true };
-        }
-
-        return failure;
-    }
-
     private readonly record struct FailedMessage(StoredMessage Message, DeliveryFailure Failure);
+
+    /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
+    /// <param name="Message">A message of the batch. The setback ends when that message is gone.</param>
+    /// <param name="Result">Why the batch has ended.</param>
+    private sealed record Setback(MessageName Message, CommitResult Result)
+    {
+        /// <summary>Whether the attempt counts as a failure if the message is still in the mailbox.</summary>
+        public bool Counts { get; init; }
+
+        /// <summary>The monotonic time before which the batch does not run again; null for no pause.</summary>
+        public TimeSpan? ResumesAt { get; init; }
+
+        /// <summary>The receivers of the batch's messages. The batch does not run again while one of their mailboxes is full.</summary>
+        public IReadOnlyList<DurableKey> Receivers { get; init; } = [];
+    }
 }

@@ -93,7 +93,7 @@ internal sealed class RunningTurn(
     {
         if (RolledBackException.IsAnswer(reply))
         {
-            return new(reply.Detail!) { MustRunAgain = true };
+            return new(reply.Detail!) { HasLostTransaction = true };
         }
 
         if (reply.Reason != Reason.None)

@@ -39,8 +39,8 @@ internal sealed class StoredMailbox(
     /// <inheritdoc cref="TakenMessages.Track"/>
     public MessageTries Track(StoredMessage message) => _taken.Track(message);
 
-    /// <summary>Called when a commit has removed messages from the mailbox.</summary>
-    public void OnConsumed(IReadOnlyList<MessageName> messages)
+    /// <summary>Called when a commit has removed some of the messages of the last take from the mailbox.</summary>
+    public void OnConsumed(IReadOnlyList<MessageName> messages, int taken)
     {
         foreach (var message in messages)
         {
@@ -48,7 +48,8 @@ internal sealed class StoredMailbox(
         }
 
         // Under strict order, only few messages can be released when the key moves.
-        Limit = HasStrictOrder ? MailboxBatch.FirstLimit : MailboxBatch.GetNextLimit(Limit, messages.Count);
+        var limit = MailboxBatch.GetNextLimit(Limit, taken, messages.Count);
+        Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
     }
 
     /// <summary>Logs a failed attempt, and schedules the message's retry or parks the message.</summary>
@@ -91,18 +92,23 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Records that a suspect starts, so that a crash of this process counts against it.</summary>
-    public Task RecordSuspectStartAsync(MessageName message, MessageTries before)
+    public Task RecordSuspectStartAsync(MessageName message, MessageTries before, bool isAlone)
     {
         var started = before with { UnknownEnds = before.UnknownEnds + 1 };
         _taken.OnTriesStored(message, started);
-        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: true);
+        return PostponeAsync(message, started, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: isAlone);
     }
 
-    /// <summary>Records that a suspect's method has ended. This write is urgent: until it is stored, any crash parks the message.</summary>
-    public async Task RecordSuspectEndAsync(MessageName message, MessageTries tries)
+    /// <summary>Clears the suspicion of a message whose method has ended, unless the message's outcome is already stored.</summary>
+    /// <remarks>This write is urgent: until it is stored, any crash counts against the message.</remarks>
+    public async Task RecordSuspectEndAsync(MessageName message)
     {
-        await PostponeAsync(message, tries, MailRules.GetImmediateDueTime(clock.GetUtcNow()), isUrgent: true).ConfigureAwait(false);
-        _taken.Remove(message);
+        if (_taken.Find(message) is { } tries)
+        {
+            var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
+            await PostponeAsync(message, tries with { UnknownEnds = 0 }, due, isUrgent: true).ConfigureAwait(false);
+            _taken.Remove(message);
+        }
     }
 
     /// <summary>Releases unprocessed messages, so that the key's next owner does not count them as crashes.</summary>
@@ -118,7 +124,7 @@ internal sealed class StoredMailbox(
         }
         catch (StoreUnavailableException)
         {
-            // The next owner treats the remaining messages as suspects, and runs them one at a time.
+            // The next owner treats the remaining messages as suspects.
         }
     }
 

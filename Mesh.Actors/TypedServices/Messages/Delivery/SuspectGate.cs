@@ -1,36 +1,84 @@
 namespace Mesh.TypedServices;
 
-/// <summary>One key's access to the node's single slot for running a suspect (see <see cref="Suspects"/>).</summary>
+/// <summary>One key's access to the node's places for running suspects. Only the key's mailbox turn may enter and exit.</summary>
 /// <param name="suspects">The node's calls that may have crashed a process.</param>
-/// <param name="turns">Schedules the key's mailbox turns.</param>
-/// <param name="stopping">Cancelled when the key must move to another node.</param>
-internal sealed class SuspectGate(Suspects suspects, MailboxTurns turns, CancellationToken stopping)
+/// <param name="requestTurn">Schedules a mailbox turn, and completes when that turn has ended.</param>
+/// <param name="clock">Limits the wait for that turn.</param>
+/// <param name="resumption">How the key continues after it has waited in the queue.</param>
+/// <param name="stopping">Canceled when the key must move to another node.</param>
+internal sealed class SuspectGate(
+    Suspects suspects, Func<Task> requestTurn, TimeProvider clock, TaskCreationOptions resumption, CancellationToken stopping)
 {
-    private int _isQueued; // 1 while the key waits for the slot
+    /// <summary>If a key gets no turn within this time, the next key is invited.</summary>
+    private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// Takes the slot; <see cref="Exit"/> must follow. If another suspect is running, returns false, and the key gets a mailbox turn later.
-    /// </summary>
-    public bool TryEnter()
+    private volatile Ticket? _ticket; // from the time at which the key is queued until it uses its invitation
+    private MailStep? _entered;
+
+    /// <summary>Whether the key waits in the node's queue. Thread-safe.</summary>
+    public bool IsWaiting => _ticket is { Invitation.Task.IsCompleted: false };
+
+    /// <summary>Takes a place; <see cref="Exit"/> must follow. Without a place, returns false, and the key gets a turn later.</summary>
+    public bool TryEnter(MailStep step)
     {
-        if (suspects.TryBegin())
+        if (IsWaiting)
         {
-            return true;
+            return false;
         }
 
-        if (Interlocked.Exchange(ref _isQueued, 1) == 0)
+        var used = _ticket;
+        _ticket = null;
+        _entered = suspects.TryBegin(step, wasInvited: used is not null) ? step : null;
+        used?.EndInvitation();
+        if (_entered is null)
         {
-            _ = suspects.QueueAsync(RetryAsync, stopping);
+            _ = WaitAsync(step);
         }
 
-        return false;
+        return _entered is not null;
     }
 
-    public void Exit() => suspects.End();
-
-    private Task RetryAsync()
+    /// <summary>Releases the key's place, if it has one.</summary>
+    public void Exit()
     {
-        Volatile.Write(ref _isQueued, 0);
-        return turns.RequestAsync();
+        if (_entered is { } step)
+        {
+            _entered = null;
+            suspects.End(step);
+        }
+    }
+
+    private async Task WaitAsync(MailStep step)
+    {
+        var ticket = new Ticket(suspects, step, new(resumption));
+        _ticket = ticket;
+        using (stopping.UnsafeRegister(_ => ticket.Invitation.TrySetCanceled(stopping), null))
+        {
+            suspects.Enqueue(step, ticket.Invitation);
+            await ticket.Invitation.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (!stopping.IsCancellationRequested)
+        {
+            await requestTurn().WaitAsync(MaxTurnWait, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        ticket.EndInvitation();
+    }
+
+    private sealed class Ticket(Suspects suspects, MailStep step, TaskCompletionSource invitation)
+    {
+        private int _hasEnded;
+
+        public TaskCompletionSource Invitation => invitation;
+
+        /// <summary>The key's turn and the time limit both end the invitation. Only the first of them counts.</summary>
+        public void EndInvitation()
+        {
+            if (invitation.Task.IsCompletedSuccessfully && Interlocked.Exchange(ref _hasEnded, 1) == 0)
+            {
+                suspects.EndInvitation(step);
+            }
+        }
     }
 }

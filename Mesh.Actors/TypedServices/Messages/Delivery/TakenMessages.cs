@@ -30,6 +30,9 @@ internal sealed class TakenMessages
         return tries;
     }
 
+    /// <summary>Returns the earlier attempts of a tracked message; null if the message is not tracked.</summary>
+    public MessageTries? Find(MessageName message) => _messages.TryGetValue(message, out var tracked) ? tracked.Before : null;
+
     /// <summary>Records that this node has stored another count of attempts.</summary>
     public void OnTriesStored(MessageName message, MessageTries tries)
     {

@@ -35,14 +35,20 @@ internal static class MailRules
     /// </summary>
     public const int MaxReturnedInOrder = 15;
 
-    /// <summary>A message or reminder is parked after this many processes have ended while running it.</summary>
-    public const int MaxUnknownEnds = 2;
+    /// <summary>By default, a message or reminder is parked after this many processes have ended while running it.</summary>
+    public const int DefaultCrashLimit = 3;
+
+    /// <summary>The crash limit at which every suspect runs alone. Releases up to 1.5.0 always use it.</summary>
+    public const int MinCrashLimit = 2;
 
     /// <summary>
     /// How long to wait before such a message is parked: the key's previous owner may be alive, and still run it. That owner cancels the
     /// method <see cref="HandoverTime"/> after it has lost the key.
     /// </summary>
     public static readonly TimeSpan ParkGracePeriod = HandoverTime + StoreTime;
+
+    /// <summary>The least time between two runs of a method whose transaction an outage of the database has ended.</summary>
+    public static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long mail waits for a node with another version of the service, if this version cannot run it.</summary>
     public static readonly TimeSpan VersionPause = TimeSpan.FromMinutes(1);
@@ -63,19 +69,25 @@ internal static class MailRules
     /// <summary>Decides how a message or a reminder may run.</summary>
     /// <remarks>
     /// When a process ends, Mesh cannot tell which running call crashed it, or whether an operator stopped it. Each of those calls
-    /// becomes a suspect, and runs alone the next time. If the process ends again, that call is treated as the cause.
+    /// becomes a suspect, and its next start is recorded. Its last run before the crash limit is alone, so that the crash identifies it.
     /// </remarks>
     /// <param name="failures">How often its method has failed.</param>
     /// <param name="unknownEnds">How often it was dequeued (a message) or started (a reminder) without a recorded outcome.</param>
     /// <param name="retries">The service's limits.</param>
-    public static MailStep ChooseStep(int failures, int unknownEnds, MailRetries retries)
+    /// <param name="crashLimit">The number of unknown ends at which the call is parked.</param>
+    public static MailStep ChooseStep(int failures, int unknownEnds, MailRetries retries, int crashLimit)
     {
-        if (unknownEnds >= MaxUnknownEnds || retries.IsExhausted(failures))
+        if (unknownEnds >= crashLimit || retries.IsExhausted(failures))
         {
             return MailStep.Park;
         }
 
-        return unknownEnds > 0 ? MailStep.RunAlone : MailStep.Run;
+        if (unknownEnds == 0)
+        {
+            return MailStep.Run;
+        }
+
+        return unknownEnds == crashLimit - 1 ? MailStep.RunAlone : MailStep.RunAsSuspect;
     }
 
     /// <summary>Returns a failed message's new count of failures and the time of its retry. A null time parks the message.</summary>
@@ -107,8 +119,12 @@ internal static class MailRules
     /// <param name="started">The result of <see cref="StartAttempt"/>.</param>
     /// <param name="now">The time of the failure.</param>
     /// <param name="retries">The service's limits.</param>
-    public static StoredReminder FailAttempt(StoredReminder started, DateTimeOffset now, MailRetries retries) =>
-        started with { UnknownEnds = 0, Next = now + retries.GetDelay(started.Tries - 1) };
+    public static StoredReminder FailAttempt(StoredReminder started, DateTimeOffset now, MailRetries retries)
+    {
+        // Earlier attempts without an outcome were ended by a crash or an outage, and are not failures.
+        var failures = Math.Max(1, started.Tries - Math.Max(0, started.UnknownEnds - 1));
+        return started with { Tries = failures, UnknownEnds = 0, Next = now + retries.GetDelay(failures - 1) };
+    }
 }
 
 /// <summary>What to do with the next message or reminder.</summary>
@@ -117,7 +133,10 @@ internal enum MailStep
     /// <summary>Run the call normally.</summary>
     Run,
 
-    /// <summary>The call may have crashed a process. Run it with its own commit, while no other suspect runs on this node.</summary>
+    /// <summary>The call may have crashed a process. Record its start, and give it its own commit.</summary>
+    RunAsSuspect,
+
+    /// <summary>One more crash parks the call. Run it as a suspect, while no other suspect runs on this node.</summary>
     RunAlone,
 
     /// <summary>Park the call until an operator retries or drops it.</summary>

@@ -23,33 +23,68 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
     /// <summary>Returns an error if a receiver's mailbox is full; otherwise null.</summary>
     /// <param name="store">The store that holds the mailboxes.</param>
-    /// <param name="sent">The messages.</param>
+    /// <param name="receivers">The receiver of each message.</param>
     /// <param name="limit">The number of waiting messages at which a mailbox is full.</param>
     /// <param name="cancellationToken">Cancels the wait.</param>
     public async ValueTask<string?> ValidateAsync(
-        StateStore store, IEnumerable<OutgoingMessage> sent, int limit, CancellationToken cancellationToken)
+        StateStore store, IEnumerable<DurableKey> receivers, int limit, CancellationToken cancellationToken)
     {
-        HashSet<DurableKey>? counted = null; // a shared commit may send many messages to one key, and each count is a round trip
-        foreach (var message in sent)
+        foreach (var receiver in SelectForCounting(receivers))
         {
-            var isSampled = IsSampled(Interlocked.Increment(ref _sent));
-            if ((isSampled || _crowded.ContainsKey(message.To))
-                && (counted ??= []).Add(message.To)
-                && await CountAsync(store, message.To, cancellationToken).ConfigureAwait(false) >= limit)
+            if (await CountAsync(store, receiver, cancellationToken).ConfigureAwait(false) >= limit)
             {
-                return $"the mailbox of {message.To} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
-                    + "the messages over more keys. Parked messages count too: see \"pbm state parked\".";
+                return DescribeFull(receiver, limit);
             }
         }
 
         return null;
     }
 
+    /// <summary>Decides by recent counts, and counts in the background. This is for a sender that must not wait for a connection.</summary>
+    public string? ValidateWithoutWaiting(StateStore store, IEnumerable<DurableKey> receivers, int limit)
+    {
+        foreach (var receiver in SelectForCounting(receivers))
+        {
+            var isFull = _crowded.TryGetValue(receiver, out var known) && known.Waiting >= limit
+                && clock.Monotonic() - known.CountedAt < MailRules.StoreTime;
+            _ = CountInBackgroundAsync(store, receiver);
+            if (isFull)
+            {
+                return DescribeFull(receiver, limit);
+            }
+        }
+
+        return null;
+    }
+
+    private static string DescribeFull(DurableKey receiver, int limit) =>
+        $"the mailbox of {receiver} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
+        + "the messages over more keys. Parked messages count too: see \"pbm state parked\".";
+
     /// <summary>
     /// Selects one message in 64 by its sequence number. Requests may send to the same keys in the same order each time, so a fixed
     /// stride could miss a key. Multiples of the golden ratio stay evenly spread among every second or every hundredth message.
     /// </summary>
     private static bool IsSampled(long number) => unchecked((ulong)number * GoldenRatio) >> SampleShift == 0;
+
+    private IEnumerable<DurableKey> SelectForCounting(IEnumerable<DurableKey> receivers)
+    {
+        HashSet<DurableKey>? selected = null; // a shared commit may send many messages to one key, and each count is a round trip
+        foreach (var receiver in receivers)
+        {
+            var isSampled = IsSampled(Interlocked.Increment(ref _sent));
+            if ((isSampled || _crowded.ContainsKey(receiver)) && (selected ??= []).Add(receiver))
+            {
+                yield return receiver;
+            }
+        }
+    }
+
+    private async Task CountInBackgroundAsync(StateStore store, DurableKey key)
+    {
+        using var timeLimit = new CancellationTokenSource(MailRules.LoadTime, clock);
+        await CountAsync(store, key, timeLimit.Token).ConfigureAwait(false);
+    }
 
     private async ValueTask<int> CountAsync(StateStore store, DurableKey key, CancellationToken cancellationToken)
     {

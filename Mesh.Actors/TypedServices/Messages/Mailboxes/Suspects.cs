@@ -1,81 +1,153 @@
-using System.Collections.Concurrent;
 using Mesh.Primitives;
-using Mesh.Storage;
+using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
 /// <summary>
-/// Lets one suspect at a time run on a node. A suspect is a message or reminder that may have crashed a process. Thread-safe.
+/// Limits the suspects that run on a node, by <see cref="SuspectRules"/>. A suspect is a message or reminder that may have crashed a
+/// process. Thread-safe.
 /// </summary>
 /// <remarks>
-/// After a crash, hundreds of keys may have a suspect, so the keys wait in a queue. If they all polled the store, the running suspect
-/// would wait behind their queries. A second crash would then be likely to interrupt it, and would park it.
+/// After a crash, thousands of keys may have a suspect. The keys wait in a queue and do not poll the store. A key that leaves the queue is
+/// invited to take a mailbox turn. The invitation reserves no place, because the key may be busy with its callers.
 /// </remarks>
-internal sealed class Suspects(StateStore store, TimeProvider clock)
+internal sealed class Suspects(TimeProvider clock, ILogger log)
 {
-    /// <summary>One key loads its suspect while another one commits.</summary>
-    private const int MaxConcurrentTurns = 2;
+    /// <summary>The recovery from a crash is over when there has been no suspect for this time.</summary>
+    public static readonly TimeSpan QuietTime = TimeSpan.FromSeconds(10);
 
-    /// <summary>A key that is busy with its callers lets the next one go after this time.</summary>
-    private static readonly TimeSpan MaxTurnWait = TimeSpan.FromSeconds(1);
+    private readonly Lock _lock = new();
+    private readonly Queue<TaskCompletionSource> _together = new();
+    private readonly Queue<TaskCompletionSource> _alone = new();
+    private SuspectCounts _running;
+    private SuspectCounts _invited;
+    private TimeSpan? _lastSeenAt; // monotonic time; null unless the node is recovering
+    private long _endedRuns; // in this recovery
+    private long _totalRuns;
 
-    private static readonly TimeSpan RetentionTime = TimeSpan.FromHours(1);
-
-    private readonly FifoSemaphore _turnSlots = store.NewSemaphore(MaxConcurrentTurns);
-    private readonly ConcurrentDictionary<(DurableKey, MessageName), TimeSpan> _firstSeen = new(); // monotonic time
-    private TaskCompletionSource? _running;
-
-    /// <summary>Lets a suspect run if no other one does; <see cref="End"/> must follow.</summary>
-    public bool TryBegin() => Interlocked.CompareExchange(ref _running, new(store.Resumption), null) is null;
-
-    /// <summary>Called when the suspect's outcome is stored.</summary>
-    public void End() => Interlocked.Exchange(ref _running, null)?.SetResult();
-
-    /// <summary>Gives a key another mailbox turn, after the keys ahead of it and when no suspect is running.</summary>
-    public async Task QueueAsync(Func<Task> requestTurn, CancellationToken stopping)
+    /// <summary>The number of keys that run a suspect or wait to run one.</summary>
+    public int Keys
     {
-        if (!await _turnSlots.TakeAsync(stopping).ConfigureAwait(false))
+        get
         {
-            return;
-        }
-
-        try
-        {
-            var end = Volatile.Read(ref _running)?.Task ?? Task.CompletedTask;
-            await end.WaitAsync(stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!stopping.IsCancellationRequested)
+            lock (_lock)
             {
-                await requestTurn().WaitAsync(MaxTurnWait, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                return Waiting.Total + Started.Total;
             }
         }
-        finally
+    }
+
+    /// <summary>The number of suspects that have run without a crash since the node started.</summary>
+    public long TotalRuns => Interlocked.Read(ref _totalRuns);
+
+    private SuspectCounts Waiting => new(_together.Count, _alone.Count);
+
+    private SuspectCounts Started => new(_running.Together + _invited.Together, _running.Alone + _invited.Alone);
+
+    /// <summary>Lets a suspect run if there is room for it; <see cref="End"/> must follow.</summary>
+    /// <param name="step">How the suspect must run.</param>
+    /// <param name="wasInvited">Whether the key has already waited in the queue. Other keys must not overtake the queue.</param>
+    public bool TryBegin(MailStep step, bool wasInvited)
+    {
+        bool isFirst, mayRun;
+        lock (_lock)
         {
-            _turnSlots.Release();
+            isFirst = _lastSeenAt is null;
+            _lastSeenAt = clock.Monotonic();
+            mayRun = wasInvited
+                ? SuspectRules.HasRoom(step, _running, _endedRuns)
+                : GetQueue(step).Count == 0 && SuspectRules.HasRoom(step, Started, _endedRuns);
+            _running = _running.Add(step, mayRun ? 1 : 0);
+        }
+
+        if (isFirst)
+        {
+            log.SuspectsFound();
+        }
+
+        return mayRun;
+    }
+
+    /// <summary>Called when the suspect's outcome is stored.</summary>
+    public void End(MailStep step)
+    {
+        Interlocked.Increment(ref _totalRuns);
+        lock (_lock)
+        {
+            _running = _running.Add(step, -1);
+            _endedRuns++;
+            _lastSeenAt = clock.Monotonic();
+        }
+
+        Invite();
+    }
+
+    /// <summary>Queues a key. <see cref="EndInvitation"/> must follow, unless the key cancels the invitation while it waits.</summary>
+    public void Enqueue(MailStep step, TaskCompletionSource invitation)
+    {
+        lock (_lock)
+        {
+            GetQueue(step).Enqueue(invitation);
+        }
+
+        Invite();
+    }
+
+    /// <summary>Called when an invited key has tried to begin, or is not expected to try soon.</summary>
+    public void EndInvitation(MailStep step)
+    {
+        lock (_lock)
+        {
+            _invited = _invited.Add(step, -1);
+        }
+
+        Invite();
+    }
+
+    /// <summary>Reports a recovery that is over, and resets the window for the next crash.</summary>
+    public void EndRecoveryIfQuiet()
+    {
+        long runs;
+        lock (_lock)
+        {
+            if (_lastSeenAt is not { } lastSeenAt || clock.Monotonic() - lastSeenAt < QuietTime || Keys > 0)
+            {
+                return;
+            }
+
+            (runs, _endedRuns, _lastSeenAt) = (_endedRuns, 0, null);
+        }
+
+        log.SuspectsCleared(runs);
+    }
+
+    private Queue<TaskCompletionSource> GetQueue(MailStep step) => step == MailStep.RunAlone ? _alone : _together;
+
+    private void Invite()
+    {
+        while (TakeNext() is var (step, invitation))
+        {
+            if (!invitation.TrySetResult()) // the key has stopped
+            {
+                lock (_lock)
+                {
+                    _invited = _invited.Add(step, -1);
+                }
+            }
         }
     }
 
-    /// <summary>
-    /// Returns whether a message that is about to be parked may still be running on the key's previous owner. That node records the
-    /// message's outcome even after it has lost its claim.
-    /// </summary>
-    public bool MayStillRun(in DurableKey key, MessageName message)
+    private (MailStep Step, TaskCompletionSource Invitation)? TakeNext()
     {
-        var now = clock.Monotonic();
-        var since = _firstSeen.GetOrAdd((key, message), now);
-        foreach (var stale in _firstSeen.Where(seen => now - seen.Value > RetentionTime))
+        lock (_lock)
         {
-            _firstSeen.TryRemove(stale);
-        }
+            if (SuspectRules.ChooseNext(Waiting, Started, _endedRuns) is not { } step)
+            {
+                return null;
+            }
 
-        return now - since < MailRules.ParkGracePeriod;
-    }
-
-    /// <summary>Called when a message runs or is parked, so that its next grace period starts from the beginning.</summary>
-    public void Forget(in DurableKey key, MessageName message)
-    {
-        if (!_firstSeen.IsEmpty)
-        {
-            _firstSeen.TryRemove((key, message), out _);
+            _invited = _invited.Add(step, 1);
+            return (step, GetQueue(step).Dequeue());
         }
     }
 }

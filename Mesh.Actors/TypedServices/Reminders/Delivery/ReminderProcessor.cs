@@ -33,7 +33,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         // The store refused even the record of the attempt, so the reminder stays due. Leave it to the next sweep, because this turn
         // would retry it without a pause.
-        LogFailure(name, reminder, DeliveryFailure.FromRefusedCommit(result.Value), MailSweep.Interval);
+        LogFailure(name, reminder, DeliveryFailure.FromCommit(result.Value), MailSweep.Interval);
         return null;
     }
 
@@ -43,10 +43,16 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             && last.Name == name && last.Before.Due == reminder.Due && last.StoredUnknownEnds == reminder.UnknownEnds)
         {
             // This process started the unfinished attempt and is still alive, so a commit failed. That is not a crash.
-            reminder = reminder with { UnknownEnds = last.Before.UnknownEnds };
+            if (last.Failure is { } failure)
+            {
+                return await RecordFailureAsync(loaded, name, reminder, failure).ConfigureAwait(false);
+            }
+
+            reminder = reminder with { Tries = last.Before.Tries, UnknownEnds = last.Before.UnknownEnds };
         }
 
-        var step = MailRules.ChooseStep(failures: 0, reminder.UnknownEnds, Retries); // failures are checked when an attempt fails
+        // Failures are checked when an attempt fails.
+        var step = MailRules.ChooseStep(failures: 0, reminder.UnknownEnds, Retries, Store.GetCrashLimit(context.Key.Service));
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);
@@ -57,7 +63,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             return await RunAsync(loaded, turn, name, reminder).ConfigureAwait(false);
         }
 
-        if (!suspectGate.TryEnter())
+        if (!suspectGate.TryEnter(step))
         {
             return null;
         }
@@ -85,47 +91,57 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
             return result;
         }
 
+        var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(current);
         var failure = await CallAsync(turn, changes, name, reminder, id, current.Version.Version).ConfigureAwait(false);
-
-        // Clear the suspicion before the main commit, because a crash from here on has another cause.
-        if (failure is null && reminder.UnknownEnds > 0)
-        {
-            (current, result) = await ReplaceAsync(current, name, started with { UnknownEnds = 0 }).ConfigureAwait(false);
-            if (result.Outcome != CommitOutcome.Committed)
-            {
-                return result;
-            }
-        }
-
         if (failure is null)
         {
             result = await CommitAsync(current, changes).ConfigureAwait(false);
-            if (result.Outcome != CommitOutcome.Refused)
+            if (result is { Outcome: CommitOutcome.InDoubt, HasLostTransaction: true })
+            {
+                var counts = !await outage.HasOccurredAsync().ConfigureAwait(false);
+                _lastAttempt = _lastAttempt.Value with { Failure = counts ? DeliveryFailure.FromCommit(result) : null };
+                return result;
+            }
+
+            if (result.Outcome != CommitOutcome.Refused && !result.HasLostTransaction)
             {
                 return result;
             }
 
-            failure = DeliveryFailure.FromRefusedCommit(result);
+            failure = DeliveryFailure.FromCommit(result) with { HasLostTransaction = result.HasLostTransaction };
         }
 
-        if (turn.WasInterrupted || failure.Value.MustRunAgain)
+        if (turn.WasInterrupted)
         {
             await ReplaceAsync(current, name, reminder).ConfigureAwait(false); // the attempt does not count
             return null;
         }
 
+        if (failure.Value.HasLostTransaction && await outage.HasOccurredAsync().ConfigureAwait(false))
+        {
+            var paused = reminder with { Next = Store.Clock.GetUtcNow() + MailRules.OutagePause };
+            await ReplaceAsync(current, name, paused).ConfigureAwait(false);
+            return null;
+        }
+
+        return await RecordFailureAsync(current, name, started, failure.Value).ConfigureAwait(false);
+    }
+
+    /// <summary>Counts a failed attempt, and schedules the next attempt if there is one.</summary>
+    private async Task<CommitResult> RecordFailureAsync(
+        LoadedState<TState> current, string name, StoredReminder started, DeliveryFailure failure)
+    {
         var now = Store.Clock.GetUtcNow();
         var failed = MailRules.FailAttempt(started, now, Retries);
-        if (Retries.IsExhausted(failed.Tries) && !failure.Value.NeedsOtherVersion
-            && await GiveUpAsync(current, name, failed, failure.Value).ConfigureAwait(false) is { } ended)
+        if (Retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
+            && await GiveUpAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
         {
             return ended;
         }
 
-        LogFailure(name, reminder, failure.Value, failed.NextAttemptAt - now);
-        (_, result) = await ReplaceAsync(current, name, failed).ConfigureAwait(false);
-        return result;
+        LogFailure(name, started, failure, failed.NextAttemptAt - now);
+        return (await ReplaceAsync(current, name, failed).ConfigureAwait(false)).Result;
     }
 
     /// <summary>Replaces a reminder with its next occurrence, if it has one, and then calls its method, which may change it again.</summary>
@@ -218,5 +234,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     /// <param name="Name">The reminder's name.</param>
     /// <param name="Before">The reminder before the attempt.</param>
     /// <param name="StoredUnknownEnds">The count that this process stored when the attempt started.</param>
-    private readonly record struct Attempt(string Name, StoredReminder Before, int StoredUnknownEnds);
+    private readonly record struct Attempt(string Name, StoredReminder Before, int StoredUnknownEnds)
+    {
+        /// <summary>The failure to count if the attempt's commit, which is in doubt, turns out not to be stored.</summary>
+        public DeliveryFailure? Failure { get; init; }
+    }
 }

@@ -23,7 +23,8 @@ internal sealed class DurableKeyContext<TState>
         Key = key;
         Served = served;
         Stopping = stopping;
-        StoredKey = new(store, key, served);
+        UsesTables = service.Class?.Has(ServiceNeeds.Tables) == true;
+        StoredKey = new(store, key, served) { UsesTables = UsesTables };
         CommitGate = service.Class is { HasCollections: true } ? new(store.Store.Resumption, store.Clock) : null;
         Participants = service.Class?.Has(ServiceNeeds.CommitParticipants) == true ? new() : null;
     }
@@ -46,6 +47,9 @@ internal sealed class DurableKeyContext<TState>
 
     /// <summary>Null unless a feature of the service takes part in commits.</summary>
     public CommitParticipants? Participants { get; }
+
+    /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
+    public bool UsesTables { get; }
 
     public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
 
@@ -182,14 +186,14 @@ internal sealed class DurableKeyContext<TState>
         }
         catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
         {
+            await AbandonParticipantsAsync().ConfigureAwait(false);
             return new(CommitOutcome.Refused, exception.Message);
         }
 
         // The key's own mailbox is exempt from the limit, because this commit may be what empties it.
         using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, Stopping);
-        var sentToOtherKeys = changes.Sent.Where(message => message.To != Key);
-        var limitError = await Store.Mailboxes.ValidateAsync(Store.Store, sentToOtherKeys, MailRules.MailboxLimitForMail, deadline.Token)
-            .ConfigureAwait(false);
+        var otherKeys = changes.Sent.Select(message => message.To).Where(receiver => receiver != Key);
+        var limitError = await ValidateMailboxesAsync(changes, otherKeys, MailRules.MailboxLimitForMail, deadline).ConfigureAwait(false);
         if (limitError is null)
         {
             return await CommitAsync(before, changes, commit, isBrief: false, deadline.Token).ConfigureAwait(false);
@@ -200,8 +204,33 @@ internal sealed class DurableKeyContext<TState>
             Store.Log.Of($"{Key.Service} held up").MessagesHeldUp(Key.Service, Key.Key, limitError);
         }
 
+        await AbandonParticipantsAsync().ConfigureAwait(false);
         return new(outcomeIfMailboxFull, limitError);
     }
+
+    /// <summary>Returns an error if changes cannot be committed because a receiver's mailbox is full; otherwise null.</summary>
+    public ValueTask<string?> ValidateMailboxesAsync(
+        KeyChanges<TState> changes, IEnumerable<DurableKey> receivers, int limit, StoreDeadline deadline) =>
+        StoredKey.SharesPooler && changes.HasParticipants
+            ? new(Store.Mailboxes.ValidateWithoutWaiting(Store.Store, receivers, limit))
+            : Store.Mailboxes.ValidateAsync(Store.Store, receivers, limit, deadline.Token);
+
+    /// <summary>Returns whether the key's messages must keep waiting, because the mailbox of a key that they send to is full.</summary>
+    public async Task<bool> IsHeldUpAsync(IEnumerable<DurableKey> receivers, StoreDeadline deadline)
+    {
+        var otherKeys = receivers.Where(receiver => receiver != Key);
+        var limitError = await Store.Mailboxes.ValidateAsync(Store.Store, otherKeys, MailRules.MailboxLimitForMail, deadline.Token)
+            .ConfigureAwait(false);
+        if (limitError is not null)
+        {
+            Store.Log.Of($"{Key.Service} held up").MessagesHeldUp(Key.Service, Key.Key, limitError);
+        }
+
+        return limitError is not null;
+    }
+
+    /// <summary>Ends the transactions of changes that are not committed, and returns their connections.</summary>
+    public ValueTask AbandonParticipantsAsync() => Participants?.AbandonAsync() ?? default;
 
     /// <summary>Returns the reply for a store operation that threw, and reports an unreachable store to the node.</summary>
     public Reply HandleStoreFailure(Exception exception)

@@ -233,6 +233,9 @@ internal sealed class KeyChanges<T>(
         new(access, Entries!, Collections) { Key = version.Key, Check = store.StoredValues };
 
     /// <inheritdoc/>
+    public override void ReadThrough(IBorrowedConnection connection) => Entries?.Borrowed = connection;
+
+    /// <inheritdoc/>
     public override void FollowCommits() => Entries?.FollowCommits();
 
     /// <inheritdoc/>

@@ -32,7 +32,7 @@ internal static class StoreReplies
         CommitOutcome.Refused when result.MethodFailure is { } failure => throw failure,
         CommitOutcome.Refused =>
             Reply.Unprocessable(ErrorText.Join("state-refused", result.Detail ?? "the store refused the state.")),
-        CommitOutcome.Unavailable when result.MustRunAgain => Reply.Unknown(Reason.StoreUnavailable, result.Detail!),
+        CommitOutcome.Unavailable when result.HasLostTransaction => Reply.Unknown(Reason.StoreUnavailable, result.Detail!),
         CommitOutcome.Unavailable => Unavailable(result.Detail ?? "the store is unreachable. Retry later."),
         CommitOutcome.ClaimLost => ClaimLost,
 

@@ -18,6 +18,9 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     /// <summary>The calls whose uncommitted changes the request sees; null for none.</summary>
     public IEarlierCalls? EarlierCalls { get; init; }
 
+    /// <summary>The connection of the method's transaction; null to read on Mesh's own connections.</summary>
+    public IBorrowedConnection? Borrowed { get; set; }
+
     /// <summary>Why a read has failed; null if none has. The result of the method is then discarded, whatever it is.</summary>
     public EntryReadException? Failure => _failure;
 
@@ -34,15 +37,32 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     }
 
     /// <inheritdoc/>
-    public Task<EntryPage> ReadAsync(string collection, TextRange range, bool isDescending, int limit, CancellationToken cancellationToken) => RunAsync(
-        token => store.Store.Collections.ReadAsync(new(version.Key, collection, range, isDescending, limit), token), page => page.Version, cancellationToken);
+    public Task<EntryPage> ReadAsync(string collection, TextRange range, bool isDescending, int limit, CancellationToken cancellationToken)
+    {
+        var read = new EntryRead(version.Key, collection, range, isDescending, limit);
+        return RunAsync(
+            token => store.Store.Collections.ReadAsync(read, token),
+            borrowed => borrowed.ReadAsync(read),
+            page => page.Version,
+            cancellationToken);
+    }
 
     /// <inheritdoc/>
-    public async Task<long> CountAsync(string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken) => (await RunAsync(
-        token => store.Store.Collections.CountAsync(version.Key, collection, excluded, token), count => count.Version, cancellationToken)
-        .ConfigureAwait(false)).Count;
+    public async Task<long> CountAsync(string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken)
+    {
+        var counted = await RunAsync(
+            token => store.Store.Collections.CountAsync(version.Key, collection, excluded, token),
+            borrowed => borrowed.CountAsync(version.Key, collection, excluded),
+            count => count.Version,
+            cancellationToken).ConfigureAwait(false);
+        return counted.Count;
+    }
 
-    private async Task<T> RunAsync<T>(Func<CancellationToken, Task<T>> read, Func<T, RowVersion> getVersion, CancellationToken cancellationToken)
+    private async Task<T> RunAsync<T>(
+        Func<CancellationToken, Task<T>> read,
+        Func<IEntryReader, Task<T>> readBorrowed,
+        Func<T, RowVersion> getVersion,
+        CancellationToken cancellationToken)
     {
         ThrowIfFailed();
         cancellationToken.ThrowIfCancellationRequested();
@@ -51,7 +71,9 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
         T result;
         try
         {
-            result = await read(cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token).ConfigureAwait(false);
+            result = Borrowed is { } borrowed && await borrowed.TryReadAsync(readBorrowed).ConfigureAwait(false) is (true, { } found)
+                ? found
+                : await read(cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token).ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
         {

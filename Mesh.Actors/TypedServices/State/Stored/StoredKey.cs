@@ -24,6 +24,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     private long _checkCount; // number of checks against the store; written under _storeLock
     private long _lastMatchingCheck; // the number of the last check that found memory and store equal
 
+    /// <inheritdoc cref="DurableKeyContext{TState}.UsesTables"/>
+    public bool UsesTables { private get; init; }
+
+    /// <summary>Whether a transaction of the key can hold a connection of a pooler for which Mesh's own statements wait.</summary>
+    public bool SharesPooler => UsesTables && store.Store.ApplicationTables is { IsPooled: true };
+
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> must get or verify it first.</summary>
     public LoadedState<T>? Loaded =>
         // Read in this order, because a commit sets the state before it clears _commitInProgress.
@@ -149,7 +155,15 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
 
+        // Compare without the lock. A commit waits for the lock, and its transaction may hold the connection that the comparison needs.
         var now = store.Clock.Monotonic();
+        if (SharesPooler && !store.Authority.TrustsLease && Loaded is { } known
+            && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
+        {
+            Volatile.Write(ref _confirmedAt, now.Ticks);
+            return known;
+        }
+
         var last = new TimeSpan(Interlocked.Exchange(ref _lastReadAt, now.Ticks));
         var check = CurrentCheck;
 

@@ -1,0 +1,32 @@
+using System.Diagnostics.Metrics;
+using Mesh.TypedServices;
+
+namespace Mesh.Administration;
+
+/// <summary>Metrics of the limits that all background work of a node shares.</summary>
+internal static class BackgroundMeter
+{
+    public static void Create(Meter meter, Suspects suspects, ConnectionBudget budget)
+    {
+        meter.CreateObservableUpDownCounter(
+            "mesh.state.suspects",
+            () => suspects.Keys,
+            "{key}",
+            "Keys that run, or wait to run, a message or reminder that a crashed process had taken.");
+        meter.CreateObservableCounter(
+            "mesh.state.suspect.runs",
+            () => suspects.TotalRuns,
+            "{run}",
+            "Messages and reminders of crashed processes that have run on this node without another crash.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.state.background.connections",
+            () => budget.Count.Running,
+            "{connection}",
+            "Connections of the application that running messages, events and reminders can hold.");
+        meter.CreateObservableUpDownCounter(
+            "mesh.state.background.connection.limit",
+            () => budget.Count.Limit,
+            "{connection}",
+            "Maximum number of the application's connections for background work (mesh.state.background-connections).");
+    }
+}

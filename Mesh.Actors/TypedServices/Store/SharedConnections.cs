@@ -1,0 +1,14 @@
+using System.Collections.Concurrent;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Records which services can read their collections on the connection of their transaction. Thread-safe.</summary>
+internal sealed class SharedConnections
+{
+    private readonly ConcurrentDictionary<string, bool> _excluded = new();
+
+    public bool IsAllowed(string service) => !_excluded.ContainsKey(service);
+
+    /// <summary>Called when a method has started a statement during such a read. A connection runs one statement at a time.</summary>
+    public void Exclude(string service) => _excluded[service] = true;
+}

@@ -1,0 +1,51 @@
+using Npgsql;
+
+namespace Mesh.Storage.Postgres;
+
+/// <summary>Classifies the errors of the application's own SQL. Each method also looks at inner exceptions. Pure.</summary>
+internal static class ApplicationErrors
+{
+    /// <summary>Whether an error was caused by other transactions or by an unreachable server.</summary>
+    /// <remarks>A timeout is not transient here: a statement that is always too slow would be repeated until the deadline.</remarks>
+    public static bool IsTransient(Exception exception) => Find<NpgsqlException>(exception) switch
+    {
+        PostgresException error => error.SqlState is PostgresErrorCodes.DeadlockDetected or PostgresErrorCodes.SerializationFailure
+            or PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.AdminShutdown or PostgresErrorCodes.CrashShutdown
+            or PostgresErrorCodes.CannotConnectNow or PostgresErrorCodes.IdleSessionTimeout or PostgresErrorCodes.ConnectionFailure,
+        var failure => failure is { IsTransient: true, InnerException: not TimeoutException },
+    };
+
+    /// <summary>Whether the error with which a connection broke was caused by the statement, so that a retry would fail too.</summary>
+    /// <remarks>
+    /// Npgsql closes a connection by itself if it cannot write a statement, a parameter or a value of <c>COPY</c>, if a <c>COPY</c> uses
+    /// the wrong API or format, and after the SQL states 53, 58, F0, XX and 08P01. A lost connection instead has an I/O error, a fatal
+    /// error, or an error of a pooler, which names no routine of the server.
+    /// </remarks>
+    public static bool IsCausedByStatement(Exception exception) => Find<NpgsqlException>(exception) switch
+    {
+        PostgresException error => error is { InvariantSeverity: "ERROR", Routine: not null, SqlState: not PostgresErrorCodes.DiskFull }
+            && !IsTransient(error),
+        not null => false,
+
+        // The excluded types are also what a connection throws after it has been lost.
+        null => exception.GetBaseException() is not (InvalidOperationException or OperationCanceledException) and var cause
+            && cause.StackTrace?.Contains(" Npgsql.", StringComparison.Ordinal) == true,
+    };
+
+    /// <summary>Whether the server has refused a new connection because it is full, starting or stopping.</summary>
+    public static bool IsRefusedConnection(Exception exception) => Find<PostgresException>(exception) is
+    {
+        InvariantSeverity: "FATAL", SqlState: PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.CannotConnectNow,
+    };
+
+    /// <summary>Returns the type and the message of an error. The message of a server's error begins with its SQL state.</summary>
+    public static string Describe(Exception exception)
+    {
+        var cause = exception.GetBaseException();
+        return $"{cause.GetType().Name}: {cause.Message}";
+    }
+
+    /// <summary>Returns the outermost exception of a type; null if there is none.</summary>
+    public static T? Find<T>(Exception? exception)
+        where T : Exception => exception is null ? null : exception as T ?? Find<T>(exception.InnerException);
+}

@@ -195,8 +195,11 @@ internal sealed class WorkflowDriver(
             case { Kind: WorkflowOperationKind.Step, IsRunning: true, DueAt: { } leaseEnd }:
                 ExamineRunningStep(open.Name, leaseEnd, plan);
                 break;
+            case { QueuedAt: { } queuedAt }:
+                ExamineQueuedStep(open.Name, queuedAt, plan);
+                break;
             case { Limit: { } limit, DueAt: { } asksAgainAt }:
-                plan.Add(asksAgainAt, open.Name);
+                plan.Add(asksAgainAt > plan.Now ? asksAgainAt : plan.Now.AddMinutes(1), open.Name); // a patrol wakes it, not a reminder
                 ExamineLimit(limit, plan);
                 break;
             case { DueAt: { } due }:
@@ -219,6 +222,20 @@ internal sealed class WorkflowDriver(
                 ExamineMessage(open, plan);
                 break;
         }
+    }
+
+    /// <summary>The steps that have the workers stop the clock by themselves. A new owner finds its queue within a second.</summary>
+    private void ExamineQueuedStep(string name, DateTimeOffset queuedAt, Plan plan)
+    {
+        var (waiting, _) = timers.Read();
+        if (IsHandingOver() || Operations.Sum(node => node.ActiveSteps) > waiting || IsHandingOver())
+        {
+            plan.Busy = $"The step '{name}' waits for a worker, and the steps before it have not returned.";
+        }
+
+        plan.Add(plan.Now.AddSeconds(Math.Clamp(Math.Floor((plan.Now - queuedAt).TotalSeconds), 1, 60)), name);
+
+        bool IsHandingOver() => cluster.Nodes.Any(node => node.Services.GetService<IWorkflowBacklogs>()?.IsHandingOver == true);
     }
 
     private void ExamineRunningStep(string name, DateTimeOffset leaseEnd, Plan plan)

@@ -75,6 +75,9 @@ public sealed record MeshMember(
     /// <summary>Whether the member runs in replica mode.</summary>
     internal bool IsReplica => Roles.Contains(NodeRoles.Replica);
 
+    /// <summary>Whether the member wakes the workflow instances that wait in the store. Releases up to 1.5.0 do not.</summary>
+    internal bool ReadsWorkflowQueues => Roles.Contains(NodeRoles.WorkflowQueues);
+
     /// <summary>The member's <c>mesh.cluster.name</c>; null if it has none.</summary>
     internal string? ClusterName => FindRole(NodeRoles.ClusterNamePrefix);
 

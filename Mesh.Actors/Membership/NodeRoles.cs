@@ -64,6 +64,9 @@ public static class NodeRoles
     /// <summary>The role of a node with durable services: see <see cref="MeshMember.KnowsKeyMetadata"/>.</summary>
     internal const string KeyMetadata = "mesh-key-metadata:1";
 
+    /// <summary>The role of a node with durable services: see <see cref="MeshMember.ReadsWorkflowQueues"/>.</summary>
+    internal const string WorkflowQueues = "mesh-workflow-queues:1";
+
     /// <summary>The role of a node with durable services: see <see cref="MeshMember.ChecksTokenConditions"/>.</summary>
     internal const string QueryTokens = "mesh-query-tokens:2";
 
@@ -103,7 +106,7 @@ public static class NodeRoles
 
     /// <summary>Returns whether a role is reserved for Mesh.</summary>
     public static bool IsReserved(string role) =>
-        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or Replica
+        role is Voter or ConfirmsReads or KeyMetadata or QueryTokens or Suspects or WorkflowQueues or Replica
         || Prefixes.Any(prefix => role.StartsWith(prefix, StringComparison.Ordinal));
 
     /// <summary>

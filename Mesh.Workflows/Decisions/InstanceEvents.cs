@@ -17,6 +17,11 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public static Instance Resume(Instance instance) =>
         instance with { BlockedIn = null, Open = instance.Open.ConvertAll(open => open with { SuspendedIn = null }) };
 
+    /// <summary>Takes an instance whose method cannot run out of the queue for workers.</summary>
+    public static Instance Dequeue(Instance instance) => WaitPlace.FindQueuedAt(instance) is null
+        ? instance
+        : instance with { Open = instance.Open.ConvertAll(open => open with { QueuedAt = null }) };
+
     /// <summary>Whether a start begins a run, because there is none or because it replaces one that has ended.</summary>
     public static bool MayStart(Instance instance, WorkflowRestart restart) => instance.Phase switch
     {
@@ -163,6 +168,11 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
 
     private OpenOperation EndAttempt(OpenOperation step, StepReport report, Instance instance)
     {
+        if (report.HasNotBegun)
+        {
+            return step.WithoutAttempt() with { Runs = Math.Max(0, step.Runs - 1) };
+        }
+
         step = step.WithoutAttempt() with { Lapses = 0 };
         var error = instance.Open.Count > WorkflowLimits.MaxOpenWithWholeErrors ? report.Error?.ToBrief() : report.Error;
         return report.Ending switch

@@ -15,6 +15,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     private readonly List<string> _late = [];
     private Instance _instance = Instance.None; // receives the changes of the turn
     private bool _hasMore;
+    private string? _leftLimit;
 
     /// <summary>The time of the instance, which stays ahead of a node whose clock is behind.</summary>
     private DateTimeOffset Now => before.LastEventAt > facts.Now ? before.LastEventAt : facts.Now;
@@ -79,6 +80,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             .Where(other => other is { LateAfter: not null, IsIdle: true } && other.Name != late.Name).ToArray())
         {
             _open.Remove(other.Name); // an earlier build has added it, and it will be added again if this build has it
+        }
+
+        foreach (var other in _open.Values.Where(other => other.QueuedAt is not null && other.Name != late.Name).ToArray())
+        {
+            _open[other.Name] = other with { QueuedAt = null }; // it could not use a worker yet
         }
 
         _instance = _instance with { Build = "" }; // no build replays exactly until all is caught up
@@ -174,11 +180,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
     /// <summary>
     /// After the method has thrown, its compensation may be over, so no attempt begins. The exception is work that the method itself has
-    /// asked for just before, which in ordinary C# would already be running.
+    /// asked for just before, which in ordinary C# would already be running. The same holds for a step that only lacks a
+    /// worker, so that the load of a node does not decide which steps run.
     /// </summary>
     private bool IsDropped(Execution execution, Operation operation) =>
         execution.ThrewInRun is { } run
-        && _open[operation.Name].IsIdle
+        && _open[operation.Name] is { IsIdle: true, QueuedAt: null }
         && (operation.Run > run || before.Open.Exists(open => open.Name == operation.Name));
 
     private static bool IsCommitDue(Execution execution, int events) =>
@@ -246,8 +253,15 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             return isToBeCancelled ? Cancel(execution, open) : open;
         }
 
+        var limit = open.Slot?.Limit;
         open = Slots.DropIfChanged(open, operation.Step?.Options);
-        if (open.SuspendedIn == definition.Build || open.Due > facts.Now)
+        if (limit is not null && open.Slot is null)
+        {
+            _leftLimit = limit;
+        }
+
+        var hasUnknownLimit = open.WaitsForLimit && !definition.Settings.Limits.ContainsKey(limit!);
+        if (open.SuspendedIn == definition.Build || (open.Due > facts.Now && open.QueuedAt is null && !hasUnknownLimit))
         {
             return open;
         }
@@ -267,22 +281,38 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
         if (operation.Step!.Options is { Limit: not null } options && open.Slot is not { IsGranted: true })
         {
-            return Slots.Ask(open, options, definition.Settings, facts);
+            return Slots.Ask(open with { QueuedAt = null }, options, definition.Settings, facts);
         }
 
-        if (_attempts.Count >= facts.StepCapacity)
+        if (facts.TryReserve(open) is not { } worker)
         {
-            return open with
-            {
-                Due = WorkflowLimits.Add(facts.Now, WorkflowLimits.GetBusyRetry(facts.IsDraining ? default : Now - open.StartedAt)),
-            };
+            return Enqueue(open);
         }
 
         var origin = new StepOrigin(key, before.Id, execution.Workflow, execution.Context, execution.Trace);
-        var begun = Leases.Begin(open with { IsVoid = operation.CanCatchUp }, facts.CreateId(), facts.Now);
-        _attempts.Add(
-            new(begun.Attempt!, open.Name, open.Failures + 1, begun.Runs, operation.Step, origin) { Checkpoint = open.Checkpoint });
+        var begun = Leases.Begin(open with { IsVoid = operation.CanCatchUp, RunsAlone = worker.IsAlone }, facts.CreateId(), facts.Now);
+        _attempts.Add(new(begun.Attempt!, open.Name, open.Failures + 1, begun.Runs, operation.Step, origin)
+        {
+            Checkpoint = open.Checkpoint,
+            Worker = worker,
+            ContendedSlot = open.Slot is { IsContended: true } ? open.Slot : null,
+        });
         return begun;
+    }
+
+    /// <summary>Lets a step wait for a worker. The step has a due time only if the key's next owner may not find it in the queue.</summary>
+    private OpenOperation Enqueue(OpenOperation step)
+    {
+        // A step whose attempt was lost or interrupted keeps its place. A pause before a retry, or for a limit, is not part of this wait.
+        var since = step is { Failures: 0, Slot: null } ? step.StartedAt : facts.Now;
+        step = step with { QueuedAt = step.QueuedAt ?? since, SuspendedIn = null };
+        if (!facts.IsDraining && !facts.MustPoll)
+        {
+            return step with { Due = null };
+        }
+
+        var pause = WorkflowLimits.GetBusyRetry(facts.IsDraining ? default : Now - step.StartedAt);
+        return step.Due > facts.Now ? step : step with { Due = WorkflowLimits.Add(facts.Now, pause) };
     }
 
     private static OpenOperation Cancel(Execution execution, OpenOperation open)
@@ -340,6 +370,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             Attempts = _attempts,
             HasMore = _hasMore,
             Lost = _lost,
+            LeftLimit = _leftLimit,
             Late = _late,
             Dropped = hasEnded ? [.. execution.Open.Keys] : [],
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),

@@ -8,6 +8,7 @@ internal static class Leases
     public static OpenOperation Begin(OpenOperation step, string attempt, DateTimeOffset now)
     {
         var runs = Math.Max(step.Runs, step.Failures + step.Lapses) + 1; // release 1.3 stores only the failures and the lapses
+        step = step with { QueuedAt = null };
         return Renew(step with { Attempt = attempt, AttemptAt = now, Runs = runs, SuspendedIn = null, IsCancelling = false }, now);
     }
 
@@ -20,7 +21,10 @@ internal static class Leases
     /// <summary>Gives up an attempt whose node has stopped reporting.</summary>
     public static OpenOperation Lapse(OpenOperation step, WorkflowDefinition definition)
     {
-        if (step.Lapses + 1 < WorkflowLimits.MaxLapses || !definition.Applies(WorkflowRule.LapsesBlock))
+        // The last lease shows how long the attempt lived. Other suspects may have joined an attempt that lived long.
+        var wasAlone = step.RunsAlone && step.Due - step.AttemptAt < WorkflowLimits.SuspectTime;
+        var maxLapses = wasAlone ? WorkflowLimits.MaxLapses : WorkflowLimits.MaxLapses + 1;
+        if (step.Lapses + 1 < maxLapses || !definition.Applies(WorkflowRule.LapsesBlock))
         {
             return step.WithoutAttempt() with { Lapses = step.Lapses + 1 };
         }
@@ -29,7 +33,7 @@ internal static class Leases
             definition.Build,
             new(
                 "step-lost",
-                $"{WorkflowLimits.MaxLapses} nodes in a row were lost while they ran '{step.Name}', so the step may be what crashes them. "
+                $"{step.Lapses + 1} nodes in a row were lost while they ran '{step.Name}', so the step may be what crashes them. "
                 + "If it is not, resume the instance."));
     }
 }

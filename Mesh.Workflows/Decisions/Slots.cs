@@ -37,7 +37,8 @@ internal static class Slots
         step with { Slot = step.Slot! with { Id = $"{step.Slot.Id}r", IsReplacement = true } };
 
     /// <summary>
-    /// Removes the tickets whose slots no attempt uses: a grant that the turn could not use, or the slot of a lost attempt.
+    /// Removes the tickets whose slots no attempt uses: a grant that the turn could not use, or the slot of a lost attempt. A step
+    /// that waits for a worker keeps its slot.
     /// </summary>
     /// <param name="instance">The instance after a turn.</param>
     /// <param name="isLost">Whether an attempt is lost. A turn that was blocked has not given such attempts up.</param>
@@ -47,7 +48,7 @@ internal static class Slots
             ? instance with { Open = instance.Open.ConvertAll(open => IsUnused(open) ? open with { Slot = null } : open) }
             : instance;
 
-        bool IsUnused(OpenOperation open) => open.Slot is { IsGranted: true } && (open.Attempt is null || isLost(open));
+        bool IsUnused(OpenOperation open) => open is { Slot.IsGranted: true, QueuedAt: null } && (open.Attempt is null || isLost(open));
     }
 
     /// <summary>Returns the messages to limits that a commit must send.</summary>

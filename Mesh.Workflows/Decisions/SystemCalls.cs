@@ -10,6 +10,10 @@ internal static class SystemCalls
 {
     public static StoredCall Wake { get; } = new("$wake", "{}"u8.ToArray());
 
+    public static StoredCall Remind { get; } = new("$remind", "{}"u8.ToArray());
+
+    public static StoredCall Prepare { get; } = new("$prepare", "{}"u8.ToArray());
+
     public static StoredCall Cancel { get; } = new("$cancel", "{}"u8.ToArray());
 
     public static ReplyAddress CreateReplyAddress(string service, string key, string id, int maxBytes) =>

@@ -27,6 +27,9 @@ internal sealed record TurnResult(Instance Instance)
     /// <summary>The steps whose leases have expired.</summary>
     public IReadOnlyList<string> Lost { get; init; } = [];
 
+    /// <summary>A limit whose queue a step has left because its code has changed; null if no step has.</summary>
+    public string? LeftLimit { get; init; }
+
     /// <summary>The operations that have begun to catch up.</summary>
     public IReadOnlyList<string> Late { get; init; } = [];
 
@@ -39,19 +42,22 @@ internal sealed record TurnResult(Instance Instance)
 
 /// <summary>What a turn needs to know of its node.</summary>
 /// <param name="Now">The node's time, in whole milliseconds.</param>
-/// <param name="StepCapacity">See <see cref="StepRunner.Capacity"/>.</param>
+/// <param name="TryReserve">See <see cref="WorkerPool.TryReserve"/>.</param>
 /// <param name="IsDraining">Whether the node is stopping, so that the key soon has another owner.</param>
 /// <param name="HasAttempt">See <see cref="StepRunner.Has"/>.</param>
 /// <param name="CreateId">Returns a random ID.</param>
 /// <param name="ValidateReceiver">Returns why a service cannot receive messages, or null.</param>
 internal readonly record struct TurnFacts(
     DateTimeOffset Now,
-    int StepCapacity,
+    Func<OpenOperation, Worker?> TryReserve,
     bool IsDraining,
     Func<string, string, bool> HasAttempt,
     Func<string> CreateId,
     Func<string, string?> ValidateReceiver)
 {
+    /// <inheritdoc cref="EngineHost.MustPoll"/>
+    public bool MustPoll { get; init; }
+
     /// <summary>Returns an increasing number, which orders the steps that ask a limit within one millisecond.</summary>
     public Func<uint> NextNumber { get; init; } = static () => 0;
 }

@@ -8,7 +8,9 @@ internal static class WakeTime
     /// <param name="current">The time that the reminder has; null if there is none.</param>
     /// <param name="settings">The settings of the workflow.</param>
     /// <param name="now">The node's time.</param>
-    public static DateTimeOffset Choose(TurnResult result, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now)
+    /// <param name="mustPoll">See <see cref="EngineHost.MustPoll"/>.</param>
+    public static DateTimeOffset Choose(
+        TurnResult result, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now, bool mustPoll)
     {
         var instance = result.Instance;
         if (instance.EndedAt is { } endedAt)
@@ -21,14 +23,17 @@ internal static class WakeTime
             return now;
         }
 
-        var due = now + (instance.Phase == WorkflowPhase.Blocked ? WorkflowLimits.BlockedRetry : WorkflowLimits.IdleWake);
+        var blockedFor = mustPoll ? TimeSpan.Zero : now - (instance.BlockedAt ?? now);
+        var due = now + (instance.Phase == WorkflowPhase.Blocked ? WorkflowLimits.GetBlockedRetry(blockedFor) : WorkflowLimits.IdleWake);
         var mayBeEarly = instance.Phase == WorkflowPhase.Blocked;
         var isCatchingUp = instance.Open.Any(open => open.LateAfter is not null);
         foreach (var open in result.Fault is null ? instance.Open : [])
         {
-            if (open.Due < due && (open.LateAfter is not null || !isCatchingUp))
+            var isInQueue = open is { QueuedAt: not null, Due: null } || (open.WaitsForLimit && !mustPoll);
+            var time = isInQueue ? GetLastResort(open.QueuedAt ?? open.StartedAt, now) : open.Due;
+            if (time < due && (open.LateAfter is not null || !isCatchingUp))
             {
-                (due, mayBeEarly) = (open.Due.Value, open.Attempt is not null);
+                (due, mayBeEarly) = (time.Value, open.Attempt is not null);
             }
         }
 
@@ -42,6 +47,12 @@ internal static class WakeTime
     }
 
     /// <summary>Returns the time for the reminder after leases were renewed, without a turn.</summary>
-    public static DateTimeOffset ChooseAfterRenewal(Instance instance, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now) =>
-        current is { } time && (instance.Phase == WorkflowPhase.Blocked || time <= now) ? time : Choose(new(instance), current, settings, now);
+    public static DateTimeOffset ChooseAfterRenewal(
+        Instance instance, DateTimeOffset? current, WorkflowSettings settings, DateTimeOffset now, bool mustPoll) =>
+        current is { } time && (instance.Phase == WorkflowPhase.Blocked || time <= now)
+            ? time
+            : Choose(new(instance), current, settings, now, mustPoll);
+
+    /// <summary>Returns the end of the current day of a wait. After a rollback to release 1.5, nothing else may wake the step.</summary>
+    private static DateTimeOffset GetLastResort(DateTimeOffset since, DateTimeOffset now) => since.AddDays((now - since).Days + 1);
 }

@@ -57,7 +57,11 @@ internal sealed class WorkflowHosting : IMeshExtension
         services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node, settings.DisabledRules)
         {
             IsMissing = provider.GetRequiredService<NodeStore>().Peers.IsMissing,
+            Calls = CreateCalls(provider),
         });
+        services.AddSingleton(provider => new SuspectSteps(provider.GetRequiredService<MeshRuntime>().Node.RequestClock));
+        services.AddSingleton<IWorkflowBacklogs>(
+            provider => new WorkflowBacklogs(provider.GetServices<WorkflowEngine>(), provider.GetRequiredService<IWorkflowOperations>));
         services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
@@ -65,15 +69,32 @@ internal sealed class WorkflowHosting : IMeshExtension
         services.AddHostedService(provider => new Startup(settings, provider));
     }
 
+    private static BackgroundCalls CreateCalls(IServiceProvider provider)
+    {
+        var client = provider.GetRequiredService<MeshClient>();
+        return new(
+            (service, key, payload) => client.SendAsync(service, key, payload, WorkflowEngine.ReportOptions, CancellationToken.None),
+            provider.GetService<NodeSubstitutes>()?.Pool);
+    }
+
     private static WorkflowEngine CreateEngine(WorkflowDefinition definition, IServiceProvider provider)
     {
         var (runtime, client) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<MeshClient>());
+        var (store, queries) = (provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<QueryDispatcher>());
+        var host = new EngineHost(
+            new(store, () => queries.Find(definition.Service)?.Queries),
+            new InstancePlacement(definition.Service, store, () => runtime.State.View),
+            provider.GetRequiredService<SuspectSteps>(),
+            CreateCalls(provider))
+        {
+            IsMissing = store.Peers.IsMissing,
+        };
         var engine = new WorkflowEngine(
             definition,
             runtime.Node,
             provider,
             (key, payload, options, token) => client.SendAsync(definition.Service, key, payload, options, token),
-            provider.GetService<NodeSubstitutes>()?.Pool);
+            host);
         runtime.ManagedNode.Drain.Add(engine.Steps);
         return engine;
     }

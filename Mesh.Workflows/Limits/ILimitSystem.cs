@@ -14,6 +14,9 @@ internal interface ILimitSystem
     /// <summary>Takes a <see cref="SlotRelease"/>.</summary>
     ValueTask ReleaseAsync(RawJson release);
 
+    /// <summary>Takes the <see cref="SlotTicket"/> list of <see cref="EarlyReleases"/>.</summary>
+    ValueTask HandOverAsync(RawJson tickets);
+
     /// <summary>Called by the limit's reminder.</summary>
     ValueTask WakeAsync();
 

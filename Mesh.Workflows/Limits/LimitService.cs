@@ -21,6 +21,9 @@ internal sealed class LimitService(
     /// <summary>Further grants and checks follow in the next commit.</summary>
     private const int MaxMessagesPerCall = 1_000;
 
+    /// <summary>A step that has waited this long for its slot shows that the limit has a backlog.</summary>
+    private static readonly TimeSpan ContendedAfter = TimeSpan.FromSeconds(1);
+
     private static readonly TimeSpan FirstCheck = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan MaxCheckInterval = TimeSpan.FromMinutes(15);
 
@@ -70,6 +73,20 @@ internal sealed class LimitService(
         }
 
         await GrantAsync(slots).ConfigureAwait(false);
+    }
+
+    public async ValueTask HandOverAsync(RawJson tickets)
+    {
+        var slots = await GetSlotsAsync().ConfigureAwait(false);
+        foreach (var ticket in tickets.ToRecord<SlotTicket[]>())
+        {
+            slots.RemoveHolder(holders, ticket);
+        }
+
+        await GrantAsync(slots).ConfigureAwait(false);
+        var count = Math.Min(slots.Holders.Count, NodeLimits.MaxPrepared);
+        var next = await slots.Waiters.TakeUnpreparedAsync(waiters, state.Value.LastPartition, count).ConfigureAwait(false);
+        commit.OnCommitted(() => next.ForEach(limits.Prepare));
     }
 
     /// <summary>A repeated grant repairs both a dropped grant and a dropped release.</summary>
@@ -185,7 +202,8 @@ internal sealed class LimitService(
                 Rate = rate is null ? window : window.Add(_now, rate),
             };
             slots.SetHolder(holders, waiter with { Since = _now, CheckAt = _now + FirstCheck });
-            commit.Send(LimitCalls.CreateGrant(waiter, isCheck: false, expiresAt: _now + GetGrantLifetime(rate)));
+            var ticket = waiter.Ticket with { IsContended = rate is null && _now - waiter.Since >= ContendedAfter };
+            commit.Send(LimitCalls.CreateGrant(waiter with { Ticket = ticket }, isCheck: false, expiresAt: _now + GetGrantLifetime(rate)));
             commit.OnCommitted(() => limits.Counters.GetOrAdd(name.Value, static _ => new()).OnGranted(_now - waiter.Since));
         }
 

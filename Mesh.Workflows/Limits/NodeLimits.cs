@@ -10,6 +10,13 @@ namespace Mesh.Workflows;
 internal sealed class NodeLimits(
     IReadOnlyDictionary<string, LimitSettings> settings, NodeContext node, WorkflowRule disabledRules = default)
 {
+    /// <summary>The number of waiters of a limit that are loaded ahead of their grants, and of such calls in flight.</summary>
+    public const int MaxPrepared = 32;
+
+    private int _preparing;
+
+    public required BackgroundCalls Calls { get; init; }
+
     public IReadOnlyDictionary<string, LimitSettings> Settings => settings;
 
     /// <summary>Also has the limits that this node has owned without defining them.</summary>
@@ -24,6 +31,17 @@ internal sealed class NodeLimits(
     public ThrottledLog Log => node.ThrottledLog;
 
     public bool Applies(WorkflowRule rule) => (disabledRules & rule) == 0;
+
+    /// <summary>Lets the owner of a waiter load it, unless too many such calls are in flight.</summary>
+    public void Prepare(SlotClaim waiter) => Calls.Run(async () =>
+    {
+        if (Interlocked.Increment(ref _preparing) <= MaxPrepared)
+        {
+            await Calls.TryCallAsync(waiter.Service, waiter.Key, SystemCalls.Prepare).ConfigureAwait(false);
+        }
+
+        Interlocked.Decrement(ref _preparing);
+    });
 }
 
 /// <summary>The grants of one limit on this node. Thread-safe.</summary>

@@ -15,6 +15,7 @@ internal sealed class WaiterQueue(int pageSize = 50, int maxCached = 20_000)
 
     private readonly SortedSet<string> _keys = new(StringComparer.Ordinal);
     private readonly Dictionary<string, SlotClaim> _claims = [];
+    private readonly HashSet<string> _prepared = [];
     private readonly List<(string From, string To)> _known = []; // every stored key from From up to, but without, To is in the cache
 
     public void Add(IStateMap<string, RawJson> stored, SlotClaim claim)
@@ -33,6 +34,7 @@ internal sealed class WaiterQueue(int pageSize = 50, int maxCached = 20_000)
         stored.Remove(key);
         _keys.Remove(key);
         _claims.Remove(key);
+        _prepared.Remove(key);
     }
 
     /// <summary>Returns the first waiter whose key is not before a text; null if there is none.</summary>
@@ -58,6 +60,24 @@ internal sealed class WaiterQueue(int pageSize = 50, int maxCached = 20_000)
         }
 
         return null;
+    }
+
+    /// <summary>Returns those of the first waiters from a key on that this method has not returned before.</summary>
+    public async ValueTask<List<SlotClaim>> TakeUnpreparedAsync(IStateMap<string, RawJson> stored, string from, int count)
+    {
+        var waiters = new List<SlotClaim>();
+        for (; count > 0 && await FindFirstAsync(stored, from).ConfigureAwait(false) is { } waiter; count--)
+        {
+            var key = waiter.Ticket.EntryKey;
+            if (_prepared.Add(key))
+            {
+                waiters.Add(waiter);
+            }
+
+            from = $"{key} ";
+        }
+
+        return waiters;
     }
 
     private async ValueTask LoadAsync(IStateMap<string, RawJson> stored, string from)
@@ -95,6 +115,7 @@ internal sealed class WaiterQueue(int pageSize = 50, int maxCached = 20_000)
         {
             _keys.Clear();
             _claims.Clear();
+            _prepared.Clear();
             _known.Clear();
         }
     }

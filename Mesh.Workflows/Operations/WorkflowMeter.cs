@@ -31,7 +31,22 @@ internal static class WorkflowMeter
             "{attempt}",
             "Attempts of steps that have ended.");
         meter.CreateObservableUpDownCounter(
-            "mesh.workflows.step.active", () => Measure(engine => engine.Steps.Active), "{attempt}", "Attempts of steps that wait or run on this node.");
+            "mesh.workflows.step.active",
+            () => Measure(engine => engine.Steps.Active),
+            "{attempt}",
+            "Attempts of steps that run on this node, or whose results are not stored yet.");
+        meter.CreateObservableGauge(
+            "mesh.workflows.waiting",
+            () => MeasureBacklog<long>(
+                backlog => [("worker", backlog.ForWorker.Count), ("limit", backlog.ForLimit.Count), ("scheduled", backlog.Scheduled)]),
+            "{instance}",
+            "Workflow instances in the cluster that wait for a worker, for a limit, or for a time or a signal.");
+        meter.CreateObservableGauge(
+            "mesh.workflows.waiting.age",
+            () => MeasureBacklog<double>(
+                backlog => [("worker", backlog.ForWorker.Age.TotalSeconds), ("limit", backlog.ForLimit.Age.TotalSeconds)]),
+            "s",
+            "The longest time for which a step in the cluster has been waiting for a worker or a limit.");
         meter.CreateObservableCounter(
             "mesh.workflows.limit.grants",
             () => limits.Counters.Select(limit => Labels.Of(limit.Value.Grants, LimitLabel, limit.Key)),
@@ -42,6 +57,11 @@ internal static class WorkflowMeter
             () => limits.Counters.Select(limit => Labels.Of(limit.Value.WaitedSeconds, LimitLabel, limit.Key)),
             "s",
             "The total time from the start of a step to its grant.");
+
+        IEnumerable<Measurement<T>> MeasureBacklog<T>(Func<WorkflowBacklog, (string Reason, T Value)[]> read)
+            where T : struct => engines.SelectMany(
+            engine => engine.Backlog.GetRecent() is { } backlog ? read(backlog) : [],
+            (engine, part) => Labels.Of(part.Value, Labels.Service, engine.Definition.Service, Labels.Reason, part.Reason));
 
         IEnumerable<Measurement<long>> Measure(Func<WorkflowEngine, long> read) =>
             engines.Select(engine => Labels.Of(read(engine), Labels.Service, engine.Definition.Service));

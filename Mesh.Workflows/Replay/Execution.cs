@@ -57,6 +57,9 @@ internal sealed class Execution : IDisposable
         Output = new(instance);
     }
 
+    /// <summary>Raised when the execution is dropped, for example because its turn was not committed.</summary>
+    public event Action? Disposed;
+
     public WorkflowDefinition Definition { get; }
 
     public string Key { get; }
@@ -295,6 +298,7 @@ internal sealed class Execution : IDisposable
     {
         _isDisposed = true;
         Interlocked.Exchange(ref _workflow, null)?.Release();
+        Disposed?.Invoke();
     }
 
     /// <summary>A refusal fails the turn. The method must not see it, because a filter may decide differently in a replay.</summary>

@@ -13,8 +13,8 @@ internal sealed class BlockedInstances : IDisposable
     private static readonly TimeSpan AlarmAfter = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(30);
 
-    /// <summary>A blocked instance tries again each minute. If it has not done so here, its key has moved.</summary>
-    private static readonly TimeSpan ForgetAfter = 2.5 * WorkflowLimits.BlockedRetry;
+    /// <summary>If a blocked instance has not tried again here for this time, its key has moved.</summary>
+    private static readonly TimeSpan ForgetAfter = 2.5 * WorkflowLimits.MaxBlockedRetry;
 
     private readonly Dictionary<string, (TimeSpan SeenAt, DateTimeOffset Since)> _instances = []; // also the lock
     private readonly string _service;
@@ -69,6 +69,25 @@ internal sealed class BlockedInstances : IDisposable
         {
             Check();
         }
+    }
+
+    public bool Contains(string key)
+    {
+        lock (_instances)
+        {
+            return _instances.ContainsKey(key);
+        }
+    }
+
+    public void RemoveWhere(Func<string, bool> condition)
+    {
+        string[] keys;
+        lock (_instances)
+        {
+            keys = [.. _instances.Keys.Where(condition)];
+        }
+
+        Array.ForEach(keys, Remove);
     }
 
     public void Dispose() => _timer.Dispose();

@@ -9,8 +9,14 @@ namespace Mesh.Workflows;
 [MeshService("mesh-workflow")]
 internal interface IWorkflowSystem
 {
-    /// <summary>Called by the instance's reminder.</summary>
+    /// <summary>Called by the instance's reminder, and by a free worker.</summary>
     ValueTask WakeAsync();
+
+    /// <summary>Makes the instance's reminder due. Unlike a call, a reminder that crashes its process is counted and parked.</summary>
+    ValueTask RemindAsync();
+
+    /// <summary>Loads and replays an instance that is near the front of a queue. It changes nothing.</summary>
+    ValueTask PrepareAsync();
 
     /// <summary>Takes <see cref="StepReports"/>, and returns a <see cref="StepReportAnswer"/>.</summary>
     ValueTask<RawJson> ReportAsync(RawJson reports);

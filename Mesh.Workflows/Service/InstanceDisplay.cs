@@ -53,6 +53,7 @@ internal readonly struct InstanceDisplay(bool showsCauses)
         LastError = open.LastError?.ToPublic(showsCauses),
         Checkpoint = open.Checkpoint?.ToElement(),
         Limit = open.Slot?.Limit,
+        QueuedAt = open.QueuedAt,
     };
 
     private WorkflowEvent CreateEvent(HistoryRow row) => new(row.Number, row.Entry.Name, row.Entry.Kind, row.Entry.At)

@@ -45,13 +45,13 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         {
             store.Send(LimitCalls.CreateRelease(grant.Ticket, grant.IsCheck ? ReleaseCause.Checked : ReleaseCause.Unused));
         }
-        else if (step is { Attempt: null, Slot.IsReplacement: false } && grant.ExpiresAt < store.Now)
+        else if (step is { WaitsForLimit: true, Slot.IsReplacement: false } && grant.ExpiresAt < store.Now)
         {
             store.Update(instance.Replace(step, Slots.ReplaceTicket(step)));
         }
         else if (step.Attempt is null)
         {
-            var granted = step with { Slot = step.Slot! with { IsGranted = true }, Due = null };
+            var granted = step with { Slot = step.Slot! with { IsGranted = true, IsContended = grant.Ticket.IsContended }, Due = null };
             await store.AdvanceAsync(instance.Replace(step, granted)).ConfigureAwait(false);
         }
         else if (Leases.HasExpired(step, store.Now)) // an instance that catches up does not wake for this lease

@@ -15,7 +15,13 @@ internal sealed class InstanceStore(
 {
     private const string Reminder = "wake";
 
+    /// <summary>The method of an instance with a longer history stays in memory in a queue, because its replay is expensive.</summary>
+    private const int MaxCheapHistory = 100;
+
     private readonly TimeSpan _beganAt = engine.Clock.Monotonic();
+    private readonly TurnWorkers _workers = new(engine.Steps.Workers, key);
+    private readonly bool _isDraining = engine.Steps.IsDraining;
+    private readonly bool _mustPoll = engine.Host.MustPoll;
 
     /// <summary>The node's time, which stays the same throughout the request.</summary>
     public DateTimeOffset Now { get; } = WorkflowLimits.Truncate(engine.Clock.GetUtcNow());
@@ -93,6 +99,35 @@ internal sealed class InstanceStore(
         return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
     }
 
+    /// <inheritdoc cref="IWorkflowSystem.PrepareAsync"/>
+    public async ValueTask PrepareAsync()
+    {
+        var instance = Instance;
+        if (cache.IsCreated || instance.Phase != WorkflowPhase.Running || instance.Build != engine.Definition.Build)
+        {
+            return; // other code may need to catch up, which only a turn can store
+        }
+
+        var rows = await ReadHistoryAsync().ConfigureAwait(false);
+        var result = await RunTurnAsync(instance, Replay).ConfigureAwait(false);
+        if (result.Execution is { } execution)
+        {
+            cache.GetOrCreate(() => execution);
+        }
+
+        TurnResult Replay(InstanceTurn _) => new(instance) { Execution = engine.Replayer.Replay(key, instance, rows).Execution };
+    }
+
+    /// <inheritdoc cref="IWorkflowSystem.RemindAsync"/>
+    public void Remind()
+    {
+        // A reminder that is overdue keeps its count of attempts, and a reminder that was parked stays parked.
+        if (Instance.IsActive && WakeAt > Now)
+        {
+            SetWake(Now);
+        }
+    }
+
     /// <summary>Stores an instance that has ended without a turn.</summary>
     public Instance End(Instance instance) => Apply(new(instance));
 
@@ -100,7 +135,7 @@ internal sealed class InstanceStore(
     public void Update(Instance instance)
     {
         Save(instance);
-        SetWake(WakeTime.ChooseAfterRenewal(instance, WakeAt, Settings, Now));
+        SetWake(WakeTime.ChooseAfterRenewal(instance, WakeAt, Settings, Now, _mustPoll));
     }
 
     /// <summary>Runs a brief action if the request's changes are stored.</summary>
@@ -125,19 +160,23 @@ internal sealed class InstanceStore(
     private InstanceTurn CreateTurn(Instance instance)
     {
         var steps = engine.Steps;
-        var facts = new TurnFacts(Now, steps.Capacity, steps.IsDraining, steps.Has, engine.CreateId, commit.Messages.ValidateReceiver)
+        var facts = new TurnFacts(Now, _workers.TryReserve, _isDraining, steps.Has, engine.CreateId, commit.Messages.ValidateReceiver)
         {
             NextNumber = engine.NextNumber,
+            MustPoll = _mustPoll,
         };
         return new(engine.Definition, key, instance, facts);
     }
 
-    private async ValueTask<TurnResult> RunTurnAsync(Instance instance, Func<ReplayResult> getExecution)
+    private ValueTask<TurnResult> RunTurnAsync(Instance instance, Func<ReplayResult> getExecution) =>
+        RunTurnAsync(instance, turn => turn.Run(getExecution));
+
+    private async ValueTask<TurnResult> RunTurnAsync(Instance instance, Func<InstanceTurn, TurnResult> run)
     {
         var turn = CreateTurn(instance);
         try
         {
-            return await engine.Turns.RunAsync(instance.Id, () => turn.Run(getExecution)).ConfigureAwait(false);
+            return await engine.Turns.RunAsync(instance.Id, () => run(turn)).ConfigureAwait(false);
         }
         catch (WorkflowFaultException fault)
         {
@@ -162,17 +201,10 @@ internal sealed class InstanceStore(
 
     private Instance Apply(TurnResult result)
     {
+        result = result.Fault is null ? result : result with { Instance = InstanceEvents.Dequeue(result.Instance) };
         result = result.Instance.NeedsExtendedFormat ? Settle(result) : result;
         var (before, after) = (Instance, result.Instance);
-        if (result.Execution is { } execution)
-        {
-            cache.GetOrCreate(() => execution);
-        }
-        else
-        {
-            cache.Reset();
-        }
-
+        KeepOrDropExecution(result);
         Array.ForEach(result.History.Removed, history.Remove);
         Array.ForEach(result.History.Added, entry => history.Set(entry.Key, entry.Value));
         foreach (var message in result.Messages
@@ -182,7 +214,7 @@ internal sealed class InstanceStore(
         }
 
         Save(after.IsActive ? after : after with { Parents = [] });
-        SetWake(WakeTime.Choose(result, WakeAt, Settings, Now));
+        SetWake(WakeTime.Choose(result, WakeAt, Settings, Now, _mustPoll));
         commit.OnCommitted(() => OnCommitted(before, result));
         if (Settings.Applies(WorkflowRule.StepsBeginAfterCommit))
         {
@@ -195,6 +227,27 @@ internal sealed class InstanceStore(
 
         return after;
     }
+
+    private void KeepOrDropExecution(TurnResult result)
+    {
+        if (result.Execution is not { } execution || (execution.History.Count <= MaxCheapHistory && JoinsLongQueue(result.Instance)))
+        {
+            cache.Reset();
+            result.Execution?.Dispose();
+            _workers.Cancel();
+            return;
+        }
+
+        cache.GetOrCreate(() => execution);
+        if (result.Attempts.Count > 0)
+        {
+            execution.Disposed += _workers.Cancel;
+            commit.OnCommitted(() => execution.Disposed -= _workers.Cancel);
+        }
+    }
+
+    private bool JoinsLongQueue(Instance instance) => engine.Steps.Workers.HasLongQueue
+        && WaitPlace.FindQueuedAt(instance) == Now && instance.Open.TrueForAll(static open => open.IsIdle);
 
     /// <summary>Answers requests, and gives back the slots that the turn has not used.</summary>
     private TurnResult Settle(TurnResult result)
@@ -217,7 +270,10 @@ internal sealed class InstanceStore(
     {
         var before = Instance;
         var isExtended = instance.NeedsExtendedFormat;
-        if (isExtended || before.NeedsExtendedFormat)
+
+        // After the last limit was removed, a release would stay in the store. A limit that returns finds its unused tickets by itself.
+        var hasLimits = !Settings.Limits.IsEmpty || !engine.Host.IsMissing(LimitCalls.Service);
+        if (hasLimits && (isExtended || before.NeedsExtendedFormat))
         {
             foreach (var message in Slots.CreateMessages(engine.Definition, key, before, instance))
             {
@@ -252,6 +308,12 @@ internal sealed class InstanceStore(
         engine.Steps.Stop(
             (after.IsActive ? after.Open.Where(open => open.IsCancelling) : before.Open).Select(open => open.Attempt).OfType<string>());
         engine.Monitor.OnCommitted(key, before, result);
+        engine.Steps.Workers.OnCommitted(key, before, after);
+        if (result.LeftLimit is { } limit)
+        {
+            engine.Waits.OnLimitLeft(limit);
+        }
+
         if (after.BlockedIn is not null || !after.IsActive)
         {
             engine.Faults.Remove(after.Id);

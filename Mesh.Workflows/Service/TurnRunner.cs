@@ -58,7 +58,7 @@ internal sealed class TurnRunner(TimeSpan limit, bool holdsThread)
     private WorkflowFaultException CreateConstructorFault() => new(
         "workflow-hangs",
         $"The constructor of the workflow or of a dependency has not returned within {limit.TotalSeconds} s "
-        + "(mesh.workflows.method-timeout). The instance tries again each minute. If the constructor connects to another system, check "
+        + "(mesh.workflows.method-timeout). The instance tries again later. If the constructor connects to another system, check "
         + "that system.");
 
     private WorkflowFaultException CreateMethodFault()

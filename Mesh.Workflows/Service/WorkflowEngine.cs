@@ -11,7 +11,7 @@ namespace Mesh.Workflows;
 internal sealed class WorkflowEngine : IDisposable
 {
     /// <summary>A report is repeated by its sender, so it needs no request ID and no stored reply.</summary>
-    private static readonly RequestOptions ReportOptions = new() { Idempotent = false };
+    public static readonly RequestOptions ReportOptions = new() { Idempotent = false };
 
     private uint _number;
 
@@ -19,15 +19,15 @@ internal sealed class WorkflowEngine : IDisposable
     /// <param name="node">This node.</param>
     /// <param name="provider">Supplies the dependencies of the workflow's class.</param>
     /// <param name="relay">Sends requests to the workflow's instances.</param>
-    /// <param name="pool">Runs the steps; null for the thread pool.</param>
+    /// <param name="host">The cluster and the store.</param>
     public WorkflowEngine(
         WorkflowDefinition definition,
         NodeContext node,
         IServiceProvider provider,
         RelayToInstance relay,
-        Action<IThreadPoolWorkItem>? pool)
+        EngineHost host)
     {
-        (Definition, Clock) = (definition, node.RequestClock);
+        (Definition, Clock, Host) = (definition, node.RequestClock, host);
         Activator = new(definition, provider, node.ThrottledLog)
         {
             GetSendFilters = provider.GetService<CallPipeline>() is { } pipeline ? pipeline.GetSendFilters : null,
@@ -35,9 +35,11 @@ internal sealed class WorkflowEngine : IDisposable
         };
         Faults = new(SendAsync);
         Replayer = new(definition, Activator, Faults.Add);
-        Turns = new(definition.Settings.MethodTimeout, holdsThread: pool is not null);
+        Turns = new(definition.Settings.MethodTimeout, holdsThread: host.Calls.HasOwnPool);
         Monitor = new(definition.Service, node);
-        Steps = new(definition, node, SendAsync, pool, Monitor.OnAttemptEnded);
+        Steps = new(definition, node, SendAsync, host, Monitor.OnAttemptEnded);
+        Waits = new(definition, node, host, Steps, Monitor.Blocked);
+        Backlog = new(host, Clock);
         Ends = new(Clock);
         Answers = new(Clock);
         Relay = new(definition, node, relay, () => Steps.IsDraining);
@@ -62,6 +64,12 @@ internal sealed class WorkflowEngine : IDisposable
 
     public StepRunner Steps { get; }
 
+    public EngineHost Host { get; }
+
+    public WaitWatch Waits { get; }
+
+    public BacklogCounter Backlog { get; }
+
     /// <summary>The callers that wait for the end of an instance, by its ID.</summary>
     public CommitWaiters<Instance> Ends { get; }
 
@@ -79,6 +87,7 @@ internal sealed class WorkflowEngine : IDisposable
     public void Dispose()
     {
         Steps.Dispose();
+        Waits.Dispose();
         Monitor.Dispose();
     }
 }

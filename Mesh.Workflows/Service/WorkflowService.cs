@@ -100,6 +100,14 @@ internal class WorkflowService<TContract, TInput, TResult, TState> : IWorkflow<T
 
     ValueTask IWorkflowSystem.WakeAsync() => Life.WakeAsync();
 
+    ValueTask IWorkflowSystem.RemindAsync()
+    {
+        _store.Remind();
+        return default;
+    }
+
+    ValueTask IWorkflowSystem.PrepareAsync() => _store.PrepareAsync();
+
     async ValueTask<RawJson> IWorkflowSystem.ReportAsync(RawJson reports) =>
         RawJson.FromRecord(await Requests.ReportAsync(reports.ToRecord<StepReports>()).ConfigureAwait(false));
 

@@ -40,12 +40,9 @@ internal sealed class RunningStep(
 
     public bool HasEnded => Volatile.Read(ref _hasEnded) == 1;
 
-    /// <summary>Whether the attempt counts toward the node's limit of running steps. Guarded by the runner's lock.</summary>
-    public bool HoldsSlot { get; set; }
-
     public void Execute()
     {
-        // After a pause of this process, or a long wait for a slot, another attempt may already have recorded its result.
+        // After a pause of this process, or a slow commit, another attempt may already have recorded its result.
         if (!reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Applies(WorkflowRule.StepsBeginWithinLease))
         {
             Stop();
@@ -63,7 +60,7 @@ internal sealed class RunningStep(
         if (Interlocked.Exchange(ref _hasBegun, 1) == 0)
         {
             attempt.Origin.Workflow.Release();
-            End(new(attempt.Id, StepEnding.Interrupted));
+            End(new(attempt.Id, StepEnding.Interrupted) { HasNotBegun = true });
         }
         else if (!HasEnded)
         {

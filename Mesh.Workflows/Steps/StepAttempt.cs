@@ -20,6 +20,12 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     /// <summary>The progress of earlier attempts.</summary>
     public RawJson? Checkpoint { get; init; }
 
+    /// <summary>The worker that the turn has reserved.</summary>
+    public required Worker Worker { get; init; }
+
+    /// <summary>The attempt's slot of a limit, if other steps wait for that slot.</summary>
+    public SlotTicket? ContendedSlot { get; init; }
+
     /// <summary>See <see cref="StepContext.Id"/>. Other systems store this ID, so its derivation must never change.</summary>
     public string StepId => new Guid(XxHash128.Hash(Encoding.UTF8.GetBytes($"{Origin.InstanceId}/{Name}")), bigEndian: true).ToString();
 

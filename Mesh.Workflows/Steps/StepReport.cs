@@ -29,6 +29,9 @@ internal sealed record StepReport(string Attempt, StepEnding Ending)
 
     public TimeSpan RetryAfter { get; init; }
 
+    /// <summary>Whether the attempt was interrupted before its code began, so that it does not count as a run.</summary>
+    public bool HasNotBegun { get; init; }
+
     public int Bytes => 100 + (Value?.Bytes ?? 0) + (Error?.Bytes ?? 0);
 }
 

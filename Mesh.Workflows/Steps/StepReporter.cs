@@ -48,6 +48,9 @@ internal sealed class StepReporter : IDisposable
 
     public bool IsDraining { get; set; }
 
+    /// <summary>Called with the ID of an attempt whose end the owner has answered, possibly more than once.</summary>
+    public required Action<string> OnReported { get; init; }
+
     public bool Contains(string key, string attempt)
     {
         lock (_lock)
@@ -200,6 +203,11 @@ internal sealed class StepReporter : IDisposable
         {
             _stop(answer.Stop);
             ExtendLeases(instance, batch.Running, sentAt);
+        }
+
+        foreach (var report in batch.Ended)
+        {
+            OnReported(report.Attempt);
         }
 
         // A node that drains gives postponed results up. Their steps run again.

@@ -4,58 +4,56 @@ using Mesh.Telemetry;
 
 namespace Mesh.Workflows;
 
-/// <summary>Runs the steps of one workflow on this node, up to its limit at a time. Thread-safe.</summary>
+/// <summary>Runs the steps of one workflow on this node. Thread-safe.</summary>
 internal sealed class StepRunner : IDrainParticipant, IDisposable
 {
-    /// <summary>How many attempts can wait for each one that runs. Further steps stay in the store, and their keys try again.</summary>
-    private const int WaitingPerSlot = 10;
-
-    private const int MinWaiting = 1_000;
+    /// <summary>No attempt begins while this many results, beyond one for each worker, wait in memory for their commits.</summary>
+    private const int MaxUnreported = 10_000;
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, RunningStep> _steps = []; // those that have not ended, by the IDs of their attempts
-    private readonly Queue<RunningStep> _waiting = new();
+    private readonly HashSet<string> _suspects = []; // the IDs of the attempts that have entered SuspectSteps
     private readonly WorkflowDefinition _definition;
     private readonly NodeContext _node;
-    private readonly Action<IThreadPoolWorkItem> _pool;
+    private readonly EngineHost _host;
     private readonly Action<StepEnding> _onEnded;
     private readonly SendToInstance _send;
     private readonly StepReporter _reporter;
+    private readonly EarlyReleases _releases;
     private volatile bool _isDraining;
-    private int _running;
 
     /// <param name="definition">The workflow.</param>
     /// <param name="node">This node.</param>
     /// <param name="send">Sends the reports.</param>
-    /// <param name="pool">Runs the steps; null for the thread pool.</param>
+    /// <param name="host">The cluster and the store.</param>
     /// <param name="onEnded">Called for each attempt.</param>
-    public StepRunner(WorkflowDefinition definition, NodeContext node, SendToInstance send, Action<IThreadPoolWorkItem>? pool, Action<StepEnding> onEnded)
+    public StepRunner(WorkflowDefinition definition, NodeContext node, SendToInstance send, EngineHost host, Action<StepEnding> onEnded)
     {
-        (_definition, _node, _send, _onEnded) = (definition, node, send, onEnded);
-        _pool = pool ?? (static item => WorkPool.Queue(item, preferLocal: false));
-        _reporter = new(definition, node, send, Stop);
+        (_definition, _node, _send, _host, _onEnded) = (definition, node, send, host, onEnded);
+        _reporter = new(definition, node, send, Stop) { OnReported = OnReported };
+        _releases = new(host.Calls);
+        Workers = new(definition, node, host, () => !_isDraining && Active < definition.Settings.Steps + MaxUnreported);
     }
+
+    public WorkerPool Workers { get; }
 
     /// <inheritdoc cref="IWorkflowOperations.ActiveSteps"/>
     public int Active => _reporter.Count;
 
     public bool IsDraining => _isDraining;
 
-    /// <summary>How many further attempts this node can take.</summary>
-    public int Capacity => _isDraining ? 0 : Math.Max(_definition.Settings.Steps * WaitingPerSlot, MinWaiting) + _definition.Settings.Steps - Active;
-
     /// <summary>Whether an attempt is on this node, so that it is not lost even if its lease has expired.</summary>
     public bool Has(string key, string attempt) => _reporter.Contains(key, attempt);
 
-    /// <summary>Runs an attempt as soon as the limit allows.</summary>
+    /// <summary>Runs an attempt on the worker that its turn has reserved.</summary>
     /// <param name="attempt">The attempt.</param>
     /// <param name="leasedAt">When the turn began that gave the attempt its first lease, as monotonic time.</param>
     public void Start(StepAttempt attempt, TimeSpan leasedAt)
     {
         _reporter.Add(attempt.Origin.Key, attempt.Id, leasedAt);
-        if (!attempt.Origin.Workflow.TryAcquire()) // a later message of the same commit has dropped the execution
+        if (!TryAcquire(attempt))
         {
-            _reporter.Report(attempt.Origin.Key, new(attempt.Id, StepEnding.Interrupted));
+            _reporter.Report(attempt.Origin.Key, new(attempt.Id, StepEnding.Interrupted) { HasNotBegun = true });
             return;
         }
 
@@ -65,9 +63,9 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         {
             _steps[attempt.Id] = step;
             isDraining = _isDraining;
-            if (!isDraining)
+            if (attempt.Worker.IsSuspect)
             {
-                _waiting.Enqueue(step);
+                _suspects.Add(attempt.Id);
             }
         }
 
@@ -75,8 +73,10 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         {
             step.Stop();
         }
-
-        BeginWaiting();
+        else
+        {
+            _host.Calls.Run(step);
+        }
     }
 
     /// <summary>Cancels those of some attempts that are on this node.</summary>
@@ -105,11 +105,10 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         _isDraining = _reporter.IsDraining = true;
         var began = _node.Clock.Monotonic();
         var grace = _definition.Settings.StopGrace < timeLeft / 2 ? _definition.Settings.StopGrace : timeLeft / 2;
-        Array.ForEach(FindSteps(step => !step.HoldsSlot), step => step.Stop());
         await WaitAsync(grace).ConfigureAwait(false);
-        Array.ForEach(FindSteps(_ => true), step => step.Stop());
+        Array.ForEach(GetSteps(), step => step.Stop());
         await WaitAsync(RunningStep.ReactionTime).ConfigureAwait(false);
-        Array.ForEach(FindSteps(_ => true), step => step.Abandon());
+        Array.ForEach(GetSteps(), step => step.Abandon());
         await WaitAsync(timeLeft - (_node.Clock.Monotonic() - began)).ConfigureAwait(false);
 
         async Task WaitAsync(TimeSpan time) => await _reporter.WaitUntilEmptyAsync()
@@ -121,53 +120,65 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     {
         _isDraining = true;
         _reporter.Dispose();
-        Array.ForEach(FindSteps(_ => true), step => step.Stop());
+        Array.ForEach(GetSteps(), step => step.Stop());
     }
 
-    private RunningStep[] FindSteps(Func<RunningStep, bool> condition)
+    /// <summary>Returns false if the commit took longer than a lease, or a later message of that commit has dropped the execution.</summary>
+    private bool TryAcquire(StepAttempt attempt)
+    {
+        if (!attempt.Origin.Workflow.TryAcquire())
+        {
+            Workers.Cancel(attempt.Worker);
+            return false;
+        }
+
+        if (!Workers.TryBegin(attempt.Worker))
+        {
+            attempt.Origin.Workflow.Release();
+            return false;
+        }
+
+        return true;
+    }
+
+    private RunningStep[] GetSteps()
     {
         lock (_lock)
         {
-            return [.. _steps.Values.Where(condition)];
+            return [.. _steps.Values];
         }
     }
 
     private void OnEnded(RunningStep step, StepReport report)
     {
+        var attempt = step.Attempt;
         lock (_lock)
         {
-            _steps.Remove(step.Attempt.Id);
-            _running -= step.HoldsSlot ? 1 : 0;
+            _steps.Remove(attempt.Id);
         }
 
-        BeginWaiting();
+        Workers.End();
+        if (attempt.ContendedSlot is { } ticket && _definition.Applies(WorkflowRule.EndedAttemptsRelease)
+            && _node.RequestClock.Monotonic() - attempt.Worker.ReservedAt >= EarlyReleases.MinDuration)
+        {
+            _releases.Add(ticket);
+        }
+
         _onEnded(report.Ending);
-        _reporter.Report(step.Attempt.Origin.Key, report);
+        _reporter.Report(attempt.Origin.Key, report);
     }
 
-    private void BeginWaiting()
-    {
-        while (TakeSlot() is { } step)
-        {
-            _pool(step);
-        }
-    }
-
-    private RunningStep? TakeSlot()
+    /// <summary>Lets the next suspect begin. Before this attempt's end was stored, a crash would have counted against both.</summary>
+    private void OnReported(string attempt)
     {
         lock (_lock)
         {
-            while (!_isDraining && _running < _definition.Settings.Steps && _waiting.TryDequeue(out var step))
+            if (!_suspects.Remove(attempt))
             {
-                if (_steps.ContainsKey(step.Attempt.Id))
-                {
-                    step.HoldsSlot = true;
-                    _running++;
-                    return step;
-                }
+                return;
             }
-
-            return null;
         }
+
+        _host.Suspects.Exit();
     }
 }

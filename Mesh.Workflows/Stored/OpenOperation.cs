@@ -15,6 +15,12 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>When the attempt began. Its lease grows with its age.</summary>
     public DateTimeOffset? AttemptAt { get; init; }
 
+    /// <summary>Since when the step has waited for a worker. Releases up to 1.5 drop the time, and begin the step when it is due.</summary>
+    public DateTimeOffset? QueuedAt { get; init; }
+
+    /// <summary>Whether the attempt is a suspect that began while no other suspect ran. See <see cref="SuspectSteps"/>.</summary>
+    public bool RunsAlone { get; init; }
+
     public int Failures { get; init; }
 
     /// <summary>The number of attempts that have begun. Release 1.3 does not count them, and drops the number.</summary>
@@ -58,8 +64,10 @@ internal sealed record OpenOperation(string Name, WorkflowOperationKind Kind, Da
     /// <summary>Whether neither an attempt is in progress nor an outcome has arrived.</summary>
     public bool IsIdle => Attempt is null && Outcome is null;
 
+    public bool WaitsForLimit => Slot is { IsGranted: false };
+
     public OpenOperation WithoutAttempt() =>
-        this with { Attempt = null, AttemptAt = null, Due = null, CheckpointNumber = 0, Slot = null };
+        this with { Attempt = null, AttemptAt = null, Due = null, CheckpointNumber = 0, Slot = null, QueuedAt = null, RunsAlone = false };
 
     public OpenOperation Suspend(string build, StoredError reason) =>
         WithoutAttempt() with { Outcome = null, Lapses = 0, IsChildStarted = false, SuspendedIn = build, LastError = reason };

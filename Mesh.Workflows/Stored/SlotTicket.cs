@@ -11,6 +11,9 @@ internal sealed record SlotTicket(string Limit, string? Partition, string Id)
 {
     public bool IsGranted { get; init; }
 
+    /// <summary>Whether the limit had a backlog when it granted the slot, and takes <see cref="EarlyReleases"/>.</summary>
+    public bool IsContended { get; init; }
+
     /// <summary>How often the step has asked again, in case an operator has dropped its message.</summary>
     public int Repeats { get; init; }
 

@@ -55,8 +55,11 @@ internal static class WorkflowLimits
     /// <summary>More operations without a wait are taken for an endless loop, such as one that retries a cancelled operation.</summary>
     public const int MaxOperationsWithoutWait = 20_000;
 
-    /// <summary>How often a blocked instance tries again.</summary>
-    public static readonly TimeSpan BlockedRetry = TimeSpan.FromMinutes(1);
+    /// <summary>The longest pause of a blocked instance between two tries.</summary>
+    public static readonly TimeSpan MaxBlockedRetry = TimeSpan.FromHours(1);
+
+    /// <summary>How long a suspect keeps the other suspects of its node waiting. See <see cref="SuspectSteps"/>.</summary>
+    public static readonly TimeSpan SuspectTime = TimeSpan.FromSeconds(30);
 
     /// <summary>When an instance wakes that waits for no time. A key with a reminder is exempt from <c>expire-after</c>.</summary>
     public static readonly TimeSpan IdleWake = TimeSpan.FromDays(365);
@@ -73,12 +76,14 @@ internal static class WorkflowLimits
     /// <summary>Returns the lease of an attempt. It grows with the age, so that a long step costs few commits.</summary>
     public static TimeSpan GetLease(TimeSpan age) => TimeSpan.FromTicks(Math.Clamp(age.Ticks, MinLease.Ticks, MaxLease.Ticks));
 
-    /// <summary>
-    /// Returns when a step tries again whose node could not begin it. The pause grows, so that a backlog does not flood the store.
-    /// </summary>
+    /// <summary>Returns when a blocked instance tries again. The pause doubles.</summary>
+    public static TimeSpan GetBlockedRetry(TimeSpan blockedFor) =>
+        TimeSpan.FromTicks(Math.Clamp(blockedFor.Ticks, TimeSpan.TicksPerMinute, MaxBlockedRetry.Ticks));
+
+    /// <summary>Returns when a queued step tries again if no worker may wake it. See <see cref="EngineHost.MustPoll"/>.</summary>
     public static TimeSpan GetBusyRetry(TimeSpan waited) => TimeSpan.FromSeconds(Math.Clamp(waited.TotalSeconds / 2, 1, 60));
 
-    /// <summary>Returns when a step asks its limit again. The pause grows, because a long queue has very many such steps.</summary>
+    /// <summary>Returns the time after which a step that is woken asks its limit again.</summary>
     public static TimeSpan GetAskAgainAfter(TimeSpan waited) => TimeSpan.FromMinutes(Math.Clamp(waited.TotalMinutes, 10, 24 * 60));
 
     /// <summary>Rounds a time down to the precision of reminders.</summary>

@@ -25,6 +25,13 @@ internal abstract record InstanceState
     [JsonConverter(typeof(InstanceConverter))]
     public Instance Instance { get; init; } = Instance.None;
 
+    /// <summary>The instance's place in a queue. See <see cref="WaitPlace"/>.</summary>
+    [Indexed]
+    [SystemIndex]
+    [JsonPropertyName(WaitPlace.Index)]
+    [JsonIgnore]
+    public string? Wait => WaitPlace.Find(Instance);
+
     /// <summary>Returns the instance with what is stored beside it.</summary>
     public virtual Instance Load() => Instance;
 

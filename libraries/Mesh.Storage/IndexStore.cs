@@ -26,13 +26,17 @@ internal sealed class IndexStore(IStateDatabase database, StoreOptions options)
         cancellationToken);
 
     /// <summary>Counts a query's result; returns null if one of its indexes is not complete.</summary>
-    public Task<long?> CountAsync(KeyQuery query, CancellationToken cancellationToken)
+    public Task<long?> CountAsync(KeyQuery query, CancellationToken cancellationToken) =>
+        CountAsync(query, long.MaxValue, cancellationToken);
+
+    /// <inheritdoc cref="IIndexTables.CountAsync"/>
+    public Task<long?> CountAsync(KeyQuery query, long limit, CancellationToken cancellationToken)
     {
         // A count has no order, so its default source can be any condition.
         var first = query.Conditions.OrderByDescending(condition => condition.IsSingleValue).FirstOrDefault();
         var unordered = query with { SortIndex = first?.Index, After = null };
         return _queries.RunAsync(
-            async () => await Tables.CountAsync(await PlanAsync(unordered).ConfigureAwait(false), long.MaxValue).ConfigureAwait(false),
+            async () => await Tables.CountAsync(await PlanAsync(unordered).ConfigureAwait(false), limit).ConfigureAwait(false),
             cancellationToken);
     }
 

@@ -11,6 +11,8 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
 {
     private const string At = "2026-12-29T14:02:03.872+00:00";
 
+    private bool _hasFreeWorker = true;
+
     [Fact]
     public async Task LostStep_RunsAgainWithTheIdOfTheEarlierReleaseAsItsSecondRun()
     {
@@ -22,6 +24,31 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
         var attempt = Assert.Single(turn.Attempts);
         Assert.Equal(("b7a97cea-549f-55f5-21eb-2d09b9d3da5e", 1, 2), (attempt.StepId, attempt.Number, attempt.Run));
         Assert.Equal(1, turn.Instance.Format); // a node of release 1.3 postpones any other format
+    }
+
+    [Theory]
+    [InlineData("")] // it polled for room in the node's memory
+    [InlineData($$""","attempt":"eed8bf5ab90bd083","attemptAt":"{{At}}","runs":3,"lapses":2""")] // it waited in three lost nodes
+    public async Task Step_ThatRelease15HasQueued_Runs(string members)
+    {
+        var turn = await ContinueAsync(
+            run => run.Context.StepAsync("ship", _ => "shipped"),
+            $$"""{"name":"ship","kind":"Step","startedAt":"{{At}}","due":"{{At}}"{{members}}}""");
+
+        Assert.Equal("ship", Assert.Single(turn.Attempts).Name);
+    }
+
+    [Fact]
+    public async Task QueuedStep_BesideOlderNodes_HasADueTimeAndAReminderThatTheyUnderstand()
+    {
+        _hasFreeWorker = false;
+        var turn = await ContinueAsync(
+            run => run.Context.StepAsync("ship", _ => "shipped"),
+            $$"""{"name":"ship","kind":"Step","startedAt":"{{At}}","queuedAt":"{{At}}"}""");
+
+        var (now, settings) = (Clock.GetUtcNow(), WorkflowSettings.Read(Akka.Configuration.Config.Empty));
+        Assert.Equal((now.AddMinutes(1), false), (Assert.Single(turn.Instance.Open).Due, turn.Instance.NeedsExtendedFormat));
+        Assert.Equal(now.AddMinutes(1), WakeTime.Choose(turn, current: null, settings, now, mustPoll: true));
     }
 
     [Fact]
@@ -91,7 +118,11 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
         var start = $$"""{"name":"start","at":"{{At}}","value":"input"}""";
         HistoryRow[] rows = [.. entries.Prepend(start).Select((entry, index) => HistoryRow.Parse(index + 1, new(entry)))];
         var engine = Cluster.Nodes[0].Services.GetRequiredService<WorkflowEngine>();
-        var facts = new TurnFacts(Clock.GetUtcNow(), StepCapacity: 10, IsDraining: false, (_, _) => false, () => "id", _ => null);
+        var worker = _hasFreeWorker ? new Worker(TimeSpan.Zero, isSuspect: false, isAlone: false) : null;
+        var facts = new TurnFacts(Clock.GetUtcNow(), _ => worker, IsDraining: false, (_, _) => false, () => "id", _ => null)
+        {
+            MustPoll = true,
+        };
 
         var turn = new InstanceTurn(engine.Definition, Key, instance, facts).Run(() => engine.Replayer.Replay(Key, instance, rows));
 

@@ -40,8 +40,8 @@ internal sealed class StateBrowser(IServiceProvider services)
         ReadAsync<ImmutableArray<IndexSummary>>(
             async (node, deadline) =>
             {
-                var members = services.GetRequiredService<QueryDispatcher>().Find(service)?.Queries?.Indexes.Members ?? [];
-                var statuses = members.IsEmpty ? [] : await node.Store.Indexes.Tables.ListAsync(service).WaitAsync(deadline);
+                var members = services.GetRequiredService<QueryDispatcher>().Find(service)?.Queries?.Indexes.Queryable.ToArray() ?? [];
+                var statuses = members.Length == 0 ? [] : await node.Store.Indexes.Tables.ListAsync(service).WaitAsync(deadline);
                 return [.. members.Select(member => IndexSummary.Create(member, statuses))];
             },
             cancellationToken);

@@ -124,7 +124,7 @@ public static class AkkaConfig
             .. options.TransientTopics.Select(topic => NodeRoles.TransientTopicPrefix + topic),
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
             .. durable.Length == 0 ? Array.Empty<string>() : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", RoleOf(options.Lease.ReadDuration)],
-            .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens] : Array.Empty<string>(),
+            .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens, NodeRoles.WorkflowQueues] : Array.Empty<string>(),
             .. durable.Length > 0 && options.CrashLimit > MailRules.MinCrashLimit ? [NodeRoles.Suspects] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),

@@ -36,6 +36,9 @@ internal sealed class StateIndexes
 
     public ImmutableArray<IndexedMember> Members { get; }
 
+    /// <summary>The members that queries can name.</summary>
+    public IEnumerable<IndexedMember> Queryable => Members.Where(member => !member.IsSystem);
+
     public static bool AreDeclaredBy(Type state) => FindMembers(state).Any();
 
     /// <summary>Returns the indexes of a type that <see cref="Validate"/> has accepted.</summary>
@@ -44,7 +47,7 @@ internal sealed class StateIndexes
 
     /// <summary>Returns an error for each member that cannot be indexed.</summary>
     public static IEnumerable<string> Validate(Type state) => ViewReader.FindType(state) is { } view
-        ? ValidateMembers(view, MaxCount - FindMembers(state).Count())
+        ? ValidateMembers(view, MaxCount - FindMembers(state).Count(member => !member.IsDefined(typeof(SystemIndexAttribute))))
         : ValidateMembers(state, MaxCount);
 
     /// <summary>Reads stored state. Constructors and converters may throw anything.</summary>
@@ -53,8 +56,8 @@ internal sealed class StateIndexes
 
     /// <summary>Finds a member by its name in JSON, in any case.</summary>
     public IndexedMember? Find(string name) =>
-        Members.FirstOrDefault(member => member.Name == name)
-            ?? Members.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+        Queryable.FirstOrDefault(member => member.Name == name)
+            ?? Queryable.FirstOrDefault(member => member.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
     private static IEnumerable<string> ValidateMembers(Type state, int maxCount)
     {
@@ -97,6 +100,7 @@ internal sealed class IndexedMember
         var version = member.GetCustomAttribute<IndexedAttribute>()!.Version;
         Encoding = encoding;
         IsOfView = view is not null;
+        IsSystem = member.IsDefined(typeof(SystemIndexAttribute));
         var name = (IsOfView ? QueryView.Prefix : "") + QueryDocument.GetMemberName(member, json);
         Definition = new(name, version == 0 ? encoding.Name : $"{encoding.Name} v{version}");
         Replacement = encoding.OperandType.IsEnum ? Definition with { Encoding = $"{Definition.Encoding} {HashEnum(encoding):x8}" } : null;
@@ -119,9 +123,16 @@ internal sealed class IndexedMember
 
     public bool IsOfView { get; }
 
+    /// <summary>Whether the member has <see cref="SystemIndexAttribute"/>.</summary>
+    public bool IsSystem { get; }
+
     public object? Read(object state) => _get(state);
 
-    public byte[] GetValue(object state) => Encoding.Encode(_get(state));
+    public byte[] GetValue(object state)
+    {
+        var value = _get(state);
+        return value is null && IsSystem ? [] : Encoding.Encode(value);
+    }
 
     private static uint HashEnum(IndexEncoding encoding)
     {

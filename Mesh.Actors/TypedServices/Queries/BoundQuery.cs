@@ -181,7 +181,9 @@ internal sealed class BoundQuery
     private IndexedMember GetMember(string name) => _indexes.Find(name) ?? throw MeshException.Refused(
         "not-indexed",
         $"The query needs the member '{name}', but '{_service}' has no index on it. Add [Indexed] to that member of the state. "
-        + (_indexes.Members.IsEmpty ? "No member is indexed." : $"The indexed members: {string.Join(", ", _indexes.Members.Select(member => member.Name))}."));
+        + (_indexes.Members.IsEmpty
+            ? "No member is indexed."
+            : $"The indexed members: {string.Join(", ", _indexes.Queryable.Select(member => member.Name))}."));
 
     private void ValidateExpectedMembers()
     {

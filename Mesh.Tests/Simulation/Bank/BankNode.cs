@@ -63,6 +63,7 @@ internal sealed class BankNode : WorldProcess
         {
             Notices = new MailNotices(tell),
         };
+        Store = store;
         Commits = store.Health.Commits;
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
@@ -101,6 +102,8 @@ internal sealed class BankNode : WorldProcess
     public override string Name => Member.Name;
 
     public VirtualClock Clock { get; }
+
+    public NodeStore Store { get; }
 
     public CommitCounts Commits { get; }
 

@@ -7,16 +7,19 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Simulation.Workflows;
 
-/// <summary>The workflow engine of one simulated process. It is created with the first instance, when the process has its store.</summary>
+/// <summary>The workflow engine of one simulated process.</summary>
 /// <param name="world">The world.</param>
+/// <param name="owners">The owners of the keys.</param>
 /// <param name="letters">The network.</param>
 /// <param name="disabledRules">The rules that are switched off.</param>
 /// <param name="dependencies">The dependencies of the workflow's class.</param>
-internal sealed class EngineNode(World world, Letters letters, WorkflowRule disabledRules, IServiceCollection dependencies)
+internal sealed class EngineNode(
+    World world, KeyOwners owners, Letters letters, WorkflowRule disabledRules, IServiceCollection dependencies)
 {
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromSeconds(4);
 
     private readonly SeededRandom _random = world.Random.Fork();
+    private readonly List<Func<NodeStore, TypedService>> _services = [];
 
     public WorkflowEngine? Engine { get; private set; }
 
@@ -24,18 +27,24 @@ internal sealed class EngineNode(World world, Letters letters, WorkflowRule disa
 
     public Dictionary<string, LimitSettings> Limits { get; } = [];
 
+    /// <summary>Creates the engine before any request arrives, so that it finds the instances that wait in the store.</summary>
+    public void Start(NodeStore store) => _services.ForEach(get => get(store));
+
     public StoredService CreateWorkflow<TContract, TState>(Type build)
         where TState : class, new()
     {
         var shape = WorkflowShape.Read(typeof(TContract), build).Shape!;
-        return CreateService<TState>(WorkflowServiceTypes.Read(shape, ContractJson.Options).Class!, node =>
+        return CreateService<TState>(WorkflowServiceTypes.Read(shape, ContractJson.Options).Class!, (node, store) =>
         {
             var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
             var settings = Settings with { DisabledRules = disabledRules, Limits = LimitSettings.ToJson(Limits) };
             var provider = dependencies.AddScoped<RequestScope>().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
                 .BuildServiceProvider();
             RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);
-            Engine = new(new(shape, contract, settings, BankNode.MaxPayloadBytes), node, provider, relay, pool: null)
+            var queries = new ServiceQueries(contract.Name, StateIndexes.Get(typeof(TState), ContractJson.Options), store);
+            queries.Builder.Start(CancellationToken.None);
+            var host = new EngineHost(new(store, () => queries), new Placement(owners, process), new(store.Clock), CreateCalls(process));
+            Engine = new(new(shape, contract, settings, BankNode.MaxPayloadBytes), node, provider, relay, host)
             {
                 CreateId = () => $"{_random.NextInt64():x16}",
             };
@@ -45,13 +54,18 @@ internal sealed class EngineNode(World world, Letters letters, WorkflowRule disa
 
     public StoredService CreateLimits() => CreateService<LimitState>(
         LimitService.Read(ContractJson.Options).Class!,
-        node => new ServiceCollection().AddScoped<RequestScope>().AddSingleton(new NodeLimits(Limits, node, disabledRules))
+        (node, _) => new ServiceCollection().AddScoped<RequestScope>()
+            .AddSingleton(new NodeLimits(Limits, node, disabledRules) { Calls = CreateCalls(world.Running!) })
             .BuildServiceProvider());
 
-    private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, ServiceProvider> createProvider)
+    private BackgroundCalls CreateCalls(WorldProcess process) =>
+        new((service, key, payload) => SendAsync(process, service, key, payload, WorkflowEngine.ReportOptions), pool: null);
+
+    private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, NodeStore, ServiceProvider> createProvider)
         where TState : class, new()
     {
         TypedService? typed = null;
+        _services.Add(store => typed ??= CreateTyped(store));
         return new(
             service.Contract.Name,
             service.HostType,
@@ -60,7 +74,7 @@ internal sealed class EngineNode(World world, Letters letters, WorkflowRule disa
         TypedService CreateTyped(NodeStore store)
         {
             var name = world.Running!.Name;
-            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace));
+            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace), store);
             var client = new TypedClient(null!, TimeSpan.FromSeconds(5), store.Clock);
             return new(service, new(service, provider, client, store.Clock), BankNode.MaxPayloadBytes, store.Clock, name);
         }
@@ -73,5 +87,15 @@ internal sealed class EngineNode(World world, Letters letters, WorkflowRule disa
         var letter = new Letter(key, payload, options.RequestId, MayHaveRun: options.RequestId is not null, deadline) { Service = service };
         var reply = await letters.SendAsync(process, letter);
         return new() { Outcome = reply.Outcome, Reason = reply.Reason, Payload = reply.Payload, Detail = reply.Detail };
+    }
+
+    /// <summary>The simulation moves single keys, so the version is a checksum of the keys that the process has.</summary>
+    private sealed class Placement(KeyOwners owners, WorldProcess process) : IInstancePlacement
+    {
+        public long? Version => owners.Keys.Aggregate(0L, (sum, key) => unchecked((sum * 31) + (Owns(key) ? 1 : 0)));
+
+        public bool HasOlderNodes => false;
+
+        public bool Owns(string key) => owners.NodeOf(key) == process;
     }
 }

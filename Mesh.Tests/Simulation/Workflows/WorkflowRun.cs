@@ -163,12 +163,13 @@ internal abstract class WorkflowRun : ICallers
     private BankNode Start(string name)
     {
         var dependencies = new ServiceCollection();
-        var engine = new EngineNode(World, _letters, _settings.DisabledRules, dependencies);
+        var engine = new EngineNode(World, _owners, _letters, _settings.DisabledRules, dependencies);
         var services = CreateServices(engine, dependencies, _upgraded.Contains(name));
         var member = BankNode.NewMember(name, ++_starts, services);
         var node = new BankNode(
             World, member, Server, _settings.Safeguards, () => _owners.View, NotifyAsync, services, _settings.Seed % 2 == 0);
         _engines[node] = engine;
+        node.Schedule(TimeSpan.Zero, () => engine.Start(node.Store));
         return node;
     }
 
@@ -206,7 +207,7 @@ internal abstract class WorkflowRun : ICallers
     private void Pause()
     {
         var candidates = _owners.Live
-            .Where(node => !node.IsFrozen && _upgraded.Contains(node.Name) && _engines[node].Engine is { Steps.Capacity: > 0 })
+            .Where(node => !node.IsFrozen && _upgraded.Contains(node.Name) && _engines[node].Engine is { Steps.IsDraining: false })
             .ToArray();
         if (candidates.Length == 0)
         {

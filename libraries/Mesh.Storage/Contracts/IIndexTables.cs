@@ -49,6 +49,7 @@ internal interface IIndexTables
 internal readonly record struct IndexDefinition(string Member, string Encoding);
 
 /// <summary>A key's value in an index. Values are compared bytewise, and their first byte is below 0xFF.</summary>
+/// <remarks>An empty value is in no range, and adds no row for a key that has none (a sparse index).</remarks>
 internal readonly record struct IndexValue(IndexDefinition Index, byte[] Value);
 
 /// <summary>A registered index.</summary>

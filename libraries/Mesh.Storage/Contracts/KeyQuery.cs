@@ -13,6 +13,9 @@ internal sealed record KeyQuery(string Service, TextRange Keys, IReadOnlyList<In
 
     public bool IsDescending { get; init; }
 
+    /// <summary>Whether an incomplete index is read as it is. The result can then lack keys, and have outdated values.</summary>
+    public bool AllowsIncomplete { get; init; }
+
     /// <summary>The last position of the previous page; null for the first page.</summary>
     public QueryPosition? After { get; init; }
 }

@@ -74,7 +74,8 @@ internal sealed class MemoryIndexTables(MemoryDatabase database, StoreSafeguards
     private IEnumerable<FoundKey>? Run(MemoryTables tables, KeyQuery query)
     {
         var conditions = query.Conditions.Select(range => (Range: range, Index: Find(tables, range.Index))).ToArray();
-        if (conditions.Any(condition => condition.Index is null || (safeguards.CompleteIndexes && !condition.Index.Status.IsComplete)))
+        var mustBeComplete = safeguards.CompleteIndexes && !query.AllowsIncomplete;
+        if (conditions.Any(condition => condition.Index is null || (mustBeComplete && !condition.Index.Status.IsComplete)))
         {
             return null;
         }

@@ -22,6 +22,7 @@ internal static class IndexCommit
           insert into mesh_index_entry as e select w.key, k.id, v.value
             from unnest(${{first + 4}}, ${{first + 5}}, ${{first + 6}}) as v(n, place, value) join won w on w.n = v.n join known k on k.place = v.place
            where k.id is not null
+             and (v.value <> '' or (select true from mesh_index_entry where key = w.key and index_id = k.id))
               on conflict (key, index_id) do update set value = excluded.value where e.value <> excluded.value
         ), declared as (
           select set_config(

@@ -40,6 +40,7 @@ internal sealed class PostgresIndexTables(PostgresConnections connections) : IIn
               from mesh_state where service = $1 and key = r.key for no key update skip locked) s
         ), indexed as (
           insert into mesh_index_entry as e select key, $2, value from locked where is_current and value is not null
+               and (value <> '' or (select true from mesh_index_entry where key = locked.key and index_id = $2))
               on conflict (key, index_id) do update set value = excluded.value where e.value <> excluded.value
         ), unreadable as (
           insert into mesh_index_backlog select $2, key, txid_current() from locked where is_current and value is null on conflict do nothing

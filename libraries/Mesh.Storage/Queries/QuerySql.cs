@@ -30,8 +30,10 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCol
 
     /// <summary>Returns a condition that is true if all indexes of the query are complete.</summary>
     public string IsComplete() => string.Join(" and ", Query.Conditions.Select(condition => Add(condition.Index)).Select(id =>
-        $"exists (select 1 from mesh_index where id = {id} and scan_position is null and not dropped) "
-        + $"and not exists (select 1 from mesh_index_backlog where index_id = {id})").Prepend("true"));
+        Query.AllowsIncomplete
+            ? $"exists (select 1 from mesh_index where id = {id} and not dropped)"
+            : $"exists (select 1 from mesh_index where id = {id} and scan_position is null and not dropped) "
+                + $"and not exists (select 1 from mesh_index_backlog where index_id = {id})").Prepend("true"));
 
     /// <summary>Returns a query for the number of matching keys, up to a limit.</summary>
     public string Count(long limit) => $"select count(*) from (select 1 from {Rows()} {SourceOrder("")} limit {Add(limit)}) as matches";

@@ -17,7 +17,7 @@ internal sealed class SqliteIndexTables(SqliteSession writer, SqliteSession quer
         {
             if (FindId(session, key.Service, definition) is { } id)
             {
-                session.Execute(SetValue, id, key.Key, value);
+                WriteValue(session, id, key.Key, value);
                 session.Execute("delete from mesh_index_backlog where index_id = $0 and key = $1", id, key.Key);
             }
         }
@@ -97,7 +97,7 @@ internal sealed class SqliteIndexTables(SqliteSession writer, SqliteSession quer
 
                 if (isCurrent)
                 {
-                    session.Execute(SetValue, index.Id, key, value);
+                    WriteValue(session, index.Id, key, value!);
                 }
 
                 session.Execute("delete from mesh_index_backlog where index_id = $0 and key = $1 and mark = $2", index.Id, key, mark);
@@ -158,6 +158,18 @@ internal sealed class SqliteIndexTables(SqliteSession writer, SqliteSession quer
     {
         var sql = new QuerySql(plan, firstParameter: 0);
         return session.First($"select {sql.IsComplete()}", row => row.GetBoolean(0), [.. sql.Parameters]);
+    }
+
+    private static void WriteValue(SqliteSession session, long index, string key, byte[] value)
+    {
+        if (value.Length == 0)
+        {
+            session.Execute("delete from mesh_index_entry where index_id = $0 and key = $1", index, key);
+        }
+        else
+        {
+            session.Execute(SetValue, index, key, value);
+        }
     }
 
     private static long? FindId(SqliteSession session, string service, IndexDefinition definition) => session.First(

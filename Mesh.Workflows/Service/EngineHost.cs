@@ -1,0 +1,65 @@
+using Mesh.Primitives;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Sends a request to a key of any service.</summary>
+internal delegate ValueTask<RequestResult> SendToKey(string service, string key, byte[] payload);
+
+/// <summary>What the engine of one workflow needs of its node in order to wake instances.</summary>
+/// <param name="Index">The stored queues.</param>
+/// <param name="Placement">The keys of this node.</param>
+/// <param name="Suspects">The suspects of all workflows of this node.</param>
+/// <param name="Calls">Runs background work.</param>
+internal sealed record EngineHost(WaitIndex Index, IInstancePlacement Placement, SuspectSteps Suspects, BackgroundCalls Calls)
+{
+    /// <summary>Whether no member of the cluster offers a service.</summary>
+    public Func<string, bool> IsMissing { get; init; } = static _ => false;
+
+    /// <summary>Whether a waiting instance needs frequent reminders, because its owner may be unable to read the queues.</summary>
+    public bool MustPoll => Placement.HasOlderNodes || !Index.IsRegistered;
+}
+
+/// <summary>Runs work and system calls that no request waits for. Thread-safe.</summary>
+/// <param name="send">Sends the calls.</param>
+/// <param name="pool">Runs the work; null for the thread pool.</param>
+internal sealed class BackgroundCalls(SendToKey send, Action<IThreadPoolWorkItem>? pool)
+{
+    /// <summary>Whether the threads belong to a test cluster.</summary>
+    public bool HasOwnPool => pool is not null;
+
+    /// <summary>Starts work on another thread, without the context of the current request.</summary>
+    public void Run(IThreadPoolWorkItem work)
+    {
+        if (pool is null)
+        {
+            WorkPool.Queue(work, preferLocal: false);
+        }
+        else
+        {
+            pool(work);
+        }
+    }
+
+    /// <inheritdoc cref="Run(IThreadPoolWorkItem)"/>
+    public void Run(Func<Task> work) => Run(new Work(work));
+
+    /// <summary>Returns why a call has failed; null if it has succeeded. Never throws.</summary>
+    public async Task<string?> TryCallAsync(string service, string key, StoredCall call)
+    {
+        try
+        {
+            var result = await send(service, key, TypedCall.ToPayload(call.Method, call.Arguments)).ConfigureAwait(false);
+            return result.IsReplied ? null : result.Detail ?? $"{result.Outcome}";
+        }
+        catch (Exception exception) // the node may have stopped
+        {
+            return exception.Message;
+        }
+    }
+
+    private sealed class Work(Func<Task> work) : IThreadPoolWorkItem
+    {
+        public void Execute() => _ = work();
+    }
+}

@@ -1,0 +1,30 @@
+using Mesh.Membership;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Tells which instances of a workflow this node looks after. A wrong answer only delays or repeats a wake.</summary>
+internal interface IInstancePlacement
+{
+    /// <summary>Changes when keys may have moved. Null while this node must not wake stored instances.</summary>
+    long? Version { get; }
+
+    /// <summary>Whether a node of the workflow does not read the queues, as in releases up to 1.5.</summary>
+    bool HasOlderNodes { get; }
+
+    bool Owns(string key);
+}
+
+/// <inheritdoc/>
+internal sealed class InstancePlacement(string service, NodeStore store, Func<MeshView> getView) : IInstancePlacement
+{
+    public long? Version =>
+        store.Connection.IsOpen && !store.HoldsReminders && store.Connection.Sharing.RunsMail(service) ? Offered?.RingVersion : null;
+
+    public bool HasOlderNodes => Offered?.Members.Any(static member => !member.ReadsWorkflowQueues) == true;
+
+    private ServiceView? Offered => getView().Services.GetValueOrDefault(service);
+
+    public bool Owns(string key) =>
+        Offered is { Members.IsEmpty: false } offered && offered.Members[offered.Ring.OwnerAt(Ring.PositionOf(key))].Name == store.NodeName;
+}

@@ -1,0 +1,135 @@
+using System.Text.Json;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>Reads the queues of one workflow from the store. See <see cref="WaitPlace"/>. Thread-safe.</summary>
+/// <remarks>The index is read even while it is incomplete, which it is as long as nodes of release 1.5 write instances.</remarks>
+/// <param name="store">The node's store.</param>
+/// <param name="findQueries">Returns the workflow's indexes; null until the store is open.</param>
+internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueries)
+{
+    public const int PageSize = 256;
+
+    private const int MaxPageBytes = 1024 * 1024;
+
+    /// <summary>After the prefix of a queue, this character follows all values of that queue.</summary>
+    private const char QueueEnd = '~';
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
+    private static readonly IndexEncoding Encoding = IndexEncoding.Find(typeof(string), ContractJson.Options)!;
+
+    public bool IsRegistered => Status is not null;
+
+    private IndexStatus? Status => findQueries()?.Builder.Statuses.FirstOrDefault(index => index.Definition.Member == WaitPlace.Index);
+
+    /// <summary>Returns the position before all instances that have a value.</summary>
+    public static QueryPosition GetPosition(string place) => new(Encoding.Encode(place), "");
+
+    /// <summary>Returns a page of a queue, oldest first.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<WaitPage> ReadAsync(string queue, QueryPosition? after, int limit, CancellationToken cancellationToken)
+    {
+        var page = await RunAsync(
+            queue,
+            (query, token) => store.Store.Indexes.QueryAsync(query with { After = after }, limit, MaxPageBytes, token),
+            cancellationToken).ConfigureAwait(false);
+        return new([.. page!.Keys.Select(Parse).OfType<WaitingInstance>()], page.HasMore ? page.Keys[^1].Position : null);
+    }
+
+    /// <summary>Returns the oldest waiter of each limit, including limits that no node defines.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<List<OpenOperation>> ListOldestOfLimitsAsync(CancellationToken cancellationToken)
+    {
+        var steps = new List<OpenOperation>();
+        QueryPosition? after = null;
+        while (await FindFirstAsync(WaitPlace.AnyLimit, after, cancellationToken).ConfigureAwait(false) is { } instance)
+        {
+            steps.Add(WaitPlace.FindLimitWaiter(instance)!);
+            after = GetPosition(WaitPlace.GetLimitQueue(steps[^1].Slot!.Limit) + QueueEnd);
+        }
+
+        return steps;
+    }
+
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<Instance?> FindFirstAsync(string queue, QueryPosition? after, CancellationToken cancellationToken)
+    {
+        var page = await ReadAsync(queue, after, limit: 1, cancellationToken).ConfigureAwait(false);
+        while (page is { Waiters: [], Next: { } next })
+        {
+            page = await ReadAsync(queue, next, PageSize, cancellationToken).ConfigureAwait(false);
+        }
+
+        return page.Waiters is [var first, ..] ? first.Instance : null;
+    }
+
+    /// <summary>Counts a queue up to <see cref="WorkflowBacklog.MaxCount"/>.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public async Task<long> CountAsync(string queue, CancellationToken cancellationToken)
+    {
+        var count = await RunAsync(
+            queue, (query, token) => store.Store.Indexes.CountAsync(query, WorkflowBacklog.MaxCount, token), cancellationToken)
+            .ConfigureAwait(false);
+        return count!.Value;
+    }
+
+    /// <summary>Returns whether the index knows all instances.</summary>
+    /// <exception cref="MeshException">The store is unavailable.</exception>
+    public Task<bool> IsCompleteAsync(CancellationToken cancellationToken) => RunAsync(
+        WaitPlace.Worker,
+        async (query, token) =>
+            await store.Store.Indexes.CountAsync(query with { AllowsIncomplete = false }, 1, token).ConfigureAwait(false) is not null,
+        cancellationToken);
+
+    /// <summary>Returns null if the state is unreadable, or if a node without the index has changed the state since.</summary>
+    private static WaitingInstance? Parse(FoundKey found)
+    {
+        try
+        {
+            var instance = JsonSerializer.Deserialize<StoredInstance>(found.State, RawJson.Options)?.Instance;
+            instance = InstanceConverter.Unwrap(instance ?? Instance.None);
+            var isCurrent = Encoding.Encode(WaitPlace.Find(instance)).AsSpan().SequenceEqual(found.Position.Value);
+            return isCurrent ? new(found.Position.Key, instance) : null;
+        }
+        catch (JsonException)
+        {
+            return null; // the index builder and each call to the key report unreadable state
+        }
+    }
+
+    private static MeshException CreateUnavailable(string why) =>
+        new("store-unavailable", $"Cannot read the waiting instances: {why}", Outcome.Rejected, Reason.StoreUnavailable);
+
+    private async Task<T> RunAsync<T>(string queue, Func<KeyQuery, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    {
+        var queries = findQueries() ?? throw CreateUnavailable($"{store.NodeName} is waiting for its store.");
+        using var deadline = new StoreDeadline(store.Clock, Timeout, cancellationToken);
+        if (!IsRegistered)
+        {
+            await queries.Builder.StepAsync().WaitAsync(deadline.OrStopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        var id = Status?.Id ?? throw CreateUnavailable("their index is not registered yet.");
+        var range = new IndexRange(id, Encoding.Encode(queue), Encoding.Encode(queue + QueueEnd));
+        var query = new KeyQuery(queries.Service, TextRange.All, [range]) { SortIndex = id, AllowsIncomplete = true };
+        try
+        {
+            return await read(query, deadline.OrStopped).ConfigureAwait(false) ?? throw CreateUnavailable("their index was dropped.");
+        }
+        catch (Exception exception) when (exception is DatabaseException or StoreUnavailableException or StoreRefusedException)
+        {
+            throw CreateUnavailable(exception.Message);
+        }
+    }
+
+    /// <summary>The member of <see cref="InstanceState"/> that does not depend on the application's JSON options.</summary>
+    internal sealed record StoredInstance(Instance? Instance);
+}
+
+/// <summary>A page of a queue, and the position after which the next page begins; null after the last page.</summary>
+internal sealed record WaitPage(IReadOnlyList<WaitingInstance> Waiters, QueryPosition? Next);
+
+/// <summary>An instance as a queue has returned it.</summary>
+internal sealed record WaitingInstance(string Key, Instance Instance);

@@ -1,0 +1,191 @@
+using System.Collections.Concurrent;
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
+
+namespace Mesh.Workflows;
+
+/// <summary>
+/// Searches the store for instances of one workflow whose wait may be over: after keys have moved, which includes each deployment, and
+/// once a minute. The instances therefore do not have to poll. Thread-safe.
+/// </summary>
+internal sealed class WaitWatch : IDisposable
+{
+    /// <summary>The number of wakes in flight, and of the oldest waiters of a limit that a patrol checks.</summary>
+    private const int BatchSize = 32;
+
+    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LongPause = TimeSpan.FromMinutes(1);
+
+    private readonly ConcurrentDictionary<string, bool> _leftLimits = new();
+    private readonly WorkflowDefinition _definition;
+    private readonly NodeContext _node;
+    private readonly EngineHost _host;
+    private readonly StepRunner _steps;
+    private readonly BlockedInstances _blocked;
+    private readonly ITimer _timer;
+    private readonly Schedule _searches = new();
+    private readonly Schedule _patrols = new();
+    private volatile bool _isPatrolling;
+    private volatile bool _hasPatrolFailed;
+
+    public WaitWatch(WorkflowDefinition definition, NodeContext node, EngineHost host, StepRunner steps, BlockedInstances blocked)
+    {
+        (_definition, _node, _host, _steps, _blocked) = (definition, node, host, steps, blocked);
+        _timer = node.RequestClock.CreateTimer(_ => OnTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _timer.Change(Tick, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Called when changed code has taken a step out of a limit's queue. The same probably applies to other waiters.</summary>
+    public void OnLimitLeft(string limit) => _leftLimits[limit] = true;
+
+    public void Dispose() => _timer.Dispose();
+
+    private void OnTick()
+    {
+        if (_steps.IsDraining)
+        {
+            return;
+        }
+
+        _steps.Workers.OnTick();
+        if (_host.Placement.Version is { } version)
+        {
+            StartDueWork(version, _node.RequestClock.Monotonic());
+        }
+
+        _timer.Change(Tick, Timeout.InfiniteTimeSpan);
+    }
+
+    private void StartDueWork(long version, TimeSpan now)
+    {
+        // An idle node reads past the waiters of all other nodes, so its pause grows with the length of the queue.
+        var workers = _steps.Workers;
+        if (_searches.IsDue(version, now, workers.HasFailed ? ShortPause : LongPause + (Tick * workers.PagesRead)) && workers.TrySearch())
+        {
+            _searches.Begin(version, now);
+        }
+
+        if (!_isPatrolling && _patrols.IsDue(version, now, _hasPatrolFailed || !_leftLimits.IsEmpty ? ShortPause : LongPause))
+        {
+            var haveKeysMoved = _patrols.Begin(version, now) || _hasPatrolFailed;
+            _isPatrolling = true;
+            _host.Calls.Run(() => PatrolAsync(haveKeysMoved));
+        }
+    }
+
+    private async Task PatrolAsync(bool haveKeysMoved)
+    {
+        try
+        {
+            if (_host.Placement.HasOlderNodes)
+            {
+                // An older owner begins the step. A newer owner sets a reminder, in case the key later moves to an older node.
+                await WakeAllAsync(WaitPlace.Worker, SystemCalls.Wake, waiter => waiter.Instance.Open.Exists(IsQueuedWithoutReminder))
+                    .ConfigureAwait(false);
+            }
+
+            await CheckLimitsAsync().ConfigureAwait(false);
+            if (haveKeysMoved)
+            {
+                _blocked.RemoveWhere(key => !_host.Placement.Owns(key));
+                await WakeAllAsync(WaitPlace.Blocked, SystemCalls.Remind, waiter => Owns(waiter) && !_blocked.Contains(waiter.Key))
+                    .ConfigureAwait(false);
+            }
+
+            _hasPatrolFailed = false;
+        }
+        catch (Exception exception) // nobody awaits this method
+        {
+            _hasPatrolFailed = true;
+            Log(exception.Message);
+        }
+
+        _isPatrolling = false;
+
+        static bool IsQueuedWithoutReminder(OpenOperation step) => step is { QueuedAt: not null, Due: null };
+    }
+
+    private async Task CheckLimitsAsync()
+    {
+        var left = _leftLimits.Keys.Where(limit => _leftLimits.TryRemove(limit, out _)).ToHashSet();
+        foreach (var oldest in await _host.Index.ListOldestOfLimitsAsync(default).ConfigureAwait(false))
+        {
+            var limit = oldest.Slot!.Limit;
+            var (queue, isRemoved) = (WaitPlace.GetLimitQueue(limit), !_definition.Settings.Limits.ContainsKey(limit));
+            if (isRemoved || left.Contains(limit))
+            {
+                await WakeAllAsync(queue, SystemCalls.Remind, waiter => Owns(waiter) && (isRemoved || HasOtherBuild(waiter)))
+                    .ConfigureAwait(false);
+                continue;
+            }
+
+            // A waiter whose ask was dropped sooner or later becomes one of the oldest.
+            var page = await _host.Index.ReadAsync(queue, after: null, BatchSize, default).ConfigureAwait(false);
+            var due = page.Waiters.Where(waiter => Owns(waiter) && (HasOtherBuild(waiter) || MayAskAgain(waiter)));
+            await WakeAsync(due, SystemCalls.Remind).ConfigureAwait(false);
+        }
+
+        bool HasOtherBuild(WaitingInstance waiter) => waiter.Instance.Build != _definition.Build;
+
+        bool MayAskAgain(WaitingInstance waiter) => WaitPlace.FindLimitWaiter(waiter.Instance)!.Due <= _node.RequestClock.GetUtcNow();
+    }
+
+    private bool Owns(WaitingInstance waiter) => _host.Placement.Owns(waiter.Key);
+
+    private async Task WakeAllAsync(string queue, StoredCall call, Func<WaitingInstance, bool> condition)
+    {
+        QueryPosition? after = null;
+        do
+        {
+            var page = await _host.Index.ReadAsync(queue, after, WaitIndex.PageSize, default).ConfigureAwait(false);
+            await WakeAsync(page.Waiters.Where(condition), call).ConfigureAwait(false);
+            after = page.Next;
+        }
+        while (after is not null && !_steps.IsDraining);
+    }
+
+    /// <summary>An instance that cannot be woken is left to a later patrol, or to its own reminder.</summary>
+    private async Task WakeAsync(IEnumerable<WaitingInstance> waiters, StoredCall call)
+    {
+        foreach (var batch in waiters.Chunk(BatchSize))
+        {
+            var failures = await Task.WhenAll(batch.Select(waiter => _host.Calls.TryCallAsync(_definition.Service, waiter.Key, call)))
+                .ConfigureAwait(false);
+            if (Array.Find(failures, failure => failure is not null) is { } first)
+            {
+                Log(first);
+            }
+        }
+    }
+
+    private void Log(string failure)
+    {
+        if (!_steps.IsDraining)
+        {
+            _node.ThrottledLog.Of(_definition.Service).WaitersNotWoken(_definition.Service, failure);
+        }
+    }
+
+    /// <summary>Is due when keys have moved, once more for the last commits of their former owner, and then after each pause.</summary>
+    private sealed class Schedule
+    {
+        private long? _version;
+        private TimeSpan _beganAt;
+        private bool _repeats;
+
+        public bool IsDue(long version, TimeSpan now, TimeSpan pause) =>
+            version != _version || now - _beganAt >= (_repeats ? ShortPause : pause);
+
+        /// <summary>Returns whether keys have moved recently.</summary>
+        public bool Begin(long version, TimeSpan now)
+        {
+            var isRepetition = _repeats;
+            _repeats = version != _version;
+            (_version, _beganAt) = (version, now);
+            return _repeats || isRepetition;
+        }
+    }
+}

@@ -196,7 +196,7 @@ internal sealed class WorkflowDriver(
                 ExamineRunningStep(open.Name, leaseEnd, plan);
                 break;
             case { QueuedAt: { } queuedAt }:
-                ExamineQueuedStep(open.Name, queuedAt, plan);
+                ExamineQueuedStep(open, plan.Now - queuedAt, plan);
                 break;
             case { Limit: { } limit, DueAt: { } asksAgainAt }:
                 plan.Add(asksAgainAt > plan.Now ? asksAgainAt : plan.Now.AddMinutes(1), open.Name); // a patrol wakes it, not a reminder
@@ -225,15 +225,16 @@ internal sealed class WorkflowDriver(
     }
 
     /// <summary>The steps that have the workers stop the clock by themselves. A new owner finds its queue within a second.</summary>
-    private void ExamineQueuedStep(string name, DateTimeOffset queuedAt, Plan plan)
+    private void ExamineQueuedStep(WorkflowOperation step, TimeSpan waited, Plan plan)
     {
         var (waiting, _) = timers.Read();
         if (IsHandingOver() || Operations.Sum(node => node.ActiveSteps) > waiting || IsHandingOver())
         {
-            plan.Busy = $"The step '{name}' waits for a worker, and the steps before it have not returned.";
+            plan.Busy = $"The step '{step.Name}' waits for a worker, and the steps before it have not returned.";
         }
 
-        plan.Add(plan.Now.AddSeconds(Math.Clamp(Math.Floor((plan.Now - queuedAt).TotalSeconds), 1, 60)), name);
+        var seconds = waiting == 0 ? 1 : Math.Clamp(Math.Floor(waited.TotalSeconds), 1, 30);
+        plan.Add(step.DueAt ?? plan.Now.AddSeconds(seconds), step.Name);
 
         bool IsHandingOver() => cluster.Nodes.Any(node => node.Services.GetService<IWorkflowBacklogs>()?.IsHandingOver == true);
     }

@@ -15,7 +15,7 @@ internal interface IWorkflowOperations
     /// <summary>The sorted names of the limits that this node defines.</summary>
     IReadOnlyList<string> Limits { get; }
 
-    /// <summary>The number of steps that wait or run on this node, or whose outcome it has yet to report.</summary>
+    /// <summary>The number of steps that run on this node, or whose outcome it has yet to report.</summary>
     int ActiveSteps { get; }
 
     /// <summary>Lists instances, newest first.</summary>

@@ -56,7 +56,8 @@ public sealed record WorkflowOperation(string Name, WorkflowOperationKind Kind, 
     public bool HasEnded { get; init; }
 
     /// <summary>
-    /// When a wait ends, when a step is tried again or asks its limit again, or when the lease of a running step expires; otherwise null.
+    /// When a wait ends, when a step is tried again or may ask its limit again, or when the lease of a running step expires;
+    /// otherwise null.
     /// </summary>
     public DateTimeOffset? DueAt { get; init; }
 

@@ -123,7 +123,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         Array.ForEach(GetSteps(), step => step.Stop());
     }
 
-    /// <summary>Returns false if the commit took longer than a lease, or a later message of that commit has dropped the execution.</summary>
+    /// <summary>Returns false if the commit outlasted a lease, or a later message of that commit has dropped the execution.</summary>
     private bool TryAcquire(StepAttempt attempt)
     {
         if (!attempt.Origin.Workflow.TryAcquire())

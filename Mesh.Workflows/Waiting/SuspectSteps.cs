@@ -7,14 +7,16 @@ namespace Mesh.Workflows;
 /// share this object. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Suspects run one at a time, beside the ordinary steps. After <see cref="WorkflowLimits.SuspectTime"/>, the others join a suspect that
-/// is still running, because long steps would otherwise wait for days. After a third crash, a suspect runs alone until it ends.
+/// Suspects run one at a time, beside the ordinary steps. Most crashes have another cause, so the remaining suspects run together when
+/// one suspect, or a series of them, has taken <see cref="WorkflowLimits.SuspectTime"/>. After a third crash, each runs alone to its end.
 /// </remarks>
 internal sealed class SuspectSteps(TimeProvider clock)
 {
     private readonly Lock _lock = new();
     private int _running;
     private TimeSpan _aloneUntil;
+    private TimeSpan _seriesBeganAt;
+    private TimeSpan? _lastExitAt;
 
     /// <summary>Raised when a suspect has ended.</summary>
     public event Action? Exited;
@@ -33,15 +35,18 @@ internal sealed class SuspectSteps(TimeProvider clock)
     {
         lock (_lock)
         {
-            isAlone = _running == 0;
+            isAlone = false;
             if (!CanEnter(lapses))
             {
                 return false;
             }
 
-            if (isAlone)
+            if (_running == 0)
             {
-                _aloneUntil = lapses < WorkflowLimits.MaxLapses ? clock.Monotonic() + WorkflowLimits.SuspectTime : TimeSpan.MaxValue;
+                var now = clock.Monotonic();
+                _seriesBeganAt = now - _lastExitAt < WorkflowLimits.SuspectTime ? _seriesBeganAt : now;
+                _aloneUntil = GetIsolationEnd(lapses, now);
+                isAlone = _aloneUntil > now;
             }
 
             _running++;
@@ -54,8 +59,19 @@ internal sealed class SuspectSteps(TimeProvider clock)
         lock (_lock)
         {
             _running--;
+            _lastExitAt = clock.Monotonic();
         }
 
         Exited?.Invoke();
+    }
+
+    private TimeSpan GetIsolationEnd(int lapses, TimeSpan now)
+    {
+        if (lapses >= WorkflowLimits.MaxLapses)
+        {
+            return TimeSpan.MaxValue;
+        }
+
+        return now - _seriesBeganAt < WorkflowLimits.SuspectTime ? now + WorkflowLimits.SuspectTime : now;
     }
 }

@@ -82,7 +82,7 @@ internal sealed class WorkerPool
         }
     }
 
-    /// <summary>Uses a reservation; returns false if it was canceled. The caller must end a suspect in <see cref="SuspectSteps"/>.</summary>
+    /// <summary>Uses a reservation, unless it was canceled. The caller must end a suspect in <see cref="SuspectSteps"/>.</summary>
     public bool TryBegin(Worker worker)
     {
         lock (_lock)

@@ -46,6 +46,40 @@ public abstract class IndexContract : StoreTest
     }
 
     [StoreFact]
+    public async Task EmptyValue_FromACommitOrTheBuilder_RemovesTheKeyAndLeavesTheIndexComplete()
+    {
+        await RegisterAsync();
+        await BuildAsync();
+        await SetAsync("anna", 1);
+        await SetAsync("ben", 2);
+        await SetAsync("ben", 3, isIndexed: false);
+
+        foreach (var key in new[] { "anna", "carl" })
+        {
+            await Store.CommitAsync(Commit(await ClaimAsync(key), 4, isIndexed: true) with { IndexValues = [new(Number, [])] }, default);
+        }
+
+        var index = await GetStatusAsync();
+        await Tables.WriteAsync(index, [new(Assert.Single(await Tables.ReadSourcesAsync(index, "", 10)), [])]);
+
+        Assert.Equal("", await FindAsync());
+        await SetAsync("anna", 5);
+        Assert.Equal("anna", await FindAsync());
+    }
+
+    [StoreFact]
+    public async Task Query_ThatAllowsAnIncompleteIndex_ReturnsTheIndexedKeys()
+    {
+        await RegisterAsync();
+        await SetAsync("anna", 1);
+        await SetAsync("ben", 2, isIndexed: false);
+
+        var page = await Store.Indexes.QueryAsync(await GetQueryAsync() with { AllowsIncomplete = true }, 100, 100_000, default);
+
+        Assert.Equal("anna", Assert.Single(page!.Keys).Position.Key);
+    }
+
+    [StoreFact]
     public async Task AWriterWithoutTheIndexCannotHideBehindAnotherCommitOfItsGroup()
     {
         await RegisterAsync();

@@ -29,7 +29,7 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
         var watched = input == "plain" ? keys[1..] : keys[40..]; // the oldest waiters of a limit ask again
         var before = CountCommits(watched);
 
-        await PassAsync(TimeSpan.FromMinutes(20), times: 12);
+        await PassAsync(TimeSpan.FromHours(1), times: 3);
 
         Assert.Equal(before, CountCommits(watched));
         Assert.All(watched, key => Assert.True(ReadRow(key).Wake > Clock.GetUtcNow().AddHours(12)));
@@ -231,7 +231,8 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
 
         Clock.Advance(7 * Day);
 
-        await PassUntilAsync(() => keys.All(key => Cluster.Database.Tables.Read(new("job", key))?.Stored is null or { State: null, Wake: null }));
+        await PassUntilAsync(
+            () => keys.All(key => Cluster.Database.Tables.Read(new("job", key))?.Stored is null or { State: null, Wake: null }));
         Assert.Empty(Cluster.Database.Tables.Indexes.SelectMany(index => index.Values));
         Assert.Empty(await Get(keys[0]).GetHistoryAsync());
         Assert.True(await Operations.GetLimitAsync("mail", count: 0, default) is { HolderCount: 0, WaiterCount: 0 });

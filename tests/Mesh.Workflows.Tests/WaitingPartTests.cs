@@ -53,6 +53,20 @@ public sealed class WaitingPartTests
     }
 
     [Fact]
+    public void SuspectSteps_AfterASeriesWithoutACrash_RunTogether()
+    {
+        var suspects = new SuspectSteps(_clock);
+        for (var number = 0; number < 3; number++)
+        {
+            Assert.True(suspects.TryEnter(lapses: 2, out var isAlone) && isAlone);
+            _clock.Advance(WorkflowLimits.SuspectTime / 3);
+            suspects.Exit();
+        }
+
+        Assert.All(Enumerable.Range(0, 100), _ => Assert.True(suspects.TryEnter(lapses: 2, out var isAlone) && !isAlone));
+    }
+
+    [Fact]
     public async Task EarlyReleases_DuringACall_ShareTheNextCall()
     {
         var (work, counts) = (new Queue<IThreadPoolWorkItem>(), new List<int>());

@@ -9,6 +9,7 @@ using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Administration;
 
@@ -25,7 +26,8 @@ public sealed class StateCommandTests : IAsyncLifetime
     public async Task InitializeAsync()
     {
         var number = 0;
-        _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), new StoreOptions { NewClaim = () => ++number }, default);
+        var options = new StoreOptions { NewClaim = () => ++number, DueClock = new FakeTimeProvider(Due) }; // message IDs contain both
+        _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), options, default);
         var node = new NodeStore(
             new StateOptions(new SqliteStoreProvider(_directory)), new NodeContext("node1", TimeProvider.System, NullLogger.Instance), 1_000, () => MeshView.Empty);
         node.Connection.Use(_store);

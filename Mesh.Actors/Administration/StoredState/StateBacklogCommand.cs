@@ -22,11 +22,19 @@ internal static class StateBacklogCommand
         var archive = StoreAccess.StoreOf(context).Archive;
         var services = await archive.CountAsync(context.Services.GetRequiredService<NodeStore>().Clock.GetUtcNow());
         var workflows = new Dictionary<string, WorkflowBacklog>();
+        var errors = new List<string>(); // they must not hide the other counts
         if (context.Services.GetService<IWorkflowBacklogs>() is { } backlogs)
         {
             foreach (var service in context.Services.GetRequiredService<IWorkflowOperations>().Services)
             {
-                workflows[service] = await backlogs.GetAsync(service, context.Cancellation);
+                try
+                {
+                    workflows[service] = await backlogs.GetAsync(service, context.Cancellation);
+                }
+                catch (MeshException exception)
+                {
+                    errors.Add($"Failed to count the instances of {service}: {exception.Message}");
+                }
             }
         }
 
@@ -37,7 +45,11 @@ internal static class StateBacklogCommand
                 ["services"] = new JsonArray([.. services.Select(CreateDocument)]),
                 ["workflows"] = new JsonArray([.. workflows.Select(workflow => CreateDocument(workflow.Key, workflow.Value))]),
             },
-            tables.IsEmpty ? [Output.LineOf("No work is waiting.")] : [.. tables.SelectMany(Format).Skip(1)]);
+            tables.IsEmpty && errors.Count == 0 ? [Output.LineOf("No work is waiting.")] : [.. tables.SelectMany(Format).Skip(1)]);
+        if (errors.Count > 0)
+        {
+            throw new CommandFailedException(string.Join('\n', errors));
+        }
     }
 
     /// <summary>Returns an empty line and the table.</summary>

@@ -25,6 +25,8 @@
     href: benchmarks/workflows.md
   - name: Background jobs
     href: benchmarks/jobs.md
+  - name: Backlogs
+    href: benchmarks/backlogs.md
   - name: Timers
     href: benchmarks/timers.md
   - name: Events

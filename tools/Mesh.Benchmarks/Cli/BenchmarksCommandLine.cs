@@ -23,6 +23,7 @@ internal static class BenchmarksCommandLine
         WorkflowsVerb.Command,
         DatabaseVerb.ShortWorkflows.Command,
         JobsVerb.Command,
+        BacklogVerb.Command,
         PairVerb.Tls.Command,
         PairVerb.Telemetry.Command,
         PairVerb.GatewayTelemetry.Command,

@@ -107,14 +107,17 @@ internal static class Contestants
 
     /// <summary>Job queues in PostgreSQL.</summary>
     internal static ImmutableArray<IContender> WithJobs { get; } =
-        [MeshContender.Jobs, HangfireContender.Polling, HangfireContender.LongPolling];
+        [MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
+
+    private static IEnumerable<IContender> WithMessageBacklogs =>
+        [MeshContender.Messages, MeshContender.MessagesWithIds, MeshContender.TableMessages];
 
     private static IEnumerable<IContender> WithRecords =>
         [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored];
 
     private static IEnumerable<IContender> Known =>
         All.Union(InFailover).Union(WithRecords).Union(UnderTls).Union(WithTelemetry).Union(GatewayWithTelemetry)
-            .Union(WithSubscribers).Union(WithListeners).Union(WithJobs);
+            .Union(WithSubscribers).Union(WithListeners).Union(WithJobs).Union(WithMessageBacklogs);
 
     /// <exception cref="ArgumentException">There is no contender of this name. The message lists those that exist.</exception>
     internal static IContender Find(string name) =>

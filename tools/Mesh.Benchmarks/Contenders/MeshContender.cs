@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using Akka.Configuration;
+using Mesh.Benchmarks.Backlogs;
 using Mesh.Benchmarks.Contenders.Outbox;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Contenders.Typed;
@@ -59,6 +60,9 @@ internal sealed class MeshContender : IContender
 
     /// <summary>Configures the application's <see cref="OrdersDb"/> further; null if the application has no tables.</summary>
     private Action<DbContextOptionsBuilder>? ConfigureDb { get; init; }
+
+    /// <summary>Whether the application's connections have Npgsql's default settings.</summary>
+    private bool HasDefaultPool { get; init; }
 
     /// <summary>A handler that answers immediately, called through <see cref="MeshClient"/>.</summary>
     internal static MeshContender Handlers { get; } = new(
@@ -261,6 +265,56 @@ internal sealed class MeshContender : IContender
         IsReplica = true,
     };
 
+    /// <summary>Workflows of one step that share the node's workers.</summary>
+    internal static MeshContender Workers { get; } = new(
+        "mesh-workers",
+        $"replica mode; each job is a workflow with one step, and MaxConcurrentSteps = {IJobNode.Workers}",
+        MeshJobNode.AddServicesWithoutLimit,
+        (host, place) => new MeshJobNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary>Messages that change their receivers' state.</summary>
+    internal static MeshContender Messages { get; } = new(
+        "mesh-messages",
+        "replica mode; IMesh.SendAsync sends each message to one of 1,000 keys, which changes its state",
+        MessageBacklogNode.AddStateReceiver,
+        (host, place) => new MessageBacklogNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary><see cref="Messages"/> with the inbox.</summary>
+    internal static MeshContender MessagesWithIds { get; } = new(
+        "mesh-messages-with-ids",
+        "mesh-messages with a MessageId for each message",
+        MessageBacklogNode.AddStateReceiver,
+        (host, place) => new MessageBacklogNode(host, place, usesIds: true),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+    };
+
+    /// <summary>Messages that write the application's table.</summary>
+    internal static MeshContender TableMessages { get; } = new(
+        "mesh-table-messages",
+        $"replica mode; each message inserts a row through IMeshDb, and then waits for {CreateBacklog.JobMilliseconds} ms",
+        MessageBacklogNode.AddTableReceiver,
+        (host, place) => new MessageBacklogNode(host, place),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+        ConfigureDb = _ => { },
+        HasDefaultPool = true,
+    };
+
     /// <summary>Workflows of three steps.</summary>
     internal static MeshContender Workflows { get; } = new(
         "mesh-workflows",
@@ -328,9 +382,11 @@ internal sealed class MeshContender : IContender
         builder.Logging.SetMinimumLevel(LogLevel.None);
         if (ConfigureDb is { } configureDb)
         {
+            var connectionString = HasDefaultPool ? ClusterDatabase.ConnectionTo(place) : OrdersDb.GetConnectionString(place);
+
             // Wolverine's registration also makes the options a singleton.
             builder.Services.AddDbContext<OrdersDb>(
-                options => configureDb(options.UseNpgsql(OrdersDb.GetConnectionString(place))), optionsLifetime: ServiceLifetime.Singleton);
+                options => configureDb(options.UseNpgsql(connectionString)), optionsLifetime: ServiceLifetime.Singleton);
         }
 
         builder.Services.AddMesh(ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place))), mesh =>

@@ -1,3 +1,5 @@
+using System.Diagnostics;
+
 namespace Mesh.Benchmarks.Jobs;
 
 /// <summary>
@@ -11,6 +13,9 @@ public static class JobCounter
     private static int _running;
     private static int _maxRunning;
     private static int _repeats;
+    private static TimeSpan _busyTime;
+    private static long _busyTimeUpdatedAt;
+    private static TaskCompletionSource? _hold;
 
     /// <summary>The number of different jobs that have run in this process.</summary>
     internal static int Count
@@ -29,6 +34,7 @@ public static class JobCounter
     /// <param name="milliseconds">How long the job waits, as if it called another system.</param>
     public static async Task RunAsync(int number, int milliseconds)
     {
+        await (Volatile.Read(ref _hold)?.Task ?? Task.CompletedTask);
         Begin();
         await Task.Delay(milliseconds);
         End(number);
@@ -45,10 +51,33 @@ public static class JobCounter
         }
     }
 
+    /// <summary>Makes each further job wait for <see cref="Release"/>. Such a job occupies its worker, and is not counted.</summary>
+    internal static void Hold() => Interlocked.CompareExchange(ref _hold, new(TaskCreationOptions.RunContinuationsAsynchronously), null);
+
+    internal static void Release() => Interlocked.Exchange(ref _hold, null)?.SetResult();
+
+    /// <summary>Returns the sum of the times that jobs have run so far.</summary>
+    internal static TimeSpan GetBusyTime()
+    {
+        lock (Gate)
+        {
+            UpdateBusyTime();
+            return _busyTime;
+        }
+    }
+
+    private static void UpdateBusyTime()
+    {
+        var now = Stopwatch.GetTimestamp();
+        _busyTime += Stopwatch.GetElapsedTime(_busyTimeUpdatedAt, now) * _running;
+        _busyTimeUpdatedAt = now;
+    }
+
     private static void Begin()
     {
         lock (Gate)
         {
+            UpdateBusyTime();
             _running++;
             _maxRunning = Math.Max(_maxRunning, _running);
         }
@@ -58,6 +87,7 @@ public static class JobCounter
     {
         lock (Gate)
         {
+            UpdateBusyTime();
             _running--;
             if (!Done.Add(number))
             {

@@ -12,10 +12,13 @@ internal interface IJob : IWorkflow<JobInput>;
 /// <summary>The arguments of <see cref="JobCounter.RunAsync"/>.</summary>
 internal sealed record JobInput(int Number, int Milliseconds);
 
-/// <summary>Runs jobs whose steps share one concurrency limit.</summary>
+/// <summary>Runs jobs whose steps share one concurrency limit, or the node's workers.</summary>
 internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshContenderNode(host, place, idempotent: null), IJobNode
 {
     private const string Limit = "workers";
+
+    /// <summary>The timeout of a step, which must outlast <see cref="JobCounter.Hold"/>.</summary>
+    private static readonly TimeSpan StepTimeout = TimeSpan.FromHours(1);
 
     private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
     private readonly MeshClient _client = host.Services.GetRequiredService<MeshClient>();
@@ -23,8 +26,13 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
     /// <summary>Adds the workflow, its limit, and a service that shows when the node is ready.</summary>
     internal static void AddServices(MeshBuilder mesh) => mesh
         .AddService<EchoHandler>(Service)
-        .AddWorkflow<IJob, Job>()
+        .AddWorkflow<IJob, LimitedJob>()
         .AddLimit(Limit, limit => limit.Concurrency = IJobNode.Workers);
+
+    /// <summary>Adds a workflow whose steps wait for the node's workers, and a service that shows when the node is ready.</summary>
+    internal static void AddServicesWithoutLimit(MeshBuilder mesh) => mesh
+        .AddService<EchoHandler>(Service)
+        .AddWorkflow<IJob, Job>(job => job.MaxConcurrentSteps = IJobNode.Workers);
 
     /// <inheritdoc/>
     public async Task EnqueueAsync(IEnumerable<int> numbers, int milliseconds)
@@ -40,7 +48,15 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
 
     private sealed class Job : IWorkflowDefinition<JobInput>
     {
-        private static readonly StepOptions Limited = new() { Limit = Limit };
+        private static readonly StepOptions Unlimited = new() { Timeout = StepTimeout };
+
+        public Task RunAsync(IWorkflowContext context, JobInput input, CancellationToken cancellationToken) =>
+            context.StepAsync("run", _ => JobCounter.RunAsync(input.Number, input.Milliseconds), Unlimited, cancellationToken);
+    }
+
+    private sealed class LimitedJob : IWorkflowDefinition<JobInput>
+    {
+        private static readonly StepOptions Limited = new() { Limit = Limit, Timeout = StepTimeout };
 
         public Task RunAsync(IWorkflowContext context, JobInput input, CancellationToken cancellationToken) =>
             context.StepAsync("run", _ => JobCounter.RunAsync(input.Number, input.Milliseconds), Limited, cancellationToken);

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Mesh.Benchmarks.Backlogs;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Events;
 using Mesh.Benchmarks.Failover;
@@ -18,6 +19,8 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(HeapSize), "heap")]
 [JsonDerivedType(typeof(EventCount), "events")]
 [JsonDerivedType(typeof(JobResults), "jobs")]
+[JsonDerivedType(typeof(WorkerFigures), "workers")]
+[JsonDerivedType(typeof(QueryFigures), "queries")]
 internal abstract record NodeAnswer;
 
 /// <summary>All nodes see each other. Sent once, without a command.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Mesh.Benchmarks.Backlogs;
 using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Events;
@@ -26,6 +27,9 @@ namespace Mesh.Benchmarks.Processes;
 [JsonDerivedType(typeof(AwaitEmptyMailboxes), "await-empty-mailboxes")]
 [JsonDerivedType(typeof(CheckSubscribers), "check-subscribers")]
 [JsonDerivedType(typeof(RunJobs), "run-jobs")]
+[JsonDerivedType(typeof(CreateBacklog), "create-backlog")]
+[JsonDerivedType(typeof(MeasureWorkers), "measure-workers")]
+[JsonDerivedType(typeof(MeasureQueries), "measure-queries")]
 internal abstract record NodeCommand
 {
     /// <summary>Carries out the command in the node's process.</summary>

@@ -13,6 +13,8 @@ namespace Mesh.Benchmarks.Contenders.Postgres;
 /// </remarks>
 internal static class PostgresServer
 {
+    internal const int DefaultMaxConnections = 100;
+
     /// <summary>Tells the other processes where it is.</summary>
     private const string Variable = "BENCHMARKS_POSTGRES";
 
@@ -29,6 +31,9 @@ internal static class PostgresServer
     private static Process? _server;
 
     private static string? _delayFile;
+
+    /// <summary>The limit with which the server starts. Side by side, the pools of all contenders exceed PostgreSQL's default.</summary>
+    internal static int MaxConnections { get; set; } = 300;
 
     /// <summary>The id of the server's main process; null if this process has not started a server.</summary>
     internal static int? ProcessId { get; private set; }
@@ -73,7 +78,7 @@ internal static class PostgresServer
             "sh", "-c", Script, directory,
             .. Unprivileged, "env", $"LD_PRELOAD={library}", $"ANSWER_DELAY_FILE={_delayFile}",
             Path.Combine(Binaries, "postgres"), "-D", data, "-k", directory, "-c", "listen_addresses=127.0.0.1", "-p", port,
-            "-c", "max_connections=300", // side by side, the pools of all contenders exceed the default of 100
+            "-c", $"max_connections={MaxConnections}",
         ]));
         Run("timeout", "60", "sh", "-c", "until \"$0\" -q -h 127.0.0.1 -p \"$1\"; do sleep 0.1; done", Path.Combine(Binaries, "pg_isready"), port);
         ProcessId = int.Parse(File.ReadLines(Path.Combine(data, "postmaster.pid")).First(), CultureInfo.InvariantCulture);

@@ -22,10 +22,10 @@ jobs:
           - banks
           - topics workflows features properties unoptimized
           - format fuzzing prometheus benchmarks http shop wine
-          - faults safeguards
+          - faults safeguards backlogs
           - bank replicas events alerts
           - applications brokers upgrades
-          - containers compose systemd release
+          - containers memory compose systemd release
           - kubernetes
     steps:
       - uses: actions/checkout@v5

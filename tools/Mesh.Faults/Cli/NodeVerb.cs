@@ -50,6 +50,7 @@ internal static class NodeVerb
                 OrderBuild.AddTo(mesh);
                 NewsServices.AddTo(mesh);
                 JournalServices.AddTo(mesh);
+                BacklogServices.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {
                     mesh.AddService<ITally, TallyService>();

@@ -34,10 +34,16 @@ internal static class RunVerb
     private static readonly Option<bool> Short = new("--short") { Description = "Use less load, and a shorter period before the fault." };
 
     private static readonly Option<int> For = new("--for")
-    { Description = "The duration of open-ended scenarios, and of each attack.", HelpName = "SECONDS" };
+    { Description = "The duration of open-ended scenarios, and of each attack. The time limit of a backlog.", HelpName = "SECONDS" };
 
     private static readonly Option<int> Seed = new("--seed")
     { Description = "The seed for random faults.", HelpName = "N", DefaultValueFactory = _ => 1 };
+
+    private static readonly Option<int> Size = new("--size")
+    { Description = "The number of messages, jobs or workflows in a backlog.", HelpName = "N" };
+
+    private static readonly Option<string> Release = new Option<string>("--release")
+    { Description = "Run the backlog scenarios on an earlier release." }.AcceptOnlyFromAmong("1.5.0");
 
     internal static Command List
     {
@@ -61,7 +67,7 @@ internal static class RunVerb
         {
             var command = new Command("run", "Runs scenarios, and prints their checks and results. Exits with 0 if all pass.")
             {
-                Rows, Without, Network, Document, Folder, Keep, Short, For, Seed,
+                Rows, Without, Network, Document, Folder, Keep, Short, For, Seed, Size, Release,
             };
             command.SetAction((result, _) => RunAsync(result));
             return command;
@@ -83,6 +89,8 @@ internal static class RunVerb
         {
             For = result.GetValue(For) is var seconds and > 0 ? TimeSpan.FromSeconds(seconds) : null,
             Seed = result.GetValue(Seed),
+            Size = result.GetValue(Size) is var size and > 0 ? size : null,
+            Release = result.GetValue(Release),
         };
         var runs = new List<ScenarioResult>();
         var skipped = 0;

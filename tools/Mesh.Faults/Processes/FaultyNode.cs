@@ -53,7 +53,7 @@ internal sealed partial class FaultyNode(int number, INodeNetwork network, NodeS
             : network.StartInfo(Number, "sh", ["-c", Script(), SelfProcess.Program, .. arguments]);
         setup.Apply(start.Environment, Name, Address, RecordPath);
         StartedAt = Monotonic.Now;
-        _process = ChildProcess.Start(start, OutputPath);
+        _process = ChildProcess.Start(setup.Container?.Wrap(start) ?? start, OutputPath);
     }
 
     /// <summary>Kills the process by SIGKILL.</summary>

@@ -45,6 +45,9 @@ internal sealed record NodeSetup(string Folder, string Seeds, string Without)
     /// <summary>The control group that limits the node's memory; null for none.</summary>
     internal MemoryGroup? Memory { get; init; }
 
+    /// <summary>The container in which the node runs; null for none.</summary>
+    internal NodeContainer? Container { get; init; }
+
     /// <summary>Returns a node's name by its number; null for <c>node1</c>, <c>node2</c>, …</summary>
     internal Func<int, string>? Names { get; init; }
 

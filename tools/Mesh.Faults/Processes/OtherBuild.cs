@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Security.Cryptography;
 
 namespace Mesh.Faults.Processes;
 
@@ -20,24 +21,37 @@ internal static class OtherBuild
         git -C "$2" archive "$3" | tar -x -C "$1.source"
         cd "$1.source"
         [ ! -d tools/Mesh.Faults ] || cd tools # releases up to 0.11.0 have it at the top
+        if [ -n "$4" ]; then
+            cp "$4" Mesh.Faults/Services
+            sed -i '/BacklogServices/d; /JournalServices.AddTo/{p; s/Journal/Backlog/}' Mesh.Faults/Cli/NodeVerb.cs
+        fi
         dotnet publish Mesh.Faults --output "$1.part" {{Options}}
         mv "$1.part" "$1" && rm -rf "$1.source"
         """;
 
     /// <summary>Builds an earlier version, and keeps it in the user's cache for the next run.</summary>
     /// <param name="commit">The full name of its commit.</param>
+    /// <param name="withBacklogServices">Whether to compile this checkout's <c>BacklogServices.cs</c> into that version.</param>
     /// <returns>The built program's file.</returns>
     /// <exception cref="InvalidOperationException">The build failed: the commit is not in this clone, or a package can't be reached.</exception>
-    internal static async Task<string> OfCommitAsync(string commit)
+    internal static async Task<string> OfCommitAsync(string commit, bool withBacklogServices = false)
     {
         var cache = Environment.GetEnvironmentVariable("XDG_CACHE_HOME") is { Length: > 0 } own
             ? own
             : Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".cache");
         var folder = Path.Combine(cache, "mesh", "releases", commit);
+        var addedFile = "";
+        if (withBacklogServices)
+        {
+            addedFile = Path.Combine(Source(), "tools", "Mesh.Faults", "Services", "BacklogServices.cs");
+            var hash = SHA256.HashData(await File.ReadAllBytesAsync(addedFile).ConfigureAwait(false));
+            folder += $"-{Convert.ToHexStringLower(hash)[..8]}";
+        }
+
         var program = Path.Combine(folder, "Mesh.Faults.dll");
         if (!File.Exists(program))
         {
-            await BuildAsync(commit, new("sh", ["-euc", PublishCommit, "sh", folder, Source(), commit])).ConfigureAwait(false);
+            await BuildAsync(commit, new("sh", ["-euc", PublishCommit, "sh", folder, Source(), commit, addedFile])).ConfigureAwait(false);
         }
 
         return program;

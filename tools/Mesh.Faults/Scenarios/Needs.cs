@@ -19,4 +19,7 @@ internal enum Needs
 
     /// <summary>gcc, for a library that moves the clocks of a process.</summary>
     Compiler = 16,
+
+    /// <summary>A container engine. A run in network namespaces cannot reach its containers.</summary>
+    Docker = 32,
 }

@@ -14,7 +14,7 @@ internal static class ScenarioCatalog
             ContractScenarios.All, HandlerScenarios.All, AttackScenarios.All, CertificateScenarios.All, JoinScenarios.All, RetryScenarios.All,
             LongScenarios.All, BankScenarios.All, CartScenarios.All, PausedMachineScenarios.All, DatabaseScenarios.All,
             AlertScenarios.All, NewsScenarios.All, ReplicaScenarios.All, ReplicaMigrationScenarios.All, ApplicationScenarios.All,
-            IndexScenarios.All, WorkflowScenarios.All, TableScenarios.All,
+            IndexScenarios.All, WorkflowScenarios.All, TableScenarios.All, BacklogScenarios.All, DueWorkflowScenarios.All,
         }
             .SelectMany(scenarios => scenarios)
             .OrderBy(scenario => int.Parse(scenario.Row.TrimEnd([.. "abcdefghijklmnopqrstuvwxyz"]), null))

@@ -23,12 +23,19 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
     /// <summary>The seed of random faults.</summary>
     internal int Seed { get; init; } = 1;
 
+    /// <summary>The number of messages, jobs or workflows in a backlog; null for the scenario's default.</summary>
+    internal int? Size { get; init; }
+
+    /// <summary>The release that the nodes of a backlog scenario run; null for this build.</summary>
+    internal string? Release { get; init; }
+
     /// <summary>Returns what a scenario needs and this machine lacks. Unless that is nothing, the scenario has to be reported as skipped.</summary>
     internal Needs MissingFor(Scenario scenario) => scenario.Needs & ~(
         (network is null ? 0 : Needs.Network)
         | (PostgresServer.IsInstalled ? Needs.Postgres : 0)
         | (PrometheusServer.IsInstalled ? Needs.Prometheus : 0)
         | (PgBouncer.IsInstalled ? Needs.PgBouncer : 0)
+        | (scenario.Needs.HasFlag(Needs.Docker) && network is null && NodeContainer.IsAvailable ? Needs.Docker : 0)
         | (MovableClock.CanBeMade ? Needs.Compiler : 0));
 
     /// <summary>Runs a scenario. One that throws gets a broken promise in its result.</summary>
@@ -43,7 +50,7 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
 
         Directory.CreateDirectory(own);
         INodeNetwork nodeNetwork = network is null ? new LoopbackNetwork() : new NamespaceNetwork(network);
-        var context = new ScenarioContext(nodeNetwork, own, without, isShort) { For = For, Seed = Seed };
+        var context = new ScenarioContext(nodeNetwork, own, without, isShort) { For = For, Seed = Seed, Size = Size, Release = Release };
         await using (context.ConfigureAwait(false))
         {
             try

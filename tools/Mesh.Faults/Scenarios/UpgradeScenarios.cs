@@ -30,7 +30,7 @@ internal static class UpgradeScenarios
         ["1.2.2"] = "95d1f9baea4af821585a001621a0d637508283a2",
         ["1.3.0"] = "169841cfb018a34a8b3541db31b6b5d48ecbe034",
         ["1.4.0"] = "528ab85b1abd76cdb954e5f76f379877ad873b7c",
-        ["1.5.0"] = "44bf8bbb2ac1c6150cebb64f057b3c503adb2d1e",
+        ["1.5.0"] = "2aa5ac1edfe5a21e6c8760fcf620e0b75d0e2723",
     };
 
     internal static Scenario[] All { get; } =
@@ -68,7 +68,8 @@ internal static class UpgradeScenarios
         context => WithUpstreamsAsync(context, release));
 
     /// <summary>Builds the fault suite of a release, and returns its file.</summary>
-    internal static Task<string> BuildAsync(string release) => OtherBuild.OfCommitAsync(Commits[release]);
+    internal static Task<string> BuildAsync(string release, bool withBacklogServices = false) =>
+        OtherBuild.OfCommitAsync(Commits[release], withBacklogServices);
 
     private static async Task FromFirstAsync(ScenarioContext context)
     {

@@ -16,11 +16,7 @@ internal interface IBacklogReceiver
 }
 
 /// <summary>Sends each job as a message to one of 1,000 keys.</summary>
-/// <param name="host">The node.</param>
-/// <param name="place">Its place in the cluster.</param>
-/// <param name="usesIds">Whether the messages have IDs, which the inbox keeps.</param>
-internal sealed class MessageBacklogNode(IHost host, ContenderPlace place, bool usesIds = false)
-    : MeshContenderNode(host, place, idempotent: null), IJobNode
+internal sealed class MessageBacklogNode(IHost host, ContenderPlace place) : MeshContenderNode(host, place, idempotent: null), IJobNode
 {
     private const int Keys = 1_000;
 
@@ -53,7 +49,7 @@ internal sealed class MessageBacklogNode(IHost host, ContenderPlace place, bool 
                 messages.To<IBacklogReceiver>($"{number % Keys}").Send(receiver => receiver.ReceiveAsync(number, milliseconds));
             }
         },
-        new SendOptions { MessageId = usesIds ? $"{numbers[0]}" : null });
+        new SendOptions { MessageId = $"{numbers[0]}" });
 
     /// <summary>Only for the probes.</summary>
     protected override ValueTask<RequestResult> SendAsync(string key, byte[] payload) =>

@@ -32,7 +32,7 @@ internal static class BacklogVerb
             run => run.MeasureQueriesAsync()),
         Create(
             new("disk", "The WAL and the disk space of one message or job."),
-            [MeshContender.Messages, MeshContender.MessagesWithIds, MeshContender.Workers, MeshContender.Jobs],
+            [MeshContender.Messages, MeshContender.Workers, MeshContender.Jobs],
             defaultSize: 5_000,
             run => run.MeasureDiskAsync(),
             hasWindow: false),

@@ -110,7 +110,7 @@ internal static class Contestants
         [MeshContender.Jobs, MeshContender.Workers, HangfireContender.Polling, HangfireContender.LongPolling];
 
     private static IEnumerable<IContender> WithMessageBacklogs =>
-        [MeshContender.Messages, MeshContender.MessagesWithIds, MeshContender.TableMessages];
+        [MeshContender.Messages, MeshContender.TableMessages];
 
     private static IEnumerable<IContender> WithRecords =>
         [.. Typed, MeshContender.Filtered, MeshContender.TypedAsMessagePack, MeshContender.Soak, MeshContender.Workflows, .. Stored];

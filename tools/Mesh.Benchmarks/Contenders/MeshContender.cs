@@ -280,21 +280,9 @@ internal sealed class MeshContender : IContender
     /// <summary>Messages that change their receivers' state.</summary>
     internal static MeshContender Messages { get; } = new(
         "mesh-messages",
-        "replica mode; IMesh.SendAsync sends each message to one of 1,000 keys, which changes its state",
+        "replica mode; IMesh.SendAsync sends each message with a MessageId to one of 1,000 keys, which changes its state",
         MessageBacklogNode.AddStateReceiver,
         (host, place) => new MessageBacklogNode(host, place),
-        hasCallerOutside: false)
-    {
-        IsStored = true,
-        IsReplica = true,
-    };
-
-    /// <summary><see cref="Messages"/> with the inbox.</summary>
-    internal static MeshContender MessagesWithIds { get; } = new(
-        "mesh-messages-with-ids",
-        "mesh-messages with a MessageId for each message",
-        MessageBacklogNode.AddStateReceiver,
-        (host, place) => new MessageBacklogNode(host, place, usesIds: true),
         hasCallerOutside: false)
     {
         IsStored = true,

@@ -8,7 +8,9 @@ namespace Mesh.Faults.Scenarios;
 internal static class BacklogScenarios
 {
     private const int MaxCrashes = 3;
-    private const int MessagesPerJob = 10;
+
+    /// <summary>So few keys handle at most 500 messages per second, and their backlog outlasts a change of the replicas.</summary>
+    private const int FewKeys = 100;
 
     internal static Scenario[] All { get; } =
     [
@@ -130,7 +132,7 @@ internal static class BacklogScenarios
     private static async Task JoinAsync(ScenarioContext context)
     {
         var stage = await BacklogStage.StartAsync(context, nodes: 2);
-        await DisturbAsync(context, stage, GetSize(context, 60_000), async () =>
+        await DisturbAsync(context, stage, context.Size ?? 15_000, FewKeys, async () =>
             context.ReportFigure("time to join", await stage.JoinAsync(stage.Cluster[2])));
 
         var jobs = CountRunsOfNewReplica(BacklogServices.Job);
@@ -143,7 +145,7 @@ internal static class BacklogScenarios
     private static async Task OutageAsync(ScenarioContext context)
     {
         var stage = await BacklogStage.StartAsync(context);
-        await DisturbAsync(context, stage, GetSize(context, 20_000), async () =>
+        await DisturbAsync(context, stage, GetSize(context, 15_000), BacklogStage.DefaultKeys, async () =>
         {
             var outage = Path.Combine(context.Folder, BacklogServices.OutageFile);
             await File.WriteAllTextAsync(outage, "");
@@ -158,7 +160,7 @@ internal static class BacklogScenarios
     {
         var stage = await BacklogStage.StartAsync(context, nodes: 2, release: "1.5.0");
         await stage.JoinAsync(stage.Cluster[2]);
-        await DisturbAsync(context, stage, GetSize(context, 60_000), async () =>
+        await DisturbAsync(context, stage, context.Size ?? 30_000, FewKeys, async () =>
         {
             var times = await UpgradeScenarios.ReplaceAsync(stage.Cluster, SelfProcess.Assembly);
             context.Promise("each node stops, and joins with this version", 90, times?.Max());
@@ -166,12 +168,12 @@ internal static class BacklogScenarios
     }
 
     /// <summary>Creates a backlog of jobs and messages, injects a fault, and checks that all work is done.</summary>
-    private static async Task DisturbAsync(ScenarioContext context, BacklogStage stage, int messages, Func<Task> injectFault)
+    private static async Task DisturbAsync(ScenarioContext context, BacklogStage stage, int messages, int maxKeys, Func<Task> injectFault)
     {
-        var jobs = messages / MessagesPerJob;
+        var jobs = messages / 3;
         await stage.StartJobsAsync(jobs);
         await stage.WaitForCountAsync("jobs without an instance", BacklogStage.WaitingMessages);
-        await stage.SendMessagesAsync(messages);
+        await stage.SendMessagesAsync(messages, maxKeys: maxKeys);
         var before = await CountBacklogAsync(stage);
         context.Promise("messages and jobs wait before the fault", before is { Messages: > 0, Jobs: > 0 }, $"{before}");
         await injectFault();

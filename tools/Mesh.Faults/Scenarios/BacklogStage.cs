@@ -12,6 +12,8 @@ internal sealed class BacklogStage(ScenarioContext context, PostgresServer datab
     /// <summary>Counts the messages that are neither handled nor parked.</summary>
     internal const string WaitingMessages = "select count(*) from mesh_message where not parked or due is not null";
 
+    internal const int DefaultKeys = 1_000;
+
     private const int BatchSize = 10_000;
     private const double JoinSeconds = 120;
 
@@ -62,11 +64,12 @@ internal sealed class BacklogStage(ScenarioContext context, PostgresServer datab
             ?? throw new TimeoutException($"{node.Name} did not join: {cluster.Seen}");
     }
 
-    /// <summary>Sends messages to up to 1,000 keys, each of which gets at least 20.</summary>
+    /// <summary>Sends messages to keys that each get at least 20.</summary>
     /// <param name="total">The number of ordinary messages.</param>
     /// <param name="bad">The number of a further message, which follows the first quarter; null for none.</param>
-    internal Task SendMessagesAsync(int total, int? bad = null) =>
-        SendAsync("sendMessages", total, bad, (first, count) => new { first, count, keys = Math.Clamp(total / 20, 1, 1_000) });
+    /// <param name="maxKeys">The maximum number of keys.</param>
+    internal Task SendMessagesAsync(int total, int? bad = null, int maxKeys = DefaultKeys) =>
+        SendAsync("sendMessages", total, bad, (first, count) => new { first, count, keys = Math.Clamp(total / 20, 1, maxKeys) });
 
     /// <summary>Starts jobs, whose keys are their numbers.</summary>
     /// <param name="total">The number of ordinary jobs.</param>

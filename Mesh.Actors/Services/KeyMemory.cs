@@ -5,7 +5,7 @@ namespace Mesh.Services;
 /// <param name="GetHeapBytes">Returns the size of the heap after the last garbage collection.</param>
 internal sealed record KeyMemory(long AvailableBytes, Func<long> GetHeapBytes)
 {
-    /// <summary>This many keys can always stay, so that a full heap does not make every request load its key.</summary>
+    /// <summary>Fewer idle keys always stay, so that a full heap does not make every request load its key.</summary>
     public const int MinCachedKeys = 2_048;
 
     private const int BytesPerKey = 2_048; // an actor takes about 1 KB, and is there for what it holds

@@ -17,7 +17,7 @@ internal sealed partial class KeyedServiceActor
         }
 
         _madeRoomAt = _host.Now;
-        EvictOlderHalf(static _ => true);
+        EvictOlderHalf(static _ => true, minIdle: 1);
         return _keys < _host.KeyLimit;
     }
 
@@ -32,12 +32,12 @@ internal sealed partial class KeyedServiceActor
         _checkedMemoryAt = _host.Now;
         if (_host.Memory.IsShort)
         {
-            EvictOlderHalf(static handler => !handler.HasWaitingWork);
+            EvictOlderHalf(static handler => !handler.HasWaitingWork, minIdle: KeyMemory.MinCachedKeys);
         }
     }
 
     /// <summary>Stops the keys that lose nothing by that, and have been idle for the average time of such keys or longer.</summary>
-    private void EvictOlderHalf(Func<IKeyHandler, bool> mayLeave)
+    private void EvictOlderHalf(Func<IKeyHandler, bool> mayLeave, int minIdle)
     {
         var now = _host.Now;
         var (idle, total) = (0L, 0L);
@@ -50,7 +50,7 @@ internal sealed partial class KeyedServiceActor
             }
         }
 
-        if (idle == 0)
+        if (idle < minIdle)
         {
             return;
         }

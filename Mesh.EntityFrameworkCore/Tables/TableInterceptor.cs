@@ -66,7 +66,7 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
     }
 
     public void ConnectionFailed(DbConnection connection, ConnectionErrorEventData eventData) =>
-        OnError(eventData.Context, eventData.Exception);
+        FindSession(eventData.Context)?.Part.OnOpenFailed(eventData.Exception);
 
     public Task ConnectionFailedAsync(
         DbConnection connection, ConnectionErrorEventData eventData, CancellationToken cancellationToken = default)

@@ -14,15 +14,16 @@ public sealed class StoredKeyMemoryTests : KeyedActorTest
 
     [Theory]
     [InlineData(AvailableBytes / 2, null, 2)]
-    [InlineData(AvailableBytes / 4, null, KeyMemory.MinCachedKeys + 1)]
-    [InlineData(AvailableBytes / 2, 10_000, KeyMemory.MinCachedKeys + 1)]
+    [InlineData(AvailableBytes / 4, null, KeyMemory.MinCachedKeys + 2)]
+    [InlineData(AvailableBytes / 2, 10_000, KeyMemory.MinCachedKeys + 2)]
     public async Task IdleKeys_MemoryIsShortAndTheLimitIsAuto_LeaveUnlessWorkWaits(long heapBytes, int? keyLimit, int expectedKeys)
     {
         var host = await StartAsync(heapBytes, keyLimit);
         await NotifyAsync(host, "waiting");
-        await Task.WhenAll(Enumerable.Range(1, KeyMemory.MinCachedKeys - 1).Select(key => NotifyAsync(host, $"{key}")));
+        await Task.WhenAll(Enumerable.Range(1, KeyMemory.MinCachedKeys).Select(key => NotifyAsync(host, $"{key}")));
         await Eventually.Async(() => host.Active == 0, () => "a key is busy", TimeSpan.FromMinutes(1));
 
+        Clock.Advance(TimeSpan.FromSeconds(1));
         await NotifyAsync(host, "next");
 
         Assert.Equal(expectedKeys, host.Keys);

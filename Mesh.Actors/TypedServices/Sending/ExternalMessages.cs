@@ -14,9 +14,7 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
 {
     private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
 
-    /// <summary>
-    /// A count that takes longer is skipped. The sender may hold the last connection of a pool that it shares with the store.
-    /// </summary>
+    /// <summary>A count that takes longer is skipped.</summary>
     private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Creates the exception for a send that has stored nothing, and that may succeed later.</summary>
@@ -86,13 +84,13 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
     }
 
     /// <exception cref="MeshException">The mailbox of a receiver is full.</exception>
-    public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages)
+    public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages, bool mayHoldConnection = true)
     {
         var timeout = store.Deadlines.At(store.Clock.Monotonic() + CountTimeout);
         var receivers = messages.Select(message => message.To);
 
         // The sender's transaction may hold the pooler's last connection.
-        var full = GetStore().ApplicationTables is { IsPooled: true }
+        var full = mayHoldConnection && GetStore().ApplicationTables is { IsPooled: true }
             ? store.Mailboxes.ValidateWithoutWaiting(GetStore(), receivers, MailRules.MailboxLimit)
             : await store.Mailboxes.ValidateAsync(GetStore(), receivers, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
         if (full is not null)

@@ -39,7 +39,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         try
         {
             using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, cancellationToken);
-            await external.ThrowIfMailboxFullAsync(messages).ConfigureAwait(false);
+            await external.ThrowIfMailboxFullAsync(messages, mayHoldConnection: false).ConfigureAwait(false);
             result = await open.SendAsync(items, deadline.OrStopped).ConfigureAwait(false);
         }
         finally

@@ -83,7 +83,7 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     public SharedConnections SharedConnections { get; } = new();
 
     /// <summary>The value of <c>mesh.state.crash-limit</c>.</summary>
-    public int CrashLimit { private get; init; } = MailRules.DefaultCrashLimit;
+    public int CrashLimit { get; init; } = MailRules.DefaultCrashLimit;
 
     /// <summary>The value of <c>mesh.state.background-connections</c>; null for auto.</summary>
     public int? BackgroundConnections { private get; init; }
@@ -156,11 +156,14 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="Safeguards.Applies(BatchRule)"/>
     public bool Applies(BatchRule rule) => _node.Safeguards.Applies(rule);
 
-    /// <summary>Returns the crash limit of a service. A member with the lower limit would park suspects that ran together.</summary>
-    public int GetCrashLimit(string service) =>
-        !_getView().Services.TryGetValue(service, out var offered) || offered.Members.All(member => member.RunsSuspectsTogether)
-            ? CrashLimit
-            : MailRules.MinCrashLimit;
+    /// <summary>Applies <see cref="MailRules.ChooseStep"/>. Suspects run alone while a member would park them after two crashes.</summary>
+    public MailStep ChooseStep(string service, int failures, int unknownEnds, MailRetries retries)
+    {
+        var step = MailRules.ChooseStep(failures, unknownEnds, retries, CrashLimit);
+        var mustRunAlone = step == MailStep.RunAsSuspect
+            && _getView().Services.TryGetValue(service, out var offered) && !offered.Members.All(member => member.RunsSuspectsTogether);
+        return mustRunAlone ? MailStep.RunAlone : step;
+    }
 
     string? ITopicStore.ValidateReceiver(string service) => Peers.ValidateReceiver(service);
 

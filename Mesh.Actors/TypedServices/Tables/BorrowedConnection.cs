@@ -41,6 +41,9 @@ internal sealed class BorrowedConnection(IApplicationTransaction transaction, Fi
         }
         finally
         {
+            // The method resumes only after the reads that are queued, so that its next statement does not race with one of them.
+            turn.Release();
+            await turn.TakeAsync(CancellationToken.None).ConfigureAwait(false);
             turn.Release();
         }
     }

@@ -96,6 +96,16 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         CheckForCollision(exception);
     }
 
+    /// <summary>Notes that the call's connection could not be opened. An unreachable server or a full pool uses no attempt.</summary>
+    public void OnOpenFailed(Exception exception)
+    {
+        if (!_hasEnded && exception is DbException { IsTransient: true })
+        {
+            _store.Store.ApplicationTables?.ReportOutage();
+            RollBack(exception);
+        }
+    }
+
     /// <inheritdoc/>
     public override void OnCalling(string service)
     {
@@ -222,6 +232,11 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested
             && (exception is StoreUnavailableException or DbException { IsTransient: true } || connection?.State == ConnectionState.Closed))
         {
+            if (connection is null)
+            {
+                OnOpenFailed(exception);
+            }
+
             throw RollBack(exception);
         }
     }
@@ -273,12 +288,13 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private Exception OnConnectionLost(Exception? cause) =>
         cause is not null && ApplicationErrors.IsCausedByStatement(cause) ? Fail(cause) : RollBack(cause);
 
-    /// <summary>A method may read a collection and run SQL concurrently. It then runs again with separate connections.</summary>
+    /// <summary>A method may read a collection and run SQL concurrently. It then runs again with two connections, and uses no attempt.</summary>
     private void CheckForCollision(Exception exception)
     {
         if (_borrowed is { WasUsed: true } && ApplicationErrors.Find<NpgsqlOperationInProgressException>(exception) is not null)
         {
             _store.SharedConnections.Exclude(_work.Contract.Name);
+            _store.Store.ApplicationTables?.ReportOutage();
             RollBack(exception);
         }
     }
@@ -287,13 +303,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
     private Exception RollBack(Exception? cause)
     {
-        var reason = "the connection to PostgreSQL was closed, and the method has caught the error";
-        if (cause is not null)
-        {
-            _store.Store.ApplicationTables?.OnFailure(cause);
-            reason = ApplicationErrors.Describe(cause).TrimEnd('.');
-        }
-
+        var reason = cause is null
+            ? "the connection to PostgreSQL was closed, and the method has caught the error"
+            : ApplicationErrors.Describe(cause).TrimEnd('.');
         return Fail(new RolledBackException(
             $"Failed to use the tables for {_work.Contract.Name}/{_work.Key}: {reason}. Nothing was stored.", cause));
     }

@@ -195,14 +195,14 @@ public sealed class SharedCommitTests
         Assert.Equal(expected, BatchRules.IsFull(calls, bytes));
 
     [Theory]
-    [InlineData(16, 16, 16, 32)]
-    [InlineData(128, 128, 128, 128)]
-    [InlineData(128, 128, 40, 41)]
-    [InlineData(128, 1, 1, 16)]
-    [InlineData(16, 16, 1, 2)]
-    [InlineData(2, 2, 2, 4)]
-    public void MailboxLimit_AfterACommit_GrowsOnlyWhileWholeBatchesAreConsumed(int limit, int taken, int consumed, int expected) =>
-        Assert.Equal(expected, MailboxBatch.GetNextLimit(limit, taken, consumed));
+    [InlineData(16, 16, false, 32)]
+    [InlineData(128, 128, false, 128)]
+    [InlineData(128, 40, true, 41)]
+    [InlineData(128, 1, false, 16)]
+    [InlineData(16, 1, true, 2)]
+    [InlineData(2, 2, false, 16)]
+    public void MailboxLimit_AfterACommit_GrowsOnlyWhileWholeBatchesAreConsumed(int limit, int consumed, bool isSlow, int expected) =>
+        Assert.Equal(expected, MailboxBatch.GetNextLimit(limit, consumed, isSlow));
 
     private static Safeguards Without(BatchRule rule) => Safeguards.All with { DisabledBatchRules = rule };
 

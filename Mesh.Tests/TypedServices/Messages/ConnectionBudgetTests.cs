@@ -1,4 +1,5 @@
 using Mesh.TypedServices;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -17,16 +18,32 @@ public sealed class ConnectionBudgetTests
     [Fact]
     public void Release_OneServiceHasABacklog_ServesTheOtherServiceFirst()
     {
-        var budget = new ConnectionBudget(_ => 1);
+        var budget = new ConnectionBudget(_ => 4);
         var granted = new List<string>();
-        string[] arrivals = ["import", "import", "import", "mail"];
-        Assert.Equal(1, arrivals.Count(service => budget.TryAcquire(service, () => granted.Add(service))));
+        string[] arrivals = [.. Enumerable.Repeat("import", 10), "mail", "mail"];
+        Assert.Equal(5, arrivals.Count(service => budget.TryAcquire(service, () => granted.Add(service))));
 
         budget.Release("import");
-        budget.Release("mail");
+        budget.Release("import");
+        budget.Release("import");
 
         Assert.Equal(["mail", "import"], granted);
-        Assert.Equal((1, 1), budget.Count);
+        Assert.Equal((4, 4), budget.Count);
+    }
+
+    [Fact]
+    public void Place_MethodHangs_IsReleasedOnce()
+    {
+        var (budget, clock, granted) = (new ConnectionBudget(_ => 1), new FakeTimeProvider(), 0);
+        Assert.Equal(1, Enumerable.Range(0, 3).Count(_ => budget.TryAcquire("import", () => granted++)));
+
+        using (new BudgetPlace(budget, "import", clock, TimeSpan.FromMinutes(1)))
+        {
+            clock.Advance(TimeSpan.FromMinutes(1));
+            Assert.Equal(1, granted);
+        }
+
+        Assert.Equal(1, granted);
     }
 
     [Fact]

@@ -7,21 +7,19 @@ namespace Mesh.Tests.TypedServices.Durable;
 public sealed class SuspectMessageTests : MailTest
 {
     [Theory]
-    [InlineData(3, false, 3)]
-    [InlineData(2, false, 2)]
-    [InlineData(3, true, 2)]
-    public async Task Message_CrashesItsProcess_IsParkedAtTheCrashLimit(int crashLimit, bool hasOlderMembers, int expectedCrashes)
+    [InlineData(3)]
+    [InlineData(2)]
+    public async Task Message_CrashesItsProcess_IsParkedAtTheCrashLimit(int crashLimit)
     {
         await PayAsync(1);
         Rig.CrashLimit = crashLimit;
-        Rig.View = hasOlderMembers ? NewerVersionTests.ViewOf("5-1", "5-1", "account") : Rig.View;
         var crashes = 0;
         for (var node = 0; node < 8; node++)
         {
             crashes += await LookAndDieAsync(of: 1) ? 1 : 0;
         }
 
-        Assert.Equal(expectedCrashes, crashes);
+        Assert.Equal(crashLimit, crashes);
         Assert.Equal(crashes, Assert.Single(await Rig.Store.Store.Archive.ListParkedAsync("account", 0, 10)).Message.Tried.All);
     }
 
@@ -107,14 +105,17 @@ public sealed class SuspectMessageTests : MailTest
         Assert.Equal("\"4: 1 3\"", await Rig.Activate("b").Ask("show"));
     }
 
-    [Fact]
-    public async Task Suspects_BeforeTheirLastCrash_RunOneAtATime()
+    [Theory]
+    [InlineData(2, false)]
+    [InlineData(3, true)]
+    public async Task Suspects_AnotherCrashCouldParkThem_RunOneAtATime(int crashLimit, bool hasOlderMembers)
     {
-        Rig.CrashLimit = 2;
+        Rig.CrashLimit = crashLimit;
         await PayAsync(1);
         await Sender.Ask("transfer", """{"to":"c","cents":1}""");
         await LookAndDieAsync(of: 1);
         await LookAndDieAsync(of: 1, key: "c");
+        Rig.View = hasOlderMembers ? NewerVersionTests.ViewOf("5-1", "5-1", "account") : Rig.View;
         var (running, go) = (new TaskCompletionSource(), new TaskCompletionSource());
         Rig.OnDeposit = (_, _) =>
         {

@@ -21,8 +21,8 @@ internal interface IApplicationTables
     /// <param name="knownOutages">An earlier value of <see cref="KnownOutages"/>.</param>
     Task<bool> HasOutageSinceAsync(long knownOutages);
 
-    /// <summary>Notes why a transaction was lost or could not begin. A server that refuses connections has an outage.</summary>
-    void OnFailure(Exception exception);
+    /// <summary>Notes that a method could not get a connection, through no fault of its statements.</summary>
+    void ReportOutage();
 
     /// <summary>Begins a read-committed transaction. If that fails, the caller must close the connection.</summary>
     /// <param name="connection">An open connection without a transaction. It must stay open until the transaction is disposed.</param>

@@ -26,13 +26,9 @@ internal static class MailboxBatch
     /// A large batch has a cost if it is not finished: each of its messages is read again, released when the key moves, or treated as a
     /// suspect after a crash. So the limit grows only while whole batches fit into one commit, and slow methods get small batches.
     /// </remarks>
-    public static int GetNextLimit(int limit, int taken, int consumed)
-    {
-        if (consumed >= limit)
-        {
-            return Math.Min(2 * limit, MaxLimit);
-        }
-
-        return consumed > 0 && consumed < taken ? consumed + 1 : Math.Max(consumed + 1, FirstLimit);
-    }
+    /// <param name="limit">The limit of the last read.</param>
+    /// <param name="consumed">The number of messages that the commit has consumed.</param>
+    /// <param name="isSlow">Whether the methods themselves have kept more messages from sharing the commit.</param>
+    public static int GetNextLimit(int limit, int consumed, bool isSlow) =>
+        Math.Clamp(consumed >= limit ? 2 * limit : consumed + 1, isSlow ? 2 : FirstLimit, MaxLimit);
 }

@@ -32,12 +32,6 @@ internal static class ApplicationErrors
             && cause.StackTrace?.Contains(" Npgsql.", StringComparison.Ordinal) == true,
     };
 
-    /// <summary>Whether the server has refused a new connection because it is full, starting or stopping.</summary>
-    public static bool IsRefusedConnection(Exception exception) => Find<PostgresException>(exception) is
-    {
-        InvariantSeverity: "FATAL", SqlState: PostgresErrorCodes.TooManyConnections or PostgresErrorCodes.CannotConnectNow,
-    };
-
     /// <summary>Returns the type and the message of an error. The message of a server's error begins with its SQL state.</summary>
     public static string Describe(Exception exception)
     {

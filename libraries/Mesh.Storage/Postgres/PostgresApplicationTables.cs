@@ -21,7 +21,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     private volatile Location? _location; // read on first use, so that other applications never run the query
     private bool? _hasPooler; // of the application's connections; checked in the first transaction
     private int _openTransactions;
-    private long _refusedConnections;
+    private long _reportedOutages;
     private long _knownOutages;
 
     /// <inheritdoc/>
@@ -36,7 +36,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     /// <inheritdoc/>
     public long KnownOutages => Volatile.Read(ref _knownOutages);
 
-    private long Outages => connections.Lost + Volatile.Read(ref _refusedConnections);
+    private long Outages => connections.Lost + Volatile.Read(ref _reportedOutages);
 
     /// <inheritdoc/>
     public async Task<IApplicationTransaction> BeginAsync(
@@ -80,13 +80,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     }
 
     /// <inheritdoc/>
-    public void OnFailure(Exception exception)
-    {
-        if (ApplicationErrors.IsRefusedConnection(exception))
-        {
-            Interlocked.Increment(ref _refusedConnections);
-        }
-    }
+    public void ReportOutage() => Interlocked.Increment(ref _reportedOutages);
 
     /// <summary>A pooler invents the process ID that a client gets when it connects.</summary>
     private static async Task<bool> HasPoolerAsync(NpgsqlConnection connection, CancellationToken cancellationToken)

@@ -103,6 +103,43 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
     }
 
     [PostgresFact]
+    public async Task Message_MeetsADeadlock_KeepsItsPosition()
+    {
+        await using var stock = await StartAsync(attempts: 2);
+        var lastFailures = new TaskCompletionSource<int>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var key = stock.Scripts.Add(async run =>
+        {
+            await Execute(run.Attempt == 1 ? Raise("40P01") : "select 1")(run);
+            if (run.Attempt == 3)
+            {
+                lastFailures.SetResult(await stock.QueryAsync<int>("select (tries + 100) % 100 from runtime.mesh_message"));
+            }
+        });
+
+        await stock.Get(key).SendChanges(2);
+
+        Assert.Equal(0, await lastFailures.Task.WaitAsync(Patience)); // the message that runs last has never failed
+    }
+
+    [PostgresFact]
+    public async Task Message_OnlyTheApplicationCannotConnect_UsesNoAttempt()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var stock = await StockCluster.StartAsync(
+            database,
+            services => services.AddDbContext<StockDb>(options => options.UseNpgsql($"{database};Username=limited")),
+            mesh => mesh.Set("mesh.service-defaults.message-attempts", "1"));
+        await stock.QueryAsync<int>("create role limited login connection limit 0 in role mesh");
+        var key = stock.Scripts.Add(run => run.SaveLineAsync());
+
+        await stock.Get(key).SendChanges(1);
+        await WaitUntilAsync(stock, () => Task.FromResult(stock.Scripts.CountAttempts(key) >= 2));
+        await stock.QueryAsync<int>("alter role limited connection limit -1");
+
+        await stock.AssertEventuallyStoredAsync(key, 1);
+    }
+
+    [PostgresFact]
     public async Task Outage_OfAnHourOrOfAMoment_UsesNoAttempt()
     {
         foreach (var minutes in new[] { 60, 0 })
@@ -174,7 +211,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
         await WaitUntilAsync(stock, () => Task.FromResult(Volatile.Read(ref open) >= 25));
         await stock.Get(stock.Scripts.Add(run => run.SaveLineAsync())).Change();
 
-        Assert.Equal(25, keys.Sum(stock.Scripts.CountAttempts));
+        Assert.InRange(keys.Sum(stock.Scripts.CountAttempts), 25, 26); // the second service gets a place even if the first has all
         Mentions.Any(stock.Log, "Connection budget reached");
         mayEnd.SetResult();
         await WaitUntilAsync(stock, async () => await stock.CountRowsAsync("backlog") == 120);

@@ -28,5 +28,8 @@ internal readonly record struct DeliveryFailure(string Detail, bool NeedsOtherVe
     public bool HasLostTransaction { get; init; }
 
     public static DeliveryFailure FromCommit(in CommitResult result) =>
-        new(result.Detail ?? "the store refused the method's changes.", Exception: result.MethodFailure);
+        new(result.Detail ?? "the store refused the method's changes.", Exception: result.MethodFailure)
+        {
+            HasLostTransaction = result.HasLostTransaction,
+        };
 }

@@ -112,6 +112,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         return false;
     }
 
+    private BudgetPlace? HoldPlace() => Budget is null ? null : new(Budget, key.Service, clock, Timeout);
+
     private void Schedule(MailboxTurn turn) => served.Schedule(turn);
 
     private void Submit(MailboxTurn turn) => served.Accept(
@@ -120,7 +122,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Called when a turn that had a slot has ended, possibly without having begun.</summary>
     private void OnReplied(MailboxTurn turn, in AttemptReply answer)
     {
-        Budget?.Release(key.Service);
+        turn.Place?.Dispose();
         served.Background.Release();
         OnEnded(turn, answer);
     }
@@ -153,6 +155,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
 
         public Task<AttemptReply> End => _end.Task;
 
+        public BudgetPlace? Place { get; private set; }
+
         public bool HasAskedForConnection { get; set; }
 
         public bool IsDelayed => Began is { } began ? turns.Now - began >= SlowTurn : _wasQueued;
@@ -169,6 +173,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         {
             if (turns.TryAcquireConnection(this))
             {
+                Place = turns.HoldPlace();
                 turns.Submit(this);
             }
         }

@@ -67,7 +67,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         foreach (var message in _mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: Store.Versions.HasNewerVersion(Key.Service));
-            await _mailbox.RecordFailureAsync(message, message.Tried with { UnknownEnds = 0 }, failure).ConfigureAwait(false);
+            await _mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         if (setback.Counts)
         {
             var failure = DeliveryFailure.FromCommit(setback.Result);
-            await _mailbox.RecordFailureAsync(remaining, _mailbox.Track(remaining), failure).ConfigureAwait(false);
+            await RecordFailureAsync(remaining, failure).ConfigureAwait(false);
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
@@ -102,6 +102,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     private async Task<CommitResult?> RunAndCommitAsync(IReadOnlyList<StoredMessage> messages, LoadedState<TState> loaded, RunningTurn turn)
     {
+        var startedAt = Store.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedMessage>(0);
@@ -110,17 +111,21 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return null;
         }
 
+        var isSlow = context.UsesTables || Store.Clock.Monotonic() - startedAt >= MailRules.TurnTime;
+
         // As after a failed commit, the messages stay in the mailbox, and the attempt does not count.
         if (changes.Entries?.Failure is { } readFailure)
         {
             await RefreshAsync().ConfigureAwait(false);
-            return new(readFailure.IsStale ? CommitOutcome.ClaimLost : CommitOutcome.Unavailable, readFailure.Message);
+            return readFailure.IsStale
+                ? new(CommitOutcome.ClaimLost, readFailure.Message)
+                : Pause(messages[0].Name, MailRules.OutagePause, readFailure.Message);
         }
 
         // A message that uses tables is alone in its batch.
         if (failed is [{ Failure.HasLostTransaction: true } lost] && await outage.HasOccurredAsync().ConfigureAwait(false))
         {
-            return PauseForOutage(lost.Message.Name, lost.Failure.Detail);
+            return Pause(lost.Message.Name, MailRules.OutagePause, lost.Failure.Detail);
         }
 
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
@@ -132,7 +137,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
                 && MailboxBatch.IsComplete(messages, _mailbox.Limit)
                 && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
-            _mailbox.OnConsumed(changes.Consumed, messages.Count - failed.Count);
+            _mailbox.OnConsumed(changes.Consumed, isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
         {
@@ -150,7 +155,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         foreach (var (message, failure) in failed)
         {
-            await _mailbox.RecordFailureAsync(message, _mailbox.Track(message), failure).ConfigureAwait(false);
+            await RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
 
         if (failed.Count > 0 && !Store.Authority.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
@@ -172,7 +177,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         if (await outage.HasOccurredAsync().ConfigureAwait(false))
         {
-            return PauseForOutage(message, result.Detail);
+            return Pause(message, MailRules.OutagePause, result.Detail);
         }
 
         // The commit may be in doubt, so the turn continues, and its next take shows whether the message has failed.
@@ -180,9 +185,17 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         return new(CommitOutcome.Refused, result.Detail);
     }
 
-    private CommitResult PauseForOutage(MessageName message, string? detail)
+    private async Task RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
     {
-        _setback = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + MailRules.OutagePause };
+        if (await _mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false) is { } pause)
+        {
+            Pause(message.Name, pause, failure.Detail);
+        }
+    }
+
+    private CommitResult Pause(MessageName message, TimeSpan time, string? detail)
+    {
+        _setback = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + time };
         return _setback.Result;
     }
 
@@ -204,8 +217,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         {
             var tries = _mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var crashLimit = unknownEnds == 0 ? MailRules.DefaultCrashLimit : Store.GetCrashLimit(Key.Service);
-            var step = MailRules.ChooseStep(tries.Failures, unknownEnds, _mailbox.GetRetries(message), crashLimit);
+            var step = Store.ChooseStep(Key.Service, tries.Failures, unknownEnds, _mailbox.GetRetries(message));
             if (Store.HoldsReminders && tries.Failures > 0)
             {
                 var recheckAt = Store.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
@@ -223,7 +235,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 break;
             }
 
-            if (!TryBeginStep(message, step, unknownEnds >= crashLimit))
+            if (!TryBeginStep(message, step, unknownEnds >= Store.CrashLimit))
             {
                 return false;
             }
@@ -237,7 +249,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
             var failure = step switch
             {
-                MailStep.Park when unknownEnds < crashLimit => DeliveryFailure.NoAttemptsLeft,
+                MailStep.Park when unknownEnds < Store.CrashLimit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
                 _ => await MessageCall.RunAsync(context, message, changes, turn).ConfigureAwait(false),
             };

@@ -39,8 +39,8 @@ internal sealed class StoredMailbox(
     /// <inheritdoc cref="TakenMessages.Track"/>
     public MessageTries Track(StoredMessage message) => _taken.Track(message);
 
-    /// <summary>Called when a commit has removed some of the messages of the last take from the mailbox.</summary>
-    public void OnConsumed(IReadOnlyList<MessageName> messages, int taken)
+    /// <summary>Called when a commit has removed messages from the mailbox.</summary>
+    public void OnConsumed(IReadOnlyList<MessageName> messages, bool isSlow)
     {
         foreach (var message in messages)
         {
@@ -48,16 +48,19 @@ internal sealed class StoredMailbox(
         }
 
         // Under strict order, only few messages can be released when the key moves.
-        var limit = MailboxBatch.GetNextLimit(Limit, taken, messages.Count);
+        var limit = MailboxBatch.GetNextLimit(Limit, messages.Count, isSlow);
         Limit = HasStrictOrder ? Math.Min(limit, MailboxBatch.FirstLimit) : limit;
     }
 
     /// <summary>Logs a failed attempt, and schedules the message's retry or parks the message.</summary>
-    public Task RecordFailureAsync(StoredMessage message, in MessageTries before, in DeliveryFailure failure)
+    /// <returns>The time for which the key must pause if the message keeps its position; otherwise null.</returns>
+    public async Task<TimeSpan?> RecordFailureAsync(StoredMessage message, DeliveryFailure failure)
     {
+        var before = _taken.Find(message.Name) ?? message.Tried;
         if (failure.IsForbidden)
         {
-            return ParkForbiddenAsync(message, failure.Detail);
+            await ParkForbiddenAsync(message, failure.Detail).ConfigureAwait(false);
+            return null;
         }
 
         var now = clock.GetUtcNow();
@@ -80,12 +83,15 @@ internal sealed class StoredMailbox(
             }
         }
 
-        _taken.Remove(message.Name);
-        return PostponeAsync(message.Name, new(failures, UnknownEnds: 0), retryAt, isUrgent: false);
+        var keepsPosition = retryAt is not null && failure.HasLostTransaction && failures <= MailRules.LostTransactionsInOrder;
+        var due = keepsPosition ? MailRules.GetImmediateDueTime(now) : retryAt;
+        await ReturnAsync(message.Name, new(failures, UnknownEnds: 0), due).ConfigureAwait(false);
+        return keepsPosition ? retryAt - now : null;
     }
 
-    /// <summary>Returns a message to the mailbox without counting an attempt.</summary>
-    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset due)
+    /// <summary>Returns a message to the mailbox with the given attempts. A null due time parks the message.</summary>
+    /// <remarks>If the write fails, the message stays tracked, so that this node does not take its own mark for a crash.</remarks>
+    public async Task ReturnAsync(MessageName message, MessageTries tries, DateTimeOffset? due)
     {
         await PostponeAsync(message, tries, due, isUrgent: false).ConfigureAwait(false);
         _taken.Remove(message);
@@ -133,8 +139,7 @@ internal sealed class StoredMailbox(
     {
         var method = StoredCall.GetMethod(message.Method);
         log.Of($"{key.Service} {method}").MessageForbidden(message.Seq, key.Service, method, key.Key, detail);
-        _taken.Remove(message.Name);
-        return PostponeAsync(message.Name, MessageTries.Forbidden, due: null, isUrgent: false);
+        return ReturnAsync(message.Name, MessageTries.Forbidden, due: null);
     }
 
     private async Task<IReadOnlyList<StoredMessage>> TakeInOrderAsync(StoreDeadline deadline)

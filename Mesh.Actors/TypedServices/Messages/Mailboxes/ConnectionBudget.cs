@@ -6,8 +6,8 @@ namespace Mesh.TypedServices;
 /// Limits how many keys run background work that can hold a connection of the application, over all services of a node. Thread-safe.
 /// </summary>
 /// <remarks>
-/// A free place goes to the service that has the fewest places, so that one backlog does not delay the other services. Each waiting key
-/// holds a background slot of its service, which bounds the queues.
+/// A free place goes to the service that has the fewest places, and each service can have one place even above the limit. A backlog or
+/// slow methods therefore never stop another service. Each waiting key holds a background slot of its service, which bounds the queues.
 /// </remarks>
 /// <param name="getLimit">Returns the number of places, given the size of the application's smallest pool if that is known.</param>
 internal sealed class ConnectionBudget(Func<int?, int> getLimit)
@@ -77,7 +77,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
                 _services[service] = share = new();
             }
 
-            if (_running < getLimit(_poolSize) && FindNext() is null)
+            if (share.Running == 0 || (_running < getLimit(_poolSize) && FindNext() is null))
             {
                 Take(share);
                 return true;
@@ -107,7 +107,7 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
             Action onGranted;
             lock (_lock)
             {
-                if (_running >= getLimit(_poolSize) || FindNext() is not { } share)
+                if (FindNext() is not { } share || (share.Running > 0 && _running >= getLimit(_poolSize)))
                 {
                     return;
                 }

@@ -35,6 +35,9 @@ internal static class MailRules
     /// </summary>
     public const int MaxReturnedInOrder = 15;
 
+    /// <summary>Up to this many failures, later messages wait for a message that met a deadlock or lost its connection.</summary>
+    public const int LostTransactionsInOrder = 3;
+
     /// <summary>By default, a message or reminder is parked after this many processes have ended while running it.</summary>
     public const int DefaultCrashLimit = 3;
 
@@ -47,7 +50,7 @@ internal static class MailRules
     /// </summary>
     public static readonly TimeSpan ParkGracePeriod = HandoverTime + StoreTime;
 
-    /// <summary>The least time between two runs of a method whose transaction an outage of the database has ended.</summary>
+    /// <summary>The least time between two runs of a method that the database could not serve.</summary>
     public static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
 
     /// <summary>How long mail waits for a node with another version of the service, if this version cannot run it.</summary>

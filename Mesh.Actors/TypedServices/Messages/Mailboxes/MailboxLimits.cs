@@ -40,13 +40,12 @@ internal sealed class MailboxLimits(TimeProvider clock)
         return null;
     }
 
-    /// <summary>Decides by recent counts, and counts in the background. This is for a sender that must not wait for a connection.</summary>
+    /// <summary>Decides by earlier counts, and counts in the background. This is for a sender that must not wait for a connection.</summary>
     public string? ValidateWithoutWaiting(StateStore store, IEnumerable<DurableKey> receivers, int limit)
     {
         foreach (var receiver in SelectForCounting(receivers))
         {
-            var isFull = _crowded.TryGetValue(receiver, out var known) && known.Waiting >= limit
-                && clock.Monotonic() - known.CountedAt < MailRules.StoreTime;
+            var isFull = _crowded.TryGetValue(receiver, out var known) && known.Waiting >= limit;
             _ = CountInBackgroundAsync(store, receiver);
             if (isFull)
             {

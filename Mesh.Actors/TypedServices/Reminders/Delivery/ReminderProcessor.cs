@@ -52,7 +52,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         // Failures are checked when an attempt fails.
-        var step = MailRules.ChooseStep(failures: 0, reminder.UnknownEnds, Retries, Store.GetCrashLimit(context.Key.Service));
+        var step = Store.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, Retries);
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);
@@ -109,7 +109,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
                 return result;
             }
 
-            failure = DeliveryFailure.FromCommit(result) with { HasLostTransaction = result.HasLostTransaction };
+            failure = DeliveryFailure.FromCommit(result);
         }
 
         if (turn.WasInterrupted)

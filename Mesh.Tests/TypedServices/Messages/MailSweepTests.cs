@@ -5,6 +5,7 @@ using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -56,6 +57,22 @@ public sealed class MailSweepTests : IAsyncLifetime
         Assert.DoesNotContain("a", _woken);
         _rig.Clock.Advance(TimeSpan.FromSeconds(600));
         await PassUntilAsync("a");
+    }
+
+    [Fact]
+    public async Task Sweep_AfterAStart_WakesKeysWithMessagesInItsFirstSearch()
+    {
+        await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
+        var (clock, woken) = (new TimerSignalingClock(), new TaskCompletionSource<string>());
+        var view = ViewOf(Member("node1"));
+        using var sweep = new MailSweep(
+            _rig.Store, new("node1", clock, _rig.Node.Log), ["account"], () => view, key => Task.FromResult(woken.TrySetResult(key.Key)));
+        sweep.Start();
+        await clock.HasTimer.Task;
+
+        clock.Advance(MailSweep.Interval);
+
+        Assert.Equal("left", await woken.Task.WaitAsync(TimeSpan.FromMinutes(1)));
     }
 
     [Fact]
@@ -177,4 +194,16 @@ public sealed class MailSweepTests : IAsyncLifetime
         },
         () => $"woken were {string.Join(", ", _woken)}",
         TimeSpan.FromSeconds(20));
+
+    private sealed class TimerSignalingClock : FakeTimeProvider
+    {
+        public TaskCompletionSource HasTimer { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
+        {
+            var timer = base.CreateTimer(callback, state, dueTime, period);
+            HasTimer.TrySetResult();
+            return timer;
+        }
+    }
 }

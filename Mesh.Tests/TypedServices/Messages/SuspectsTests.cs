@@ -27,8 +27,8 @@ public sealed class SuspectsTests : IDisposable
 
         var rounds = RunRounds().Select(round => round.Length).ToArray();
 
-        Assert.Equal([8, 16, 32, 64, 72, 81], rounds[..6]);
-        Assert.Equal((1_000, 12), (rounds.Sum(), rounds.Length));
+        Assert.Equal([8, 16, 32, 64, 128, 144], rounds[..6]);
+        Assert.Equal((1_000, 10), (rounds.Sum(), rounds.Length));
     });
 
     [Fact]

@@ -93,7 +93,15 @@ internal sealed class MailSweep(
         search.Round = round;
         if (!store.Connection.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, view()) is not { } late)
         {
+            search.Owners = null;
             return null;
+        }
+
+        // After a start, a crash or a move of keys, all waiting messages may be stranded, so the sweep does not wait for a second search.
+        if (late == TimeSpan.Zero && DescribeOwners(service) is var owners && owners != search.Owners)
+        {
+            (search.Owners, search.Mail, search.NewestBefore) = (owners, null, long.MaxValue);
+            return new(search, TimeSpan.Zero, IncludesMail: true);
         }
 
         if (late == TimeSpan.Zero || store.SweepTakeovers.IsActive(service))
@@ -106,6 +114,10 @@ internal sealed class MailSweep(
         // A slow search skips rounds, and could otherwise miss every multiple of the period.
         bool IsDue(int period) => round / period > previousRound / period;
     }
+
+    private (long RingVersion, int Reachable)? DescribeOwners(string service) => view().Services.TryGetValue(service, out var offered)
+        ? (offered.RingVersion, offered.Members.Count(member => member.Reachable))
+        : null;
 
     /// <summary>Checks all services together, so that the load of an idle node does not grow with the number of services.</summary>
     private async Task<ServicesWithWork> FindServicesWithWorkAsync(Plan[] plans)
@@ -237,6 +249,9 @@ internal sealed class MailSweep(
 
         /// <summary>The last round that the service did not skip.</summary>
         public long Round { get; set; }
+
+        /// <summary>The service's nodes at this node's last search; null if this node has not been searching.</summary>
+        public (long RingVersion, int Reachable)? Owners { get; set; }
 
         /// <summary>The cursor of the search for due work; null for the start.</summary>
         public DuePlace? Due { get; set; }

@@ -10,7 +10,7 @@ internal static class SuspectRules
     /// <summary>The first window. With a window of one, a single slow method would delay all suspects.</summary>
     public const int FirstWindow = 8;
 
-    private const int LastDoubledWindow = 64;
+    private const int LastDoubledWindow = 128;
     private const int RunsPerFurtherPlace = 8;
 
     /// <summary>Returns how many suspects may run together, after a number of suspects have ended without a crash.</summary>

@@ -95,7 +95,14 @@ internal sealed class StoreHealth(StoreConnection connection, NodeContext node)
     public void OnNotReached(string service, string reason)
     {
         _requestError = new(reason, node.Clock.Monotonic());
-        node.ThrottledLog.Of(service).StoreNotReached(service, reason);
+        if (StoreOverload.IsReasonFor(reason) && !MayBeLost) // the queues also fill while the database does not answer
+        {
+            node.ThrottledLog.Of($"{service} queue").StoreQueueFull(service, reason);
+        }
+        else
+        {
+            node.ThrottledLog.Of(service).StoreNotReached(service, reason);
+        }
     }
 
     private sealed record TimedError(string Text, TimeSpan Time);

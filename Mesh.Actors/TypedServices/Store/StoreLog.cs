@@ -46,4 +46,9 @@ internal static partial class StoreLog
 
     [LoggerMessage(2351, LogLevel.Warning, "A long transaction slows down the store: {Transaction}")]
     public static partial void StoreSlowedByTransaction(this ILogger log, string transaction);
+
+    [LoggerMessage(2352, LogLevel.Warning, "Store queue is full or too slow: work of '{Service}' is delayed or rejected. The database is "
+        + "reachable, but this node starts operations faster than they finish. Reduce the load or background-limit, or add capacity. "
+        + "Cause: {Why}")]
+    public static partial void StoreQueueFull(this ILogger log, string service, string why);
 }

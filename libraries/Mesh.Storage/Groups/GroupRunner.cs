@@ -9,7 +9,7 @@ namespace Mesh.Storage.Groups;
 internal sealed class GroupRunner(Func<IReadOnlyList<GroupEntry>, Task> attempt, int maxGroups, int maxWaiting, TimeProvider clock)
     : IAsyncDisposable
 {
-    private const string Busy = "the store is busy";
+    private const string Busy = StoreOverload.Reason;
 
     /// <summary>
     /// An answer that is on its way comes within this time after the deadline of an entry, which is shortly before that of its request.

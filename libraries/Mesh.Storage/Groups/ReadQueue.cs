@@ -23,7 +23,7 @@ internal sealed class ReadQueue(int places, StoreOptions options)
         {
             return Interlocked.Increment(ref _pending) <= options.MaxWaiting || isUrgent
                 ? await Retry.UntilAsync(() => TakeTurnAsync(attempt, isUrgent, cancellationToken), options, cancellationToken).ConfigureAwait(false)
-                : throw new StoreUnavailableException($"The store is overloaded: {options.MaxWaiting} reads are already waiting.");
+                : throw new StoreUnavailableException($"{options.MaxWaiting} reads are already waiting, and {StoreOverload.Reason}.");
         }
         finally
         {
@@ -35,7 +35,7 @@ internal sealed class ReadQueue(int places, StoreOptions options)
     {
         if (!await _places.TakeAsync(isUrgent, cancellationToken).ConfigureAwait(false))
         {
-            throw new DatabaseException(DatabaseFault.Delayed, "The store is busy with other reads.");
+            throw new DatabaseException(DatabaseFault.Delayed, $"A read timed out in its queue: {StoreOverload.Reason}.");
         }
 
         try

@@ -22,7 +22,7 @@ internal sealed class IndexStore(IStateDatabase database, StoreOptions options)
 
     /// <inheritdoc cref="IIndexTables.QueryAsync"/>
     public Task<KeyPage?> QueryAsync(KeyQuery query, int limit, int maxBytes, CancellationToken cancellationToken) => _queries.RunAsync(
-        async () => await Tables.QueryAsync(await PlanAsync(query).ConfigureAwait(false), limit, maxBytes).ConfigureAwait(false),
+        async () => await Tables.QueryAsync(await PlanAsync(query, limit + 1).ConfigureAwait(false), limit, maxBytes).ConfigureAwait(false),
         cancellationToken);
 
     /// <summary>Counts a query's result; returns null if one of its indexes is not complete.</summary>
@@ -40,6 +40,5 @@ internal sealed class IndexStore(IStateDatabase database, StoreOptions options)
             cancellationToken);
     }
 
-    private Task<QueryPlan> PlanAsync(KeyQuery query) =>
-        QueryPlanner.ChooseAsync(query, probe => Tables.CountAsync(probe, QueryPlanner.SmallSource));
+    private Task<QueryPlan> PlanAsync(KeyQuery query, int? pageSize = null) => QueryPlanner.ChooseAsync(query, pageSize, Tables.CountAsync);
 }

@@ -227,6 +227,22 @@ public abstract class IndexContract : StoreTest
         Assert.Equal(0, await Store.Indexes.CountAsync(new("account", TextRange.All, [IndexRange.FromValues(ids[Number], [])]), default));
     }
 
+    [StoreFact]
+    public async Task QueryAsync_ManyMatchesBehindManyOtherKeys_ReturnsConsecutivePages()
+    {
+        await Tables.RegisterAsync("account", [Number, Remainder], Noon);
+        await BuildAsync();
+        await Task.WhenAll(Enumerable.Range(0, 4_100).Select(key => SetAsync($"k{key:D4}", key < 2_050 ? 1 : 2)));
+        var ids = (await Tables.ListAsync("account")).ToDictionary(index => index.Definition, index => index.Id);
+        IndexRange[] conditions = [IndexRange.FromValues(ids[Remainder], [[1]]), IndexRange.All(ids[Number])];
+        var query = new KeyQuery("account", TextRange.WithPrefix("k"), conditions) { SortIndex = ids[Number], IsDescending = true };
+
+        var first = await Store.Indexes.QueryAsync(query, 2, 100_000, default);
+        var second = await Store.Indexes.QueryAsync(query with { After = first!.Keys[^1].Position }, 2, 100_000, default);
+
+        Assert.Equal(["k2049", "k2048", "k2047", "k2046"], first.Keys.Concat(second!.Keys).Select(key => key.Position.Key));
+    }
+
     private protected static KeyCommit Commit(KeyVersion before, int number, bool isIndexed) => new()
     {
         Before = before,

@@ -82,10 +82,17 @@ internal readonly record struct QueryPosition(byte[] Value, string Key)
 /// <param name="Source">The condition whose index is read; null to read the service's keys.</param>
 internal sealed record QueryPlan(KeyQuery Query, IndexRange? Source)
 {
+    /// <summary>The number of source rows after which a count may stop; null for no limit. Only the planner's counts have one.</summary>
+    public long? ScanLimit { get; init; }
+
     /// <summary>Whether the source has its rows in the order of the result, so that reading can stop when a page is full.</summary>
     public bool IsInOrder => Query.SortIndex is { } index ? Source?.Index == index : Source is null or { IsSingleValue: true };
 
     /// <summary>Returns the plan that counts the rows of this plan's source.</summary>
     public QueryPlan ToProbe() => new(
         new(Query.Service, Source is { IsSingleValue: false } ? TextRange.All : Query.Keys, Source is null ? [] : [Source]), Source);
+
+    /// <summary>Returns the plan that counts the rows of this plan's ordered source after the previous page.</summary>
+    public QueryPlan ToRemainderProbe() =>
+        new(ToProbe().Query with { SortIndex = Query.SortIndex, IsDescending = Query.IsDescending, After = Query.After }, Source);
 }

@@ -36,7 +36,19 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCol
                 + $"and not exists (select 1 from mesh_index_backlog where index_id = {id})").Prepend("true"));
 
     /// <summary>Returns a query for the number of matching keys, up to a limit.</summary>
-    public string Count(long limit) => $"select count(*) from (select 1 from {Rows()} {SourceOrder("")} limit {Add(limit)}) as matches";
+    public string Count(long limit)
+    {
+        if (plan.ScanLimit is not { } scanLimit)
+        {
+            return $"select count(*) from (select 1 from {Rows()} {SourceOrder("")} limit {Add(limit)}) as matches";
+        }
+
+        // A source with several values is not ordered by key, so keys outside the range must count as scanned rows.
+        var source = SourceRows(plan.ToProbe().Query.Keys);
+        var scanned = $"select d.key from {source} {SourceOrder(Query.IsDescending ? " desc" : "")} limit {Add(scanLimit)}";
+        var matches = Filter($"({scanned}) d where {Between("d.key", Query.Keys)}");
+        return $"select count(*) from (select 1 from {matches} limit {Add(limit)}) as matches";
+    }
 
     /// <summary>Returns a query for the columns <c>key</c> and <c>sort</c> of a page, in order. Without a sort index, <c>sort</c> is 0.</summary>
     public string Page(int limit)
@@ -59,12 +71,19 @@ internal sealed class QuerySql(QueryPlan plan, int firstParameter, string keyCol
     private string SourceOrder(string direction) =>
         plan.Source is null ? $"order by d.key{direction}" : $"order by d.value{direction}, {IndexKey}{direction}";
 
-    private string Rows()
+    private string Rows() => Filter(SourceRows(Query.Keys));
+
+    private string SourceRows(TextRange all)
     {
-        var keys = plan.IsInOrder && Query.SortIndex is null && Query.After is { } after ? Query.Keys.Skip(after.Key, Query.IsDescending) : Query.Keys;
-        var source = plan.Source is { } range
+        var keys = plan.IsInOrder && Query.SortIndex is null && Query.After is { } after ? all.Skip(after.Key, Query.IsDescending) : all;
+        return plan.Source is { } range
             ? IndexRows(range, keys)
             : $"mesh_state d where d.service = {Add(Query.Service)} and d.state is not null and {Between("d.key", keys)}";
+    }
+
+    /// <summary>Adds the other conditions to the <c>where</c> clause of the source.</summary>
+    private string Filter(string source)
+    {
         var filters = Query.Conditions
             .Where(condition => condition != plan.Source)
             .Select(condition => Lookup(

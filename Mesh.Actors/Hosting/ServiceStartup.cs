@@ -86,6 +86,7 @@ internal sealed class ServiceStartup(
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
                     sweep.Start();
                     StartKeptKeySweeps();
+                    StartEmptyKeySweep();
                     provider.GetRequiredService<VersionWatch>().Start();
                     runtime.HasServices = true;
                     mesh.Tell(MeshActor.FindCluster.Instance, ActorRefs.NoSender);
@@ -121,6 +122,12 @@ internal sealed class ServiceStartup(
                 HoldsReminders = store.HoldsReminders,
             });
         KeptKeySweep.StartAll([.. sweeps], store.Connection, store.Clock, lifetime.ApplicationStopping);
+    }
+
+    private void StartEmptyKeySweep()
+    {
+        var hosts = runtime.Services.All.OfType<KeyedHost>().Where(host => host.Definition is { IsDurable: true, IsStrict: true });
+        _ = new EmptyKeySweep([.. hosts], store.Connection, store.Clock).RunAsync(lifetime.ApplicationStopping);
     }
 
     private async Task OpenStoreAsync(Action onAwaited, CancellationToken cancellation)

@@ -26,6 +26,7 @@ internal sealed class StateStore : IAsyncDisposable
     private readonly GroupRunner _takes;
     private readonly GroupRunner _comparisons;
     private readonly GroupRunner _sends;
+    private readonly GroupRunner _releases;
     private readonly ReadQueue _reads;
     private readonly RowCleanup _rowCleanup;
     private readonly RowCleanup _inboxCleanup;
@@ -53,6 +54,7 @@ internal sealed class StateStore : IAsyncDisposable
             group => TakeEntry.RunAsync(database, group, DueClock),
             Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
         _comparisons = new GroupRunner(group => CompareEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
+        _releases = new GroupRunner(group => ReleaseEntry.RunAsync(database, group), maxGroups: 1, options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
         _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, ReplyRemovalInterval, ReplyRemovalInterval);
     }
@@ -97,7 +99,7 @@ internal sealed class StateStore : IAsyncDisposable
 
     /// <summary>Whether a claim, a commit, a send or a read is waiting or running.</summary>
     public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
-        || ApplicationTables is { IsBusy: true };
+        || _releases.IsBusy || ApplicationTables is { IsBusy: true };
 
     private TimeProvider DueClock => _options.DueClock ?? _options.Clock;
 
@@ -234,14 +236,38 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>
     /// Deletes the row of a key that holds nothing, when its owner passivates it. A key with state, reminders or another owner stays.
     /// </summary>
-    /// <exception cref="StoreUnavailableException">The store could not be reached in time. The row stays, which does no harm.</exception>
-    public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp) => _reads.RunAsync(
+    /// <remarks>
+    /// Concurrent calls share a statement, and closing the store waits for them, so the caller need not wait. If the queue is full or the
+    /// store fails, the row stays for <see cref="RemoveEmptyKeysAsync"/>.
+    /// </remarks>
+    public Task ReleaseAsync(KeyVersion key, CancellationToken giveUp)
+    {
+        var entry = new ReleaseEntry(key, _options.Resumption, giveUp);
+        return RunAsync(_releases, entry, entry.Result);
+    }
+
+    /// <summary>Deletes the empty rows in one page of a service's keys. Returns the start of the next page, or null at the end.</summary>
+    /// <param name="service">The service.</param>
+    /// <param name="from">The first key of the page.</param>
+    /// <param name="isUnused">
+    /// Returns whether no node has a key in memory. It is called after the row was read, so a key that is loaded later has a new claim, and
+    /// keeps its row. A wrong answer loses no data, but the next commit of the key's owner fails.
+    /// </param>
+    /// <exception cref="DatabaseException">The store failed. The method does not retry.</exception>
+    public Task<string?> RemoveEmptyKeysAsync(string service, string from, Func<string, bool> isUnused) => Jobs.RunAsync(
+        StoreJobs.EmptyKeyCleanup,
         async () =>
         {
-            await _database.ReleaseAsync(key.Key, key.Claim).ConfigureAwait(false);
-            return true;
+            var page = await _database.FindEmptyKeysAsync(service, from).ConfigureAwait(false);
+            KeyVersion[] unused = [.. page.Keys.Where(row => isUnused(row.Key.Key))];
+            if (unused.Length > 0)
+            {
+                await _database.ReleaseAsync(unused).ConfigureAwait(false);
+            }
+
+            return page.Next;
         },
-        giveUp);
+        service);
 
     /// <summary>
     /// Returns the messages that are ready in a key's mailbox, in order, as a <see cref="MailboxBatch"/>. Only for keys that the caller has
@@ -356,7 +382,7 @@ internal sealed class StateStore : IAsyncDisposable
         await _removal.ConfigureAwait(false);
         await _rowCleanup.DisposeAsync().ConfigureAwait(false);
         await _inboxCleanup.DisposeAsync().ConfigureAwait(false);
-        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _sends];
+        GroupRunner[] runners = [_claims, _commits, _takes, _comparisons, _sends, _releases];
         await Task.WhenAll(runners.Select(runner => runner.DisposeAsync().AsTask())).ConfigureAwait(false);
         await _database.DisposeAsync().ConfigureAwait(false);
     }

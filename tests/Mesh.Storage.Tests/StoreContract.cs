@@ -175,6 +175,52 @@ public abstract class StoreContract : StoreTest
     }
 
     [StoreFact]
+    public async Task ReleaseAsync_StoreClosesAtOnce_DeletesAllRows()
+    {
+        foreach (var key in await Task.WhenAll(Enumerable.Range(0, 500).Select(number => ClaimAsync($"{number}"))))
+        {
+            _ = Store.ReleaseAsync(key, default);
+        }
+
+        await ReopenAsync();
+
+        Assert.Equal(0L, await Beside.QueryAsync("select count(*) from mesh_state"));
+    }
+
+    [StoreFact]
+    public async Task ReleaseAsync_KeyWasUsedAfterItWasFound_KeepsItsRow()
+    {
+        var (committed, deleted) = (await ClaimAsync("committed"), await ClaimAsync("deleted"));
+        await ClaimAsync("claimed");
+        var found = await Database.FindEmptyKeysAsync("account", "");
+        var claimed = await ClaimAsync("claimed");
+        await CommitAsync(committed, null);
+
+        await Database.ReleaseAsync(found.Keys);
+
+        Assert.Equal(CommitOutcome.Committed, await CommitAsync(claimed, "1"));
+        Assert.Equal(CommitOutcome.Committed, await CommitAsync(committed with { Version = 1 }, "1"));
+        Assert.Equal(CommitOutcome.ClaimLost, await CommitAsync(deleted, "1"));
+    }
+
+    [StoreFact]
+    public async Task RemoveEmptyKeysAsync_TwoPages_KeepsOnlyKeysWithDataOrInUse()
+    {
+        var keys = await Task.WhenAll(Enumerable.Range(0, EmptyKeyPage.RowCount + 5).Select(number => ClaimAsync($"{number:0000}")));
+        await CommitAsync(keys[0], "1");
+        await Store.CommitAsync(new KeyCommit { Before = keys[1], Reminders = Json("{}") }, default);
+        var entries = new CollectionWrites(ClearsAll: false, [new("lines", IsCleared: false, [new("a", Json("1"))])]);
+        await Store.CommitAsync(new KeyCommit { Before = keys[2], Collections = entries }, default);
+
+        var next = await Store.RemoveEmptyKeysAsync("account", "", key => key != "0003");
+        Assert.Equal(9L, await Beside.QueryAsync("select count(*) from mesh_state"));
+
+        Assert.Null(await Store.RemoveEmptyKeysAsync("account", next!, _ => true));
+        Assert.Equal(4L, await Beside.QueryAsync("select count(*) from mesh_state"));
+        Assert.Equal("0003", await Beside.QueryAsync("select max(key) from mesh_state"));
+    }
+
+    [StoreFact]
     public async Task RepliesAreKeptForAWholePeriodAfterTheirOwn()
     {
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("anna"), Reply = new StoredReply(Guid.Empty, 0, []) }, default);

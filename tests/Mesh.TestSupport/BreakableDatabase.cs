@@ -73,7 +73,9 @@ internal sealed class BreakableDatabase(IStateDatabase database) : IStateDatabas
         return await database.FindReplyAsync(id);
     }
 
-    public Task ReleaseAsync(DurableKey key, long claim) => database.ReleaseAsync(key, claim);
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => database.ReleaseAsync(keys);
+
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => database.FindEmptyKeysAsync(service, from);
 
     public async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)

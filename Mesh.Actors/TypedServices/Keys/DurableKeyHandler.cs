@@ -87,7 +87,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         await order.RunAsync(async (_, cancellationToken) =>
         {
             await _mailbox.StopAsync(cancellationToken).ConfigureAwait(false);
-            await _context.StoredKey.ReleaseAsync(cancellationToken).ConfigureAwait(false);
+            _context.StoredKey.Release();
         }).ConfigureAwait(false);
     }
 }

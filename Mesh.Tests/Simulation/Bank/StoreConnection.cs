@@ -59,7 +59,10 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public Task<StoredReply?> FindReplyAsync(Guid id) => RunAsync(database => database.FindReplyAsync(id));
 
-    public Task ReleaseAsync(DurableKey key, long claim) => RunAsync(database => Done(database.ReleaseAsync(key, claim)));
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => RunAsync(database => Done(database.ReleaseAsync(keys)));
+
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) =>
+        RunAsync(database => database.FindEmptyKeysAsync(service, from));
 
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>

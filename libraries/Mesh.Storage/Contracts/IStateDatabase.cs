@@ -101,8 +101,11 @@ internal interface IStateDatabase : IAsyncDisposable
         return found;
     }
 
-    /// <summary>Deletes a key's row if the key has no data and the claim still matches.</summary>
-    Task ReleaseAsync(DurableKey key, long claim);
+    /// <summary>Deletes the row of each key that has no data, if its claim and version still match. May skip a locked row.</summary>
+    Task ReleaseAsync(IReadOnlyList<KeyVersion> keys);
+
+    /// <summary>Reads a page of a service's rows, starting at a given key, and returns the keys that have no data.</summary>
+    Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from);
 
     /// <summary>
     /// Returns the messages that are ready in each mailbox, by number, up to that mailbox's limit and

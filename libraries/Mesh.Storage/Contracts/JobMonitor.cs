@@ -72,7 +72,8 @@ internal static class StoreJobs
     public const string RowCleanup = "row-cleanup";
     public const string IndexBuild = "index-build";
     public const string InboxCleanup = "inbox-cleanup";
+    public const string EmptyKeyCleanup = "empty-key-cleanup";
 
     public static IReadOnlyList<string> All { get; } =
-        [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild, InboxCleanup];
+        [ReplyCleanup, ReminderSearch, MessageSearch, BacklogCount, NodeTable, RowCleanup, IndexBuild, InboxCleanup, EmptyKeyCleanup];
 }

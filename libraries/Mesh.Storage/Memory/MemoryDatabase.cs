@@ -80,7 +80,11 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     public Task<StoredReply?> FindReplyAsync(Guid id) => RunAsync(tables => (tables, tables.FindReply(id)));
 
     /// <inheritdoc/>
-    public Task ReleaseAsync(DurableKey key, long claim) => RunAsync(tables => (tables.Release(key, claim), true));
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) =>
+        RunAsync(tables => (keys.Aggregate(tables, (rest, key) => rest.Release(key)), true));
+
+    /// <inheritdoc/>
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => ReadAsync(tables => tables.FindEmptyKeys(service, from));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(

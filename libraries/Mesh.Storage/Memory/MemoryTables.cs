@@ -43,10 +43,20 @@ internal sealed partial record MemoryTables
         this with { Rows = Rows.SetItem(claim.Key, new StoredRow(claim.Claim, Read(claim.Key)?.Stored ?? StoredState.None)) };
 
     /// <inheritdoc cref="IStateDatabase.ReleaseAsync"/>
-    public MemoryTables Release(DurableKey key, long claim) =>
-        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } row && row.Claim == claim && Collections.List(key).Count == 0
-            ? this with { Rows = Rows.Remove(key) }
+    public MemoryTables Release(KeyVersion key) =>
+        Read(key.Key) is { } row && row.Claim == key.Claim && row.Stored.Version == key.Version && IsEmpty(key.Key)
+            ? this with { Rows = Rows.Remove(key.Key) }
             : this;
+
+    /// <inheritdoc cref="IStateDatabase.FindEmptyKeysAsync"/>
+    public EmptyKeyPage FindEmptyKeys(string service, string from) => EmptyKeyPage.Create([.. Rows
+        .Where(row => row.Key.Service == service && TextOrder.Instance.Compare(row.Key.Key, from) >= 0)
+        .OrderBy(row => row.Key.Key, TextOrder.Instance)
+        .Take(EmptyKeyPage.RowCount)
+        .Select(row => (new KeyVersion(row.Key, row.Value.Claim, row.Value.Stored.Version), IsEmpty(row.Key)))]);
+
+    private bool IsEmpty(DurableKey key) =>
+        Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } && Collections.List(key).Count == 0;
 
     /// <summary>Stores the state and the reminders of a commit, or returns null if a guard rejects it.</summary>
     public MemoryTables? CommitState(KeyCommit commit, StoreSafeguards safeguards)

@@ -16,7 +16,8 @@ internal sealed class PostgresCollections(PostgresConnections connections) : ICo
 
     private const string Count = $"""
         select {Version}, coalesce((select size {Collection}), 0)
-               - (select count(*) from mesh_entry where collection = (select id {Collection}) and entry = any ($4)),
+               - (select count(distinct (select entry from mesh_entry where collection = (select id {Collection}) and entry = excluded))
+                    from unnest($4) as excluded),
                {PostgresStatements.FailsOnStandby}
         """;
 

@@ -72,6 +72,11 @@ internal sealed class PostgresDatabase : IStateDatabase
     /// <inheritdoc/>
     public StoreFindings Findings => _inspector.Findings;
 
+    private PostgresEmptyKeys EmptyKeys => new(_connections, _canUseCollectionTables);
+
+    /// <summary>Borrows a session that runs this database's statements, so that a test can observe their plans.</summary>
+    public Task<PostgresSession> BorrowSessionAsync() => _connections.OpenAsync(default);
+
     /// <inheritdoc/>
     public async Task OpenAsync(CancellationToken cancellation)
     {
@@ -149,14 +154,12 @@ internal sealed class PostgresDatabase : IStateDatabase
     public Task<IReadOnlyList<Guid>> FindReplyIdsAsync(IReadOnlyList<Guid> ids) => _replies.FindIdsAsync(ids);
 
     /// <inheritdoc/>
-    public Task ReleaseAsync(DurableKey key, long claim) => _connections.RunAsync(
-        _canUseCollectionTables ? PostgresStatements.ReleaseUnlessCollections : PostgresStatements.Release,
-        parameters =>
-        {
-            Add(parameters, key);
-            parameters.Add(new NpgsqlParameter<long> { TypedValue = claim });
-        },
-        rows => Task.FromResult(true));
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => EmptyKeys.ReleaseAsync(keys);
+
+    /// <inheritdoc/>
+    /// <remarks>A role that may not read the collections cannot tell which keys are empty.</remarks>
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) =>
+        _hasCollectionTables && !_canUseCollectionTables ? Task.FromResult(new EmptyKeyPage([], null)) : EmptyKeys.FindAsync(service, from);
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(

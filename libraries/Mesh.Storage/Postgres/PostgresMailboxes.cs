@@ -7,16 +7,20 @@ namespace Mesh.Storage.Postgres;
 internal sealed class PostgresMailboxes(PostgresConnections connections)
 {
     /// <summary>Postponed and parked messages have their own index, so that a mailbox full of them is as fast as any other.</summary>
+    /// <remarks>
+    /// Each search can use only one index. With <c>key = k.key</c>, the primary key would also have the order of the ready messages.
+    /// With <c>due &lt;= $3</c>, the index of the whole service's due messages would apply; the planner cannot infer that from a pair.
+    /// </remarks>
     public const string Take = """
         with unsynced as (select set_config('synchronous_commit', 'off', true)), found as materialized (
           select k.n, m.seq, m.method, m.body, m.tries, m.id
             from unsynced, unnest($1, $2, $4) with ordinality as k(service, key, most, n) cross join lateral (
               select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
                 from ((select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key = k.key and not parked order by seq limit k.most)
+                        where service = k.service and key between k.key and k.key and not parked order by key, seq limit k.most)
                       union all
                       (select * from (select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key = k.key and parked and due <= $3 order by due limit 256) as postponed
+                        where service = k.service and key = k.key and parked and (due, 0) <= ($3, 0) order by due limit 256) as postponed
                         order by seq limit k.most)) as waiting
             ) m
            where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
@@ -33,9 +37,13 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
          where seq = $1 and id is not distinct from $4 and service = $5 and key = $6
         """;
 
-    // 100 is MessageTries.StoredIfForbidden.
-    public const string FindPostponed =
-        "select seq from mesh_message where service = $1 and key = $2 and parked and (due is null or due > $3) and tries <> 100 limit 1";
+    // 100 is MessageTries.StoredIfForbidden. Two searches skip the due messages; see Take for the pair.
+    public const string FindPostponed = """
+        select seq from mesh_message where service = $1 and key = $2 and parked and (due, 0) > ($3, 0) and tries <> 100
+        union all
+        select seq from mesh_message where service = $1 and key = $2 and parked and due is null and tries <> 100
+        limit 1
+        """;
 
     public const string Count = """
         select count(*) from (

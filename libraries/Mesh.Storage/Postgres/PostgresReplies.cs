@@ -28,18 +28,25 @@ internal sealed class PostgresReplies(PostgresConnections connections, OlderNode
     /// <summary>
     /// The same for reminders that no longer exist, and did not become messages. Their replies are deleted in the next run.
     /// </summary>
+    /// <remarks>
+    /// No index has the IDs of messages. So a reminder stays while more than 100 ready messages wait for its key, and each key's
+    /// postponed and parked messages are read at most once for a page. <c>is not true</c> makes the planner hash their IDs.
+    /// </remarks>
     public const string RemoveReminders = """
         with page as materialized (
           select id, service, key, mark from mesh_origin where id > $1 order by id limit 1000
-        ), gone as (
-          delete from mesh_origin o using page p
-           where o.id = any (array[p.id]) and case -- in a case each is a search of its index, and never a join of whole tables
+        ), ended as materialized (
+          select id, service, key from page p
+           where case -- in a case each is a search of its index, and never a join of whole tables
              when exists (select from mesh_state s
                            where s.service = any (array[p.service]) and s.key = p.key and position(p.mark in s.reminders::text) > 0) then false
-             when exists (select from mesh_message m
-                           where m.service = any (array[p.service]) and m.key = p.key and m.id = p.id and not m.parked) then false
-             else not exists (select from mesh_message m
-                           where m.service = any (array[p.service]) and m.key = p.key and m.id = p.id and m.parked) end
+             else (select count(*) <= 100 and bool_or(ready.id = p.id) is not true from (
+                     select id from mesh_message where service = p.service and key = p.key and not parked limit 101) as ready) end
+        ), parked as materialized (
+          select unnest(array(select id from mesh_message where service = k.service and key = k.key and parked and id is not null)) as id
+            from (select distinct service, key from ended) as k
+        ), gone as (
+          delete from mesh_origin where id = any (array(select id from ended where (id in (select id from parked)) is not true))
         )
         select id from page order by id desc limit 1
         """;

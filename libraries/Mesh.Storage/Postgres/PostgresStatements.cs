@@ -9,10 +9,14 @@ internal static class PostgresStatements
     /// Statistics that were taken on empty tables would make PostgreSQL read whole tables, or all of a mailbox for its first message; and
     /// only a nested loop locks rows in the order of the arrays. A statement that has waited for a lock must see what its holder committed.
     /// </summary>
+    /// <remarks>
+    /// A sort reads all rows before a limit applies. Without sorts, the planner must take the index that has a statement's order. So a
+    /// statement with a limit needs an order that only the intended index has. PostgreSQL still sorts where no index has the order.
+    /// </remarks>
     private static readonly (string Name, string Value)[] Settings =
     [
         ("enable_seqscan", "off"), ("enable_bitmapscan", "off"), ("enable_hashjoin", "off"), ("enable_mergejoin", "off"), ("jit", "off"),
-        ("plan_cache_mode", "force_generic_plan"), ("default_transaction_isolation", "read committed"),
+        ("enable_sort", "off"), ("plan_cache_mode", "force_generic_plan"), ("default_transaction_isolation", "read committed"),
         ("lock_timeout", "2s"), ("statement_timeout", "5s"), ("idle_in_transaction_session_timeout", "30s"),
     ];
 
@@ -40,8 +44,11 @@ internal static class PostgresStatements
     public static string SettingsOfConnection(int processId) =>
         $"select pg_backend_pid() <> {processId}, {Set($"pg_backend_pid() <> {processId}")}";
 
+    /// <summary>PostgreSQL 12 has no incremental sorts, and would refuse their setting.</summary>
     private static string Set(string isLocal) =>
-        string.Join(", ", Settings.Select(setting => $"set_config('{setting.Name}', '{setting.Value}', {isLocal})"));
+        string.Join(", ", Settings.Select(setting => $"set_config('{setting.Name}', '{setting.Value}', {isLocal})"))
+        + ", case when current_setting('enable_incremental_sort', true) is not null "
+        + $"then set_config('enable_incremental_sort', 'off', {isLocal}) end";
 
     /// <summary>
     /// Claims keys, and makes rows that are missing. It syncs nothing: a claim that a crash undoes is found by the check after a lost
@@ -89,13 +96,6 @@ internal static class PostgresStatements
 
     /// <summary>Replies are in the last three tables, and those of nodes that know version 2 of the tables in the first three.</summary>
     private const string OfThisBuild = "slot > 2";
-
-    /// <summary>Deletes a row that holds nothing.</summary>
-    public const string Release =
-        "delete from mesh_state s where service = $1 and key = $2 and claim = $3 and state is null and reminders is null and wake is null";
-
-    /// <summary>Does the same in a database that has the tables of collections.</summary>
-    public const string ReleaseUnlessCollections = $"{Release} and not {PostgresCollections.KeyHasAny}";
 
     /// <summary>
     /// Writes what requests write, with commits as safe as theirs. What it stores goes with the old replies, so that it leaves no dead

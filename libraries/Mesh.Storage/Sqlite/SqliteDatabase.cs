@@ -69,8 +69,12 @@ internal sealed class SqliteDatabase : IStateDatabase
     public Task<StoredReply?> FindReplyAsync(Guid id) => _reader!.RunAsync(session => _replies.Find(session, id));
 
     /// <inheritdoc/>
-    public Task ReleaseAsync(DurableKey key, long claim) =>
-        _writer!.WriteAsync(isDurable: false, session => SqliteStatements.Release(session, key, claim));
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) =>
+        _writer!.WriteAsync(isDurable: false, session => keys.Sum(key => SqliteStatements.Release(session, key)));
+
+    /// <inheritdoc/>
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) =>
+        _queries!.RunAsync(session => SqliteStatements.FindEmptyKeys(session, service, from));
 
     /// <inheritdoc/>
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(

@@ -5,6 +5,8 @@ namespace Mesh.Storage.Sqlite;
 /// <summary>The SQL statements. JSON goes in and out as UTF-8, so that it needs no conversion.</summary>
 internal sealed class SqliteStatements(SqliteReplies replies)
 {
+    private const string IsEmpty = $"state is null and reminders is null and wake is null and not {SqliteCollections.KeyHasAny}";
+
     /// <summary>Selects one message. Parameters 0 to 3 are its number, its id, and the service and key of its receiver.</summary>
     public const string MessageCondition = "seq = $0 and id is $1 and service = $2 and key = $3";
 
@@ -37,10 +39,15 @@ internal sealed class SqliteStatements(SqliteReplies replies)
         key.Service, key.Key);
 
     /// <summary>Deletes a row that holds nothing.</summary>
-    public static int Release(SqliteSession session, DurableKey key, long claim) => session.Execute(
-        "delete from mesh_state as s where service = $0 and key = $1 and claim = $2 and state is null and reminders is null and wake is null "
-        + $"and not {SqliteCollections.KeyHasAny}",
-        key.Service, key.Key, claim);
+    public static int Release(SqliteSession session, KeyVersion key) => session.Execute(
+        $"delete from mesh_state as s where service = $0 and key = $1 and claim = $2 and version = $3 and {IsEmpty}",
+        key.Key.Service, key.Key.Key, key.Claim, key.Version);
+
+    /// <inheritdoc cref="IStateDatabase.FindEmptyKeysAsync"/>
+    public static EmptyKeyPage FindEmptyKeys(SqliteSession session, string service, string from) => EmptyKeyPage.Create(session.All(
+        $"select key, claim, version, {IsEmpty} from mesh_state as s where service = $0 and key >= $1 order by key limit $2",
+        row => (new KeyVersion(new(service, row.GetString(0)), row.GetInt64(1), row.GetInt64(2)), row.GetBoolean(3)),
+        service, from, EmptyKeyPage.RowCount));
 
     /// <summary>Flushes all commits to disk; a reader may delay that until the next time.</summary>
     public static bool SyncAll(SqliteSession session) => session.First("pragma wal_checkpoint(passive)", row => row.GetInt64(0) == 0);

@@ -40,7 +40,6 @@ public sealed partial class PostgresPlanTests : StoreTest
                 """);
 
             await AssertAsync("mesh_state_pkey", PostgresStatements.Read, "text, text");
-            await AssertAsync("mesh_state_pkey", PostgresStatements.Release, "text, text, bigint");
             await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.One, hasOlder: false), One);
             await AssertAsync($"{Period} {Replies} mesh_state_pkey", PostgresStatements.Commit(CommitGroup.States, hasOlder: false), states);
             await AssertAsync(
@@ -53,7 +52,7 @@ public sealed partial class PostgresPlanTests : StoreTest
                 $"{states}, bigint[], uuid[], bigint[], bytea[], boolean[], bigint[], uuid[]");
             await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds(hasOlder: false), "uuid[]");
             await AssertAsync(
-                "(mesh_message_due )?mesh_message_key (mesh_message_parked )?mesh_message_pkey",
+                "mesh_message_key mesh_message_parked mesh_message_pkey",
                 PostgresMailboxes.Take,
                 "text[], text[], timestamptz, bigint[]");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text");
@@ -62,17 +61,17 @@ public sealed partial class PostgresPlanTests : StoreTest
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindMail, "text, text");
             await AssertAsync("mesh_answer_pkey mesh_message_pkey mesh_origin_pkey", PostgresReplies.RemoveAnswers, "uuid");
             await AssertAsync("mesh_message_key mesh_message_parked mesh_origin_pkey mesh_state_pkey", PostgresReplies.RemoveReminders, "uuid");
-            await AssertAsync("mesh_message_due mesh_state_(due|wake)", PostgresMailboxes.FindDue, "text, timestamptz, text, timestamptz");
+            await AssertAsync("mesh_message_due mesh_state_due", PostgresMailboxes.FindDue, "text, timestamptz, text, timestamptz");
             await AssertAsync("mesh_message_key", PostgresMailboxes.FindServicesWithMail, "text[]");
             await AssertAsync(
-                "mesh_message_due mesh_state_(due|wake)", PostgresMailboxes.FindServicesWithDueWork, "text[], timestamptz, timestamptz");
+                "mesh_message_due mesh_state_due", PostgresMailboxes.FindServicesWithDueWork, "text[], timestamptz, timestamptz");
         }
     }
 
     [GeneratedRegex(@"(?<scan>\w+ Scan)(?: Backward)?(?: using (?<index>\w+))? on mesh_[^\n]*(?<condition>\n +Index Cond)?")]
     private static partial Regex Scans { get; }
 
-    /// <param name="indexes">A pattern for their names, in order. Which of two that fit is taken may depend on the number of rows.</param>
+    /// <param name="indexes">A pattern for their names, in order.</param>
     /// <param name="sql">The statement.</param>
     /// <param name="types">Those of its parameters.</param>
     private async Task AssertAsync(string indexes, string sql, string types)

@@ -81,7 +81,7 @@ public sealed class SqliteCheckTests : StoreTest
         var other = await Beside.BlockAsync();
         var (check, clear) = (Store.Archive.PingAsync(default), Store.Archive.ClearAsync(Key("anna")));
 
-        await Assert.ThrowsAsync<DatabaseException>(() => Database.ReleaseAsync(Key("bob"), 1));
+        await Assert.ThrowsAsync<DatabaseException>(() => Database.ReleaseAsync([new(Key("bob"), 1, 0)]));
         var fault = await Assert.ThrowsAsync<DatabaseException>(() => Store.Archive.PingAsync(new CancellationToken(canceled: true)));
         Mentions.All(fault.Message, "another process");
         await other.DisposeAsync();

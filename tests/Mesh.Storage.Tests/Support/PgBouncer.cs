@@ -48,9 +48,9 @@ internal sealed class PooledTestDatabase(PgBouncer pooler) : TestDatabase
 
     public override async ValueTask DisposeAsync()
     {
-        if (_source is not null)
-        {
-            await _source.DisposeAsync();
-        }
+        // The pooler would keep its connections to each test's database, until the server has none left.
+        await QueryAsync(
+            $"select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '{_name}' and pid <> pg_backend_pid()");
+        await Source.DisposeAsync();
     }
 }

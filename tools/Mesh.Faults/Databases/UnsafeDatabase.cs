@@ -88,7 +88,9 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public Task<StoredReply?> FindReplyAsync(Guid id) => inner.FindReplyAsync(id);
 
-    public Task ReleaseAsync(DurableKey key, long claim) => inner.ReleaseAsync(key, claim);
+    public Task ReleaseAsync(IReadOnlyList<KeyVersion> keys) => inner.ReleaseAsync(keys);
+
+    public Task<EmptyKeyPage> FindEmptyKeysAsync(string service, string from) => inner.FindEmptyKeysAsync(service, from);
 
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => inner.PostponeAsync(key, message, tries, due);
 

@@ -292,21 +292,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
     }
 
-    /// <summary>Removes the key's row from the store if the key is empty.</summary>
-    public async Task ReleaseAsync(CancellationToken cancellationToken)
+    /// <summary>Queues the removal of the key's row if the key is empty. The key's next claim can come before or after that.</summary>
+    public void Release()
     {
-        if (_loaded is not { IsEmpty: true } loaded)
+        if (_loaded is { IsEmpty: true } loaded)
         {
-            return;
-        }
-
-        try
-        {
-            await store.Store.ReleaseAsync(loaded.Version, cancellationToken).ConfigureAwait(false);
-        }
-        catch (StoreUnavailableException)
-        {
-            // An empty row stays. The key's next owner removes it.
+            _ = store.Store.ReleaseAsync(loaded.Version, CancellationToken.None);
         }
     }
 

@@ -1,0 +1,71 @@
+using Mesh.Services;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Deletes the empty rows that keys did not delete when they left memory, for example because their node crashed.</summary>
+/// <remarks>
+/// An empty row holds the claim of a key that may be in use, and only the key's owner knows that. So each node deletes only rows of its own
+/// keys. No index has the empty rows, so a pass reads all rows of the node's services, and a larger table is read less often.
+/// </remarks>
+/// <param name="hosts">The node's services that store their keys.</param>
+/// <param name="connection">The node's store.</param>
+/// <param name="clock">Times the pauses.</param>
+internal sealed class EmptyKeySweep(IReadOnlyList<KeyedHost> hosts, StoreConnection connection, TimeProvider clock)
+{
+    private static readonly TimeSpan StartDelay = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan PagePause = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MinPassPause = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxPassPause = TimeSpan.FromDays(7);
+    private static readonly TimeSpan PassPausePerPage = TimeSpan.FromSeconds(20);
+
+    /// <summary>Runs passes until the node stops.</summary>
+    public async Task RunAsync(CancellationToken stopping)
+    {
+        var pause = StartDelay;
+        while (hosts.Count > 0 && await TryWaitAsync(pause, stopping).ConfigureAwait(false))
+        {
+            var pages = 0;
+            foreach (var host in hosts)
+            {
+                pages += await SweepAsync(host, stopping).ConfigureAwait(false);
+            }
+
+            pause = new(Math.Clamp(pages * PassPausePerPage.Ticks, MinPassPause.Ticks, MaxPassPause.Ticks));
+        }
+    }
+
+    /// <summary>Reads all rows of one service, and returns the number of pages.</summary>
+    private async Task<int> SweepAsync(KeyedHost host, CancellationToken stopping)
+    {
+        var (pages, pause) = (0, TimeSpan.Zero);
+        var from = "";
+        while (from is not null && await TryWaitAsync(pause, stopping).ConfigureAwait(false))
+        {
+            try
+            {
+                from = await connection.Store.RemoveEmptyKeysAsync(host.Definition.Name, from, IsUnused).ConfigureAwait(false);
+                pages++;
+                pause = PagePause;
+            }
+            catch (Exception exception) when (exception is DatabaseException or InvalidOperationException)
+            {
+                pause = RetryPause; // the store has failed or is closed; its job monitor reports a cleanup that keeps failing
+            }
+        }
+
+        return pages;
+
+        // Another cluster that uses the store may have any key in memory.
+        bool IsUnused(string key) => !connection.Sharing.Status.MustCompare
+            && host.RefusalOf(host.PositionOf(key), out var isGaining) is null && !isGaining
+            && !host.Activations.ContainsKey(key);
+    }
+
+    private async Task<bool> TryWaitAsync(TimeSpan pause, CancellationToken stopping)
+    {
+        await Task.Delay(pause, clock, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return !stopping.IsCancellationRequested;
+    }
+}

@@ -25,6 +25,9 @@ internal sealed class ReplicaBootstrap(
     /// <summary>How long a node must be on a smaller side, or in a smaller cluster, before it acts. Rows lag behind by a second or two.</summary>
     public static readonly TimeSpan OutnumberedFor = TimeSpan.FromSeconds(5);
 
+    /// <summary>How long a smaller side waits while the other nodes are still members. <see cref="RemovalDelay"/> has the reason.</summary>
+    private static readonly TimeSpan PartitionedFor = TimeSpan.FromSeconds(35);
+
     private static readonly TimeSpan AskInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Akka needs several replies to join a cluster, and an earlier second attempt would restart the join.</summary>
@@ -194,7 +197,10 @@ internal sealed class ReplicaBootstrap(
         MeshMember[] here = [.. Sides.GetReachable(view).Union(view.Members.Where(member => !member.Reachable && !host.IsSuspect(member)))];
         var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, here);
         _onSmallerSideSince = isOnSmallerSide ? _onSmallerSideSince ?? Now : null;
-        if (Now - _onSmallerSideSince >= OutnumberedFor && node.Safeguards.Applies(ReplicaRule.KeepLargestSide))
+        var mayHeal = view.Members.Any(member => member is { Reachable: false, Status: not MemberStatus.Down })
+            && node.Safeguards.Applies(ReplicaRule.WaitForRunningMembers);
+        var delay = mayHeal ? PartitionedFor : OutnumberedFor;
+        if (Now - _onSmallerSideSince >= delay && node.Safeguards.Applies(ReplicaRule.KeepLargestSide))
         {
             host.End(
                 ExitCode.Removed,

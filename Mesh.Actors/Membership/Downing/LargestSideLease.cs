@@ -29,14 +29,8 @@ internal sealed class LargestSideLease(LeaseSettings settings, ExtendedActorSyst
             return AbandonAsync();
         }
 
-        // A member that only some nodes cannot reach has still seen the latest gossip, so it is on this side.
         var state = Cluster.Get(system).State;
         MeshMember[] members = [.. state.Members.Select(member => MemberRoles.Read(member, !state.Unreachable.Contains(member)))];
-        if (!Sides.IsOnLargestSide(listing, [.. members.Where(member => member.Reachable || HasSeenGossip(member))]))
-        {
-            return Task.FromResult(false);
-        }
-
         MeshMember[] unreachable = [.. members.Where(member => !member.Reachable)];
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         _delay ??= new(stableAfter, node.Safeguards);
@@ -46,7 +40,8 @@ internal sealed class LargestSideLease(LeaseSettings settings, ExtendedActorSyst
             return AbandonAsync();
         }
 
-        return Task.FromResult(true);
+        // A member that only some nodes cannot reach has still seen the latest gossip, so it is on this side.
+        return Task.FromResult(Sides.IsOnLargestSide(listing, [.. members.Where(member => member.Reachable || HasSeenGossip(member))]));
 
         bool HasSeenGossip(MeshMember member) => state.SeenBy.Contains(member.Address);
     }

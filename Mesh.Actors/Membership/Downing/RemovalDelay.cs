@@ -3,17 +3,21 @@ using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
-/// <summary>Postpones the removal of unreachable replicas once, if they are still running. Not thread-safe.</summary>
+/// <summary>Postpones the decision about a network partition a few times, while unreachable replicas still run. Not thread-safe.</summary>
 /// <remarks>
-/// TCP doubles the pause between its retransmissions, so a network partition of 8 s keeps connections silent for about 14 s. That is longer
-/// than the resolver waits. If a third node reaches both ends of the partition, the resolver would then remove both, although the network
-/// works again. No answer depends on the removal in replica mode, and the removal of a crashed node is not delayed.
+/// The resolver knows only heartbeats, and TCP doubles the pause between their retransmissions. A partition of 8 s keeps connections silent
+/// for about 14 s, and a second partition can extend that to 28 s. The resolver would then remove members although the network works again.
+/// A connection that is silent for 30 s is replaced, so the delay lasts beyond that. No answer depends on the removal in replica mode, and
+/// the removal of a crashed node is not delayed.
 /// </remarks>
 /// <param name="stableAfter">How long a new resolver waits before it decides.</param>
 /// <param name="safeguards">Only tests switch rules off.</param>
 internal sealed class RemovalDelay(TimeSpan stableAfter, Safeguards safeguards)
 {
+    private const int MaxPostponements = 4;
+
     private TimeSpan? _postponedAt;
+    private int _postponements;
 
     /// <summary>Returns whether an unreachable member is known to be running.</summary>
     /// <param name="listing">The node table. Nodes write their rows every second only while they name different leaders.</param>
@@ -27,17 +31,20 @@ internal sealed class RemovalDelay(TimeSpan stableAfter, Safeguards safeguards)
             .Any(member => hasSeenGossip(member) || live.Contains(member.Identity.ToString()));
     }
 
-    /// <summary>Called before the resolver removes running members. Returns false if the previous decision was postponed.</summary>
+    /// <summary>Called before the resolver removes running members. Returns false if the decision was postponed too often.</summary>
     /// <param name="now">The current time, as monotonic time.</param>
     public bool TryPostpone(TimeSpan now)
     {
         // The next decision about the same partition follows after stableAfter and at most one tick of the resolver, which is a second.
-        if (now - _postponedAt < (2 * stableAfter) + TimeSpan.FromSeconds(1) || !safeguards.Applies(ReplicaRule.WaitForRunningMembers))
+        var isSamePartition = now - _postponedAt < (2 * stableAfter) + TimeSpan.FromSeconds(1);
+        _postponements = isSamePartition ? _postponements : 0;
+        if (_postponements == MaxPostponements || !safeguards.Applies(ReplicaRule.WaitForRunningMembers))
         {
             return false;
         }
 
         _postponedAt = now;
+        _postponements++;
         return true;
     }
 }

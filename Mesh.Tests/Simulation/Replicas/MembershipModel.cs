@@ -147,14 +147,14 @@ internal sealed class MembershipModel(SimReplica self, ReplicaWorld world)
         {
             _stable.Since = Now;
         }
-        else if (!Sides.IsOnLargestSide(listing, [.. view.Members.Where(member => member.Reachable || HasSeenGossip(member))]))
-        {
-            Down(_members.Keys.Except(unreachable));
-        }
         else if (RemovalDelay.IsAnyRunning(listing, view.Members.Where(member => !member.Reachable), HasSeenGossip)
             && _removalDelay.TryPostpone(Now))
         {
             _stable.Since = Now;
+        }
+        else if (!Sides.IsOnLargestSide(listing, [.. view.Members.Where(member => member.Reachable || HasSeenGossip(member))]))
+        {
+            Down(_members.Keys.Except(unreachable));
         }
         else
         {

@@ -139,7 +139,7 @@ public sealed class ReplicaRuleTests
         var nodes = await world.StartClusterAsync(nodes: 5);
 
         world.IsPartitioned = (one, other) => (one <= 2) != (other <= 2);
-        await world.RunAsync(seconds: 60);
+        await world.RunAsync(seconds: 90);
 
         Assert.Equal([3, 2], world.ClusterSizes);
         Assert.Equal(nodes[2..], nodes.Intersect(world.Running));
@@ -171,14 +171,32 @@ public sealed class ReplicaRuleTests
         Assert.Equal(hasRule ? [] : [first, second], nodes.Except(world.Running).Select(node => node.Host));
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Partition_TwiceWithinOneRetransmissionPause_EndsNoNode(bool isolatesNode)
+    {
+        // Two partitions of 8 s, 5 s apart: the first retransmission that arrives is the one after 28 s.
+        var world = new ReplicaWorld();
+        var nodes = await world.StartClusterAsync(nodes: 3);
+
+        world.IsPartitioned = (one, other) => isolatesNode ? (one == 1) != (other == 1) : one + other == 3;
+        await world.RunAsync(seconds: 28);
+        world.IsPartitioned = (_, _) => false;
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal([3], world.ClusterSizes);
+        Assert.Empty(nodes.Except(world.Running));
+    }
+
     [Fact]
-    public async Task Partition_BetweenTwoOfThreeLasts_EndsThoseTwoAfterOneDelay()
+    public async Task Partition_BetweenTwoOfThreeLasts_EndsThoseTwoAfterTheDelay()
     {
         var world = new ReplicaWorld();
         var nodes = await world.StartClusterAsync(nodes: 3);
 
         world.IsPartitioned = (one, other) => one + other == 3;
-        await world.RunAsync(seconds: 20);
+        await world.RunAsync(seconds: 42);
 
         Assert.Equal([nodes[2]], nodes.Intersect(world.Running));
     }

@@ -28,6 +28,7 @@ internal static class ReplicaScenarios
         new("52k", "replica mode: all nodes but one are killed, then all, then all stop", Tier.Night, Needs.Postgres, MassKillAsync),
         InReplicaMode("52l", CartScenarios.All, "46"),
         InReplicaMode("52m", BankScenarios.All, "45b"),
+        .. RepeatedPartitionScenarios.All,
     ];
 
     /// <summary>Starts a database that lasts as long as the scenario.</summary>
@@ -67,7 +68,7 @@ internal static class ReplicaScenarios
         {
             await context.DelayAsync(3);
             await context.Network.CutAsync([1], [2]);
-            context.Promise("one node exits", 20, await WaitUntilAsync(context, () => Task.FromResult(supervisor.Ended.Count > 0)));
+            context.Promise("one node exits", 55, await WaitUntilAsync(context, () => Task.FromResult(supervisor.Ended.Count > 0)));
             await PromiseSeparateClustersAsync(context, cluster);
             context.Promise("the other node keeps running", supervisor.Ended.Count == 1, string.Join(", ", supervisor.Ended) + " exited");
             await HealAsync(context, cluster);
@@ -82,7 +83,7 @@ internal static class ReplicaScenarios
         {
             await context.DelayAsync(3);
             await context.Network.CutAsync([1], [2]);
-            await context.DelayAsync(context.FullOrShort(60, 25));
+            await context.DelayAsync(context.FullOrShort(80, 50));
             await HealAsync(context, cluster);
             context.Promise("the third node keeps running", !supervisor.Ended.Contains(cluster[3].Name), $"exits: {string.Join(", ", supervisor.Ended)}");
         });

@@ -135,6 +135,37 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
     }
 
     [Fact]
+    public async Task Slot_ThatIsHandedOverEarly_GoesToOneWaiterAlthoughItsReleaseIsRepeated()
+    {
+        Configure = mesh => mesh.AddLimit("mail", limit => limit.Concurrency = 1);
+        await StartClusterAsync(WorkAsync);
+        var keys = await StartJobsAsync(3, "limited");
+
+        new EarlyReleases(Services.GetRequiredService<NodeLimits>().Calls).Add(ReadInstance(keys[0]).Open[0].Slot!);
+
+        await WaitUntilAsync(() => Effects.Length == 2);
+        await Operations.TerminateAsync("job", keys[0], reason: null, default);
+        await WaitUntilAsync(() => !Cluster.Database.Tables.AllMail.Any());
+        Assert.True(await Operations.GetLimitAsync("mail", count: 0, default) is { HolderCount: 1, WaiterCount: 1 });
+        await AssertAllCompleteAsync(keys[1..]);
+    }
+
+    [Fact]
+    public async Task Attempt_ThatIsHandedBackBeforeItBegins_DoesNotCountAsARun()
+    {
+        await StartClusterAsync(WorkAsync);
+        var key = (await StartJobsAsync(1))[0];
+        var report = new StepReport(ReadInstance(key).Open[0].Attempt!, StepEnding.Interrupted) { HasNotBegun = true };
+
+        await Cluster.Client.SendAsync("job", key, new StepReports([report], []).ToPayload());
+
+        var next = ReadInstance(key).Open[0];
+        Assert.NotEqual(report.Attempt, next.Attempt);
+        Assert.Equal(1, next.Runs);
+        await AssertAllCompleteAsync([key]);
+    }
+
+    [Fact]
     public async Task Job_ThatEndsItsProcess_IsTheOnlyJobThatIsBlocked()
     {
         await StartClusterAsync(

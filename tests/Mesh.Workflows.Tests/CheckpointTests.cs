@@ -29,9 +29,9 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task Step_ThatProgressesBetweenCrashes_IsNotBlocked()
     {
-        await StartCaseAsync(run => ImportAsync(run, parts: 12), nodes: 4);
+        await StartCaseAsync(run => ImportAsync(run, parts: 12), nodes: 5);
 
-        for (var kills = 1; kills <= 3; kills++)
+        for (var kills = 1; kills <= 4; kills++)
         {
             for (var before = Effects.Length; Effects.Length < before + 2 && ReadStored().Phase == WorkflowPhase.Running;)
             {
@@ -41,7 +41,7 @@ public sealed class CheckpointTests(ITestOutputHelper output) : CaseTest(output)
             await Cluster.KillOwnerOf<ICase>(Key);
         }
 
-        Assert.Equal("attempt 1, run 4", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal("attempt 1, run 5", (await Cluster.RunToEnd(Case)).Result);
     }
 
     [Fact]

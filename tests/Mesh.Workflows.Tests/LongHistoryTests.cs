@@ -79,11 +79,11 @@ public sealed class LongHistoryTests(ITestOutputHelper output) : WorkflowTest(ou
                 await Task.WhenAll(Enumerable.Range(0, 600).Select(index => run.Context.StepAsync($"item {index}", _ => gate.Task)));
                 return "done";
             },
-            hocon: "mesh.workflows { steps = 1, always-replay = off }");
+            hocon: "mesh.workflows { steps = 100, always-replay = off }");
         await Cluster.Get<IJob>("first").StartAsync("input");
         await Job.StartAsync("input");
 
-        Assert.Equal((1_001, 199), (Operations.ActiveSteps, (await Job.GetStatusAsync()).Open.Count(open => !open.IsRunning)));
+        Assert.Equal((100, 600), (Operations.ActiveSteps, (await Job.GetStatusAsync()).Open.Count(open => !open.IsRunning)));
         gate.SetResult();
 
         Assert.Equal("done", await CompleteAsync());

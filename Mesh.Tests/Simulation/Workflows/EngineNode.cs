@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
@@ -22,6 +23,9 @@ internal sealed class EngineNode(
     private readonly List<Func<NodeStore, TypedService>> _services = [];
 
     public WorkflowEngine? Engine { get; private set; }
+
+    /// <summary>Runs once, when an attempt has its lease and has not begun.</summary>
+    public Action? BeforeNextStep { get; set; }
 
     public WorkflowSettings Settings { get; set; } = WorkflowSettings.Read(Config.Empty);
 
@@ -59,7 +63,17 @@ internal sealed class EngineNode(
             .BuildServiceProvider());
 
     private BackgroundCalls CreateCalls(WorldProcess process) =>
-        new((service, key, payload) => SendAsync(process, service, key, payload, WorkflowEngine.ReportOptions), pool: null);
+        new((service, key, payload) => SendAsync(process, service, key, payload, WorkflowEngine.ReportOptions), Queue);
+
+    private void Queue(IThreadPoolWorkItem work)
+    {
+        WorkPool.Queue(work, preferLocal: false);
+        if (work is RunningStep && BeforeNextStep is { } action)
+        {
+            BeforeNextStep = null;
+            action();
+        }
+    }
 
     private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, NodeStore, ServiceProvider> createProvider)
         where TState : class, new()

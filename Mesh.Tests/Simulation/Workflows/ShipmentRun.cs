@@ -16,13 +16,11 @@ internal sealed class ShipmentRun(RunSettings settings) : WorkflowRun(settings, 
 
     private static IEnumerable<string> DepotKeys => Enumerable.Range(0, ShipmentWorkflow.Depots).Select(number => $"depot-{number}");
 
-    private bool QueuesSteps { get; init; }
-
     public static Verdict Run(
         ulong seed, int instances, Safeguards? safeguards = null, WorkflowRule disabledRules = default, bool traced = false) =>
         Run(() => new ShipmentRun(new(seed, instances, safeguards ?? Safeguards.All, disabledRules, traced)), nameof(ShipmentTests));
 
-    /// <summary>Runs one step at a time on each node, so that a paused node has attempts that have not begun.</summary>
+    /// <summary>Runs one step at a time on each node, so that the faults meet steps that wait for a worker.</summary>
     public static Verdict RunWithQueuedSteps(ulong seed, int instances, WorkflowRule disabledRules) => Run(
         () => new ShipmentRun(new(seed, instances, Safeguards.All, disabledRules, IsTraced: false)) { QueuesSteps = true },
         nameof(ShipmentTests));

@@ -23,6 +23,10 @@ public sealed class ShipmentTests(ITestOutputHelper output)
     public void FewWorkflows_UnderEachSeed_CompleteAndCallOnce() => SeedRange.SlowTier(lastSeed: 30).Check(seed => ShipmentRun.Run(seed, Few), output);
 
     [Fact]
+    public void Workflows_WithOneWorkerOnEachNode_CompleteAndCallOnce() =>
+        SeedRange.SlowTier(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, WorkflowRule.None), output);
+
+    [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => ShipmentRun.Run(seed, Few, traced: true), output);
 
     [Fact]

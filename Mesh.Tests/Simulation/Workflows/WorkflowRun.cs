@@ -52,6 +52,9 @@ internal abstract class WorkflowRun : ICallers
     /// <summary>The promises that the run has broken.</summary>
     protected List<string> Broken { get; } = [];
 
+    /// <summary>Whether each node has one worker, and the long pause comes just before a step begins.</summary>
+    protected bool QueuesSteps { get; init; }
+
     protected IEnumerable<int> Numbers => _settings.Numbers;
 
     /// <summary>The instances keep the nodes busy, so a fault needs no further requests.</summary>
@@ -216,6 +219,18 @@ internal abstract class WorkflowRun : ICallers
         }
 
         var node = Random.Pick(candidates);
+        if (QueuesSteps)
+        {
+            _engines[node].BeforeNextStep = () => Pause(node);
+        }
+        else
+        {
+            Pause(node);
+        }
+    }
+
+    private void Pause(BankNode node)
+    {
         World.Trace.Add($"{node.Name} is paused for longer than a lease");
         node.Freeze();
         World.After(Second, () => _owners.Replace(node));

@@ -163,15 +163,15 @@ internal sealed class BacklogStage(ScenarioContext context, PostgresServer datab
 
         await SendRangeAsync(before, total - before);
 
-        async Task SendRangeAsync(int first, int count)
+        // The batches are sent at once, so that the node handles little before the backlog is complete.
+        Task SendRangeAsync(int first, int count) => Task.WhenAll(Enumerable.Range(first, count).Chunk(BatchSize).Select(SendBatchAsync));
+
+        async Task SendBatchAsync(int[] numbers)
         {
-            foreach (var batch in Enumerable.Range(first, count).Chunk(BatchSize))
+            var result = await caller.CallAsync(new("backlog-sender", "any", method, createArguments(numbers[0], numbers.Length)));
+            if (!result.IsReplied)
             {
-                var result = await caller.CallAsync(new("backlog-sender", "any", method, createArguments(batch[0], batch.Length)));
-                if (!result.IsReplied)
-                {
-                    throw new InvalidOperationException($"Failed to create the backlog: {result.Code ?? caller.FirstUnwanted}");
-                }
+                throw new InvalidOperationException($"Failed to create the backlog: {result.Code ?? caller.FirstUnwanted}");
             }
         }
     }

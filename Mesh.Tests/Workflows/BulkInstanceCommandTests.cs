@@ -94,8 +94,12 @@ public sealed class BulkInstanceCommandTests(WorkflowNode node) : IClassFixture<
     }
 
     [Theory]
-    [InlineData("KEY is missing", "terminate", "delivery", "--yes")]
-    [InlineData("KEY is missing", "resume", "delivery", "--prefix", "a")]
+    [InlineData("terminate", "delivery", "--yes")]
+    [InlineData("resume", "delivery", "--prefix", "a")]
+    public async Task Command_WithoutKeyOrAll_IsAUsageError(params string[] words) =>
+        (await node.Host.RunPbmAsync(["workflows", .. words])).AssertFailed(2, "KEY is missing");
+
+    [Theory]
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--all", "--yes")]
     [InlineData("cannot be combined", "terminate", "delivery", "a", "--phase", "blocked")]
     [InlineData("--prefix is empty", "terminate", "delivery", "--all", "--prefix", "", "--yes")]

@@ -105,7 +105,7 @@ internal static class WorkflowPalette
         var all = ArgumentDefinition.FlagOf(
             "all", $"instead of KEY: all instances that match ({InstanceFilter.Format(action.Phases)})", "--all");
         ImmutableArray<ArgumentDefinition> arguments =
-            [Service, Key with { Mandatory = false }, .. options, all, .. InstanceFilter.GetArguments(action)];
+            [Service, Key with { Mandatory = false, Alternative = all.Name }, .. options, all, .. InstanceFilter.GetArguments(action)];
         return new(action.Verb, description, action.IsDestructive ? arguments.Add(Yes) : arguments, Run) { ReportsProgress = true };
 
         IAsyncEnumerable<Output> Run(CommandContext context)
@@ -113,7 +113,7 @@ internal static class WorkflowPalette
             StoreAccess.StoreOf(context);
             var operations = context.Services.GetRequiredService<WorkflowOperations>();
             var change = getChange(operations, context.Arguments);
-            if (context.Arguments.Has("key") || !context.Arguments.Has("all"))
+            if (context.Arguments.Has("key"))
             {
                 return ChangeOneAsync(context, action, change).ExplainFailuresAsync();
             }
@@ -211,8 +211,7 @@ internal static class WorkflowPalette
     private static async IAsyncEnumerable<Output> ChangeOneAsync(CommandContext context, InstanceAction action, InstanceChange change)
     {
         var service = context.Arguments.Required("service");
-        var key = context.Arguments.Value("key")
-            ?? throw new CommandFailedException($"KEY is missing. Name an instance, or use --all to {action.Verb} all that match.");
+        var key = context.Arguments.Required("key");
         if (context.Arguments.Has("all") || InstanceFilter.GetArguments(action).Any(filter => context.Arguments.Has(filter.Name)))
         {
             throw new CommandFailedException("KEY cannot be combined with --all or a filter. Nothing was changed.");

@@ -37,6 +37,10 @@ public sealed record ArgumentDefinition(
     /// </summary>
     public string? Kind { get; init; }
 
+    /// <summary>Gets the name of an argument that must be given if this optional argument is omitted. Null means that none is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Alternative { get; init; }
+
     /// <summary>
     /// Gets a value that indicates whether the argument accepts <c>@FILE</c> for a local file and <c>-</c> for standard input. The client
     /// sends the text, and the command receives that text as the value.

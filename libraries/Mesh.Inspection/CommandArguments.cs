@@ -54,7 +54,8 @@ public sealed class CommandArguments
     private static IEnumerable<string> FaultsOf(ArgumentDefinition argument, IEnumerable<ArgumentValue> given)
     {
         var count = given.Count(value => value.Name == argument.Name);
-        if (count == 0 && argument.Mandatory)
+        var lacksAlternative = argument.Alternative is { } alternative && !given.Any(value => value.Name == alternative);
+        if (count == 0 && (argument.Mandatory || lacksAlternative))
         {
             yield return $"{argument.Label} is missing: {argument.Description}";
         }

@@ -6,7 +6,6 @@ using Akka.Actor.Setup;
 using Akka.Cluster;
 using Mesh.Administration;
 using Mesh.Configuration;
-using Mesh.Contracts;
 using Mesh.FailureDetection;
 using Mesh.Identity;
 using Mesh.Membership;

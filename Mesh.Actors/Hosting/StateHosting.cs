@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Routing;
+using Mesh.Services;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -105,7 +106,7 @@ internal static class StateHosting
                 runtime.Node,
                 [.. runtime.Options.Services.Where(service => service.IsDurable).Select(service => service.Name)],
                 () => runtime.State.View,
-                NotifierOf(runtime.Router, runtime.Options.Requests, () => Task.Delay(MailSweep.DelayedKeyPause, runtime.Node.RequestClock)));
+                NotifierOf(runtime.Router, runtime.Options.Requests, service => PauseSweepAsync(runtime, service)));
         });
         services.AddExternalMessages();
     }
@@ -125,11 +126,17 @@ internal static class StateHosting
         services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
     }
 
+    private static Task PauseSweepAsync(MeshRuntime runtime, string service)
+    {
+        var host = runtime.Services.All.OfType<KeyedHost>().FirstOrDefault(host => host.Definition.Name == service);
+        return Task.Delay(SweepRules.GetDelayedKeyPause(host?.Background.LongestWait ?? TimeSpan.Zero), runtime.Node.RequestClock);
+    }
+
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
     /// <param name="router">Sends the request.</param>
     /// <param name="limits">Has the longest deadline.</param>
     /// <param name="onDelayed">Awaited if the key replies that it cannot check its mailbox soon.</param>
-    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits, Func<Task>? onDelayed = null)
+    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits, Func<string, Task>? onDelayed = null)
     {
         var options = new RequestOptions
         {
@@ -143,7 +150,7 @@ internal static class StateHosting
             var result = await router.SendAsync(key.Service, key.Key, KeyCalls.Mail, options, CancellationToken.None).ConfigureAwait(false);
             if (onDelayed is not null && result.Payload.Span.SequenceEqual(KeyCalls.Delayed.Span))
             {
-                await onDelayed().ConfigureAwait(false);
+                await onDelayed(key.Service).ConfigureAwait(false);
             }
         };
     }

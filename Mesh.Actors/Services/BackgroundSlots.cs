@@ -1,3 +1,5 @@
+using Mesh.Primitives;
+
 namespace Mesh.Services;
 
 /// <summary>
@@ -6,13 +8,14 @@ namespace Mesh.Services;
 /// </summary>
 /// <param name="limit">The number of slots.</param>
 /// <param name="schedule">Runs the work of a key that has been given a slot, on another thread.</param>
-internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> schedule)
+/// <param name="clock">Measures how long keys wait.</param>
+internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> schedule, TimeProvider clock)
 {
     /// <summary>The maximum number of waiting keys. The work of further keys stays in the store, where a later sweep finds it.</summary>
     public const int MaxWaiting = 10_000;
 
     private readonly Lock _lock = new();
-    private readonly Queue<IThreadPoolWorkItem> _waiting = new();
+    private readonly Queue<(IThreadPoolWorkItem Work, TimeSpan Since)> _waiting = new();
     private int _running;
 
     /// <summary>The number of slots.</summary>
@@ -26,6 +29,18 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
             lock (_lock)
             {
                 return (_running, _waiting.Count);
+            }
+        }
+    }
+
+    /// <summary>How long the first key in the queue has been waiting; zero if no key waits.</summary>
+    public TimeSpan LongestWait
+    {
+        get
+        {
+            lock (_lock)
+            {
+                return _waiting.TryPeek(out var first) ? clock.Monotonic() - first.Since : TimeSpan.Zero;
             }
         }
     }
@@ -47,7 +62,7 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
                 return Entry.Full;
             }
 
-            _waiting.Enqueue(work);
+            _waiting.Enqueue((work, clock.Monotonic()));
             return Entry.Waits;
         }
     }
@@ -55,7 +70,7 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
     /// <summary>Passes a slot to the key that has waited longest.</summary>
     public void Release()
     {
-        IThreadPoolWorkItem? next;
+        (IThreadPoolWorkItem Work, TimeSpan Since) next;
         lock (_lock)
         {
             if (!_waiting.TryDequeue(out next))
@@ -65,6 +80,6 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
             }
         }
 
-        schedule(next);
+        schedule(next.Work);
     }
 }

@@ -27,7 +27,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
         : base(definition, maxPayloadBytes, clock, running)
     {
         _clock = clock;
-        Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule);
+        Background = new(definition.BackgroundLimit ?? Math.Max(1, definition.QueueLimit / 4), Schedule, clock);
     }
 
     /// <summary>Limits the keys that run messages, events and reminders.</summary>

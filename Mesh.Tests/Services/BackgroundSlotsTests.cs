@@ -9,7 +9,7 @@ public sealed class BackgroundSlotsTests
     [Fact]
     public void Release_KeysWait_PassesTheSlotOnInOrder()
     {
-        var slots = new BackgroundSlots(limit: 1, _scheduled.Add);
+        var slots = new BackgroundSlots(limit: 1, _scheduled.Add, TimeProvider.System);
         Work[] work = [new(), new(), new()];
 
         Assert.Equal([Entry.Begins, Entry.Waits, Entry.Waits], work.Select(slots.Acquire).ToArray());
@@ -25,7 +25,7 @@ public sealed class BackgroundSlotsTests
     [Fact]
     public void Acquire_QueueIsFull_Refuses()
     {
-        var slots = new BackgroundSlots(limit: 1, _scheduled.Add);
+        var slots = new BackgroundSlots(limit: 1, _scheduled.Add, TimeProvider.System);
         for (var key = 0; key <= BackgroundSlots.MaxWaiting; key++)
         {
             slots.Acquire(new Work());

@@ -132,3 +132,5 @@
     href: decisions/0043-transient-topics.md
   - name: 44. Views, requests and limits are part of an instance's commit
     href: decisions/0044-workflow-views-requests-limits.md
+  - name: 45. Waiting instances are entries of a sparse index
+    href: decisions/0045-waiting-steps.md

@@ -7,6 +7,11 @@ namespace Mesh.Storage;
 internal sealed class CollectionStore(IStateDatabase database, StoreOptions options)
 {
     private readonly ReadQueue _reads = new(places: 4, options);
+    private readonly ReadQueue _backgroundReads = new(places: 16, options);
+
+    /// <summary>Runs a read for which no caller waits. Few such reads enter the queue at a time, so that callers do not wait long.</summary>
+    public Task<T> RunInBackgroundAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
+        _backgroundReads.RunAsync(() => read(cancellationToken), cancellationToken);
 
     /// <inheritdoc cref="IEntryReader.ReadAsync"/>
     public Task<EntryPage> ReadAsync(EntryRead read, CancellationToken cancellationToken) =>

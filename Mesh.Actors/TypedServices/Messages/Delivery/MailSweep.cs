@@ -20,9 +20,6 @@ internal sealed class MailSweep(
     /// <summary>The longest delay of a reminder on an idle system.</summary>
     public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>How long to wait after a key has replied that its work is delayed. This bounds the rate of repeated notifications.</summary>
-    public static readonly TimeSpan DelayedKeyPause = TimeSpan.FromSeconds(1);
-
     /// <summary>
     /// After a round of this length the clock has jumped, or the machine was suspended: something may have become due meanwhile.
     /// </summary>

@@ -17,6 +17,14 @@ internal static class SweepRules
 
     private static readonly TimeSpan LatePerPlace = TimeSpan.FromSeconds(5);
 
+    /// <summary>Returns how long a notification keeps its place after its key has replied that its work is delayed.</summary>
+    /// <remarks>
+    /// The sweep has a fixed number of places. If each place stays taken for as long as a key waits, only about that many keys wait, and
+    /// the sweep wakes keys at the rate at which they run. This node's queue stands for those of all nodes.
+    /// </remarks>
+    /// <param name="longestWait">How long keys of the service wait for a background slot on this node.</param>
+    public static TimeSpan GetDelayedKeyPause(TimeSpan longestWait) => TimeSpan.FromSeconds(Math.Clamp(longestWait.TotalSeconds, 1, 10));
+
     /// <summary>
     /// Returns how overdue work must be before a node takes it over, which is also its polling interval: zero for the first node. Null if
     /// it leaves the work to others.

@@ -11,6 +11,9 @@ namespace Mesh.TypedServices;
 /// <param name="timeLeft">The time to the request's deadline; null for work without a caller.</param>
 internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpan? timeLeft) : ICommittedEntries
 {
+    /// <summary>During a backlog, a read waits behind those of all other keys that run background work.</summary>
+    private static readonly TimeSpan BackgroundReadTime = TimeSpan.FromSeconds(15);
+
     private readonly TimeSpan? _deadline = store.Clock.Monotonic() + timeLeft;
     private volatile bool _followsCommits;
     private volatile EntryReadException? _failure;
@@ -66,14 +69,15 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     {
         ThrowIfFailed();
         cancellationToken.ThrowIfCancellationRequested();
-        var limit = _followsCommits || _deadline is null ? MailRules.LoadTime : _deadline.Value - store.Clock.Monotonic();
+        var limit = _followsCommits ? MailRules.LoadTime : (_deadline - store.Clock.Monotonic()) ?? BackgroundReadTime;
         using var deadline = new StoreDeadline(store.Clock, limit, cancellationToken, store.Deadlines);
         T result;
         try
         {
             result = Borrowed is { } borrowed && await borrowed.TryReadAsync(readBorrowed).ConfigureAwait(false) is (true, { } found)
                 ? found
-                : await read(cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token).ConfigureAwait(false);
+                : await ReadFromStoreAsync(read, cancellationToken.CanBeCanceled ? deadline.OrStopped : deadline.Token)
+                    .ConfigureAwait(false);
         }
         catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
         {
@@ -86,6 +90,9 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
             ? result
             : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
     }
+
+    private Task<T> ReadFromStoreAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
+        _deadline is null ? store.Store.Collections.RunInBackgroundAsync(read, cancellationToken) : read(cancellationToken);
 
     /// <summary>
     /// The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.

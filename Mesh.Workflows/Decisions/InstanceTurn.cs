@@ -180,12 +180,12 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
     /// <summary>
     /// After the method has thrown, its compensation may be over, so no attempt begins. The exception is work that the method itself has
-    /// asked for just before, which in ordinary C# would already be running. The same holds for a step that only lacks a
-    /// worker, so that the load of a node does not decide which steps run.
+    /// asked for just before, which in ordinary C# would already be running. The same holds for a step that has never run and
+    /// only lacks a worker, so that the load of a node does not decide which steps run.
     /// </summary>
     private bool IsDropped(Execution execution, Operation operation) =>
         execution.ThrewInRun is { } run
-        && _open[operation.Name] is { IsIdle: true, QueuedAt: null }
+        && _open[operation.Name] is { IsIdle: true } and not { QueuedAt: not null, Runs: 0, Failures: 0, Lapses: 0 }
         && (operation.Run > run || before.Open.Exists(open => open.Name == operation.Name));
 
     private static bool IsCommitDue(Execution execution, int events) =>

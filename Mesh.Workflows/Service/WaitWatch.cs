@@ -15,9 +15,12 @@ internal sealed class WaitWatch : IDisposable
     /// <summary>The number of wakes in flight, and of the oldest waiters of a limit that a patrol checks.</summary>
     private const int BatchSize = 32;
 
+    private const int MaxDoublings = 7;
+
     private static readonly TimeSpan Tick = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan ShortPause = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan LongPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxFailurePause = TimeSpan.FromMinutes(10);
 
     private readonly ConcurrentDictionary<string, bool> _leftLimits = new();
     private readonly WorkflowDefinition _definition;
@@ -30,12 +33,33 @@ internal sealed class WaitWatch : IDisposable
     private readonly Schedule _patrols = new();
     private volatile bool _isPatrolling;
     private volatile bool _hasPatrolFailed;
+    private volatile bool _hasMissedBlocked;
+    private int _failedSearches; // in a row, before the current search
 
     public WaitWatch(WorkflowDefinition definition, NodeContext node, EngineHost host, StepRunner steps, BlockedInstances blocked)
     {
         (_definition, _node, _host, _steps, _blocked) = (definition, node, host, steps, blocked);
         _timer = node.RequestClock.CreateTimer(_ => OnTick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         _timer.Change(Tick, Timeout.InfiniteTimeSpan);
+    }
+
+    /// <summary>Returns the time from the start of one search of the worker queue to the start of the next search.</summary>
+    /// <remarks>
+    /// An idle node reads past the waiters of all other nodes, so the pause grows with the length of the queue. The pause doubles while
+    /// searches fail, so that a search gets past waiters that can never be woken.
+    /// </remarks>
+    /// <param name="pagesRead">The pages that the search has read.</param>
+    /// <param name="failedSearches">The number of consecutive searches with a failed offer, including this search.</param>
+    public static TimeSpan GetSearchPause(int pagesRead, int failedSearches)
+    {
+        var reading = Tick * pagesRead;
+        if (failedSearches == 0)
+        {
+            return LongPause + reading;
+        }
+
+        var pause = (ShortPause + reading) * (1 << Math.Min(failedSearches - 1, MaxDoublings));
+        return pause < MaxFailurePause + reading ? pause : MaxFailurePause + reading;
     }
 
     /// <summary>Called when changed code has taken a step out of a limit's queue. The same probably applies to other waiters.</summary>
@@ -61,11 +85,12 @@ internal sealed class WaitWatch : IDisposable
 
     private void StartDueWork(long version, TimeSpan now)
     {
-        // An idle node reads past the waiters of all other nodes, so its pause grows with the length of the queue.
         var workers = _steps.Workers;
-        if (_searches.IsDue(version, now, workers.HasFailed ? ShortPause : LongPause + (Tick * workers.PagesRead)) && workers.TrySearch())
+        var failedSearches = workers.HasFailed ? _failedSearches + 1 : 0;
+        if (_searches.IsDue(version, now, GetSearchPause(workers.PagesRead, failedSearches)) && workers.TrySearch())
         {
             _searches.Begin(version, now);
+            _failedSearches = failedSearches;
         }
 
         if (!_isPatrolling && _patrols.IsDue(version, now, _hasPatrolFailed || !_leftLimits.IsEmpty ? ShortPause : LongPause))
@@ -88,11 +113,11 @@ internal sealed class WaitWatch : IDisposable
             }
 
             await CheckLimitsAsync().ConfigureAwait(false);
-            if (haveKeysMoved)
+            if (haveKeysMoved || _hasMissedBlocked)
             {
                 _blocked.RemoveWhere(key => !_host.Placement.Owns(key));
-                await WakeAllAsync(WaitPlace.Blocked, SystemCalls.Remind, waiter => Owns(waiter) && !_blocked.Contains(waiter.Key))
-                    .ConfigureAwait(false);
+                _hasMissedBlocked = !await WakeAllAsync(
+                    WaitPlace.Blocked, SystemCalls.Remind, waiter => Owns(waiter) && !_blocked.Contains(waiter.Key)).ConfigureAwait(false);
             }
 
             _hasPatrolFailed = false;
@@ -135,21 +160,26 @@ internal sealed class WaitWatch : IDisposable
 
     private bool Owns(WaitingInstance waiter) => _host.Placement.Owns(waiter.Key);
 
-    private async Task WakeAllAsync(string queue, StoredCall call, Func<WaitingInstance, bool> condition)
+    /// <summary>Returns false if a wake has failed.</summary>
+    private async Task<bool> WakeAllAsync(string queue, StoredCall call, Func<WaitingInstance, bool> condition)
     {
         QueryPosition? after = null;
+        var areAllWoken = true;
         do
         {
             var page = await _host.Index.ReadAsync(queue, after, WaitIndex.PageSize, default).ConfigureAwait(false);
-            await WakeAsync(page.Waiters.Where(condition), call).ConfigureAwait(false);
+            areAllWoken &= await WakeAsync(page.Waiters.Where(condition), call).ConfigureAwait(false);
             after = page.Next;
         }
         while (after is not null && !_steps.IsDraining);
+
+        return areAllWoken;
     }
 
-    /// <summary>An instance that cannot be woken is left to a later patrol, or to its own reminder.</summary>
-    private async Task WakeAsync(IEnumerable<WaitingInstance> waiters, StoredCall call)
+    /// <summary>Returns false if a wake has failed. That instance is left to a later patrol, or to its own reminder.</summary>
+    private async Task<bool> WakeAsync(IEnumerable<WaitingInstance> waiters, StoredCall call)
     {
+        var areAllWoken = true;
         foreach (var batch in waiters.Chunk(BatchSize))
         {
             var failures = await Task.WhenAll(batch.Select(waiter => _host.Calls.TryCallAsync(_definition.Service, waiter.Key, call)))
@@ -157,8 +187,11 @@ internal sealed class WaitWatch : IDisposable
             if (Array.Find(failures, failure => failure is not null) is { } first)
             {
                 Log(first);
+                areAllWoken = false;
             }
         }
+
+        return areAllWoken;
     }
 
     private void Log(string failure)

@@ -193,7 +193,8 @@ internal sealed class WorkerPool
                 }
             }
 
-            if (_queue.BeginRead() is { } position)
+            // While this node must not wake stored instances, the queue keeps its position. A later tick continues from there.
+            if (_host.Placement.Version is not null && _queue.BeginRead() is { } position)
             {
                 _host.Calls.Run(() => ReadAsync(position));
             }

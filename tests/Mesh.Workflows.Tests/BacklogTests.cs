@@ -135,6 +135,50 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
     }
 
     [Fact]
+    public async Task RateGrants_WhileAllWorkersAreBusy_AccumulateOnlyUpToTheConcurrency()
+    {
+        Configure = mesh => mesh.AddLimit("mail", limit => (limit.Rate, limit.Concurrency) = (new(1, TimeSpan.FromSeconds(10)), 3));
+        await StartClusterAsync(WorkAsync, hocon: OneWorker);
+        var keys = await StartJobsAsync(6, "limited");
+
+        await PassUntilAsync(() => keys.Count(key => ReadInstance(key).Open[0].QueuedAt is not null) >= 2);
+        await PassAsync(TimeSpan.FromSeconds(10), times: 5);
+
+        var backlog = await GetBacklogAsync();
+        Assert.Equal((2, 3), (backlog.ForWorker.Count, backlog.ForLimit.Count));
+    }
+
+    [Fact]
+    public async Task QueuedSteps_AfterTheMethodHasThrown_RunOnlyIfTheyHaveNeverRun()
+    {
+        await StartClusterAsync(
+            async run =>
+            {
+                _ = run.Context.StepAsync("retried", _ => Fail(), new() { RetryDelay = TimeSpan.FromSeconds(1) });
+                _ = WorkAsync(run);
+                _ = Step(run.Context, "new");
+                await run.Context.SleepAsync("delay", TimeSpan.FromMinutes(10));
+                throw MeshException.Refused("given-up", "The job has given up.");
+            },
+            hocon: OneWorker);
+        var key = (await StartJobsAsync(1))[0];
+        await PassUntilAsync(() => ReadInstance(key).Open.Exists(open => open is { Failures: 1, QueuedAt: not null }));
+
+        Clock.Advance(TimeSpan.FromMinutes(10));
+        await PassUntilAsync(() => !ReadInstance(key).Open.Exists(open => open.Name == "delay"));
+        _gate.SetResult("done");
+
+        await WaitUntilAsync(() => ReadInstance(key).Phase == WorkflowPhase.Failed);
+        Assert.Equal(["retried", "j000 run 1", "new"], Effects);
+
+        string Fail()
+        {
+            Record("retried");
+            throw new IOException();
+        }
+    }
+
+    [Fact]
     public async Task Slot_ThatIsHandedOverEarly_GoesToOneWaiterAlthoughItsReleaseIsRepeated()
     {
         Configure = mesh => mesh.AddLimit("mail", limit => limit.Concurrency = 1);

@@ -38,6 +38,14 @@ public sealed class WaitingPartTests
     }
 
     [Theory]
+    [InlineData(3, 0, 63)]
+    [InlineData(3, 1, 8)]
+    [InlineData(3, 3, 32)]
+    [InlineData(3, 1_000, 603)]
+    public void SearchPause_WhileSearchesFail_DoublesUpToABound(int pagesRead, int failedSearches, int seconds) =>
+        Assert.Equal(TimeSpan.FromSeconds(seconds), WaitWatch.GetSearchPause(pagesRead, failedSearches));
+
+    [Theory]
     [InlineData(2, 2, true)]
     [InlineData(2, 3, false)]
     [InlineData(3, 2, false)]

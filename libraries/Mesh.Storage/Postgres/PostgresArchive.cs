@@ -27,7 +27,12 @@ internal sealed class PostgresArchive(PostgresConnections connections, bool hasS
         """;
 
     /// <summary>One snapshot for the whole export, however slow the reader is.</summary>
-    private const string Snapshot = "set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0";
+    /// <remarks>Sorts are allowed, because entries are ordered across two tables. PostgreSQL 12 has no incremental sorts.</remarks>
+    private const string Snapshot = """
+        set local statement_timeout = 0; set local idle_in_transaction_session_timeout = 0; set local enable_sort = on;
+        select case when current_setting('enable_incremental_sort', true) is not null
+          then set_config('enable_incremental_sort', 'on', true) end
+        """;
 
     private const string Clear =
         "update mesh_state set claim = $3, version = version + 1, state = null where service = $1 and key = $2 and state is not null returning 1";

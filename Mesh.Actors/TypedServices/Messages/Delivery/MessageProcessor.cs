@@ -16,7 +16,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
-    private Setback? _setback;
+    private RetryState? _retry;
 
     private NodeStore Store => context.Store;
 
@@ -38,7 +38,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             _mailbox.Track(message);
         }
 
-        if (_setback is not null && await CheckSetbackAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
+        if (_retry is not null && await CheckRetryAsync(messages, deadline).ConfigureAwait(false) is { } delayed)
         {
             return delayed;
         }
@@ -75,26 +75,26 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     public Task StopAsync(CancellationToken cancellationToken) => _mailbox.ReleaseTakenAsync(cancellationToken);
 
     /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
-    private async Task<CommitResult?> CheckSetbackAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
+    private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
     {
-        var setback = _setback!;
-        _setback = null;
-        if (messages.FirstOrDefault(message => message.Name == setback.Message) is not { } remaining)
+        var retry = _retry!;
+        _retry = null;
+        if (messages.FirstOrDefault(message => message.Name == retry.Message) is not { } remaining)
         {
             return null;
         }
 
-        if (setback.Counts)
+        if (retry.Counts)
         {
-            var failure = DeliveryFailure.FromCommit(setback.Result);
+            var failure = DeliveryFailure.FromCommit(retry.Result);
             await RecordFailureAsync(remaining, failure).ConfigureAwait(false);
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
-        if (Store.Clock.Monotonic() < setback.ResumesAt || await context.IsHeldUpAsync(setback.Receivers, deadline).ConfigureAwait(false))
+        if (Store.Clock.Monotonic() < retry.ResumesAt || await context.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false))
         {
-            _setback = setback;
-            return new(CommitOutcome.Unavailable, setback.Result.Detail);
+            _retry = retry;
+            return new(CommitOutcome.Unavailable, retry.Result.Detail);
         }
 
         return null;
@@ -150,7 +150,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
         else if (changes.Consumed.Count > 0)
         {
-            result = await RecordSetbackAsync(changes, result, outage).ConfigureAwait(false);
+            result = await PlanRetryAsync(changes, result, outage).ConfigureAwait(false);
         }
 
         foreach (var (message, failure) in failed)
@@ -166,12 +166,12 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         return messages.Count == 0 ? null : result;
     }
 
-    private async Task<CommitResult> RecordSetbackAsync(KeyChanges<TState> changes, CommitResult result, OutageCheck outage)
+    private async Task<CommitResult> PlanRetryAsync(KeyChanges<TState> changes, CommitResult result, OutageCheck outage)
     {
         var message = changes.Consumed[0];
         if (!result.HasLostTransaction)
         {
-            _setback = new(message, result) { Receivers = [.. changes.Sent.Select(sent => sent.To).Distinct()] };
+            _retry = new(message, result) { Receivers = [.. changes.Sent.Select(sent => sent.To).Distinct()] };
             return result;
         }
 
@@ -181,7 +181,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // The commit may be in doubt, so the turn continues, and its next take shows whether the message has failed.
-        _setback = new(message, result) { Counts = true };
+        _retry = new(message, result) { Counts = true };
         return new(CommitOutcome.Refused, result.Detail);
     }
 
@@ -195,8 +195,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     private CommitResult Pause(MessageName message, TimeSpan time, string? detail)
     {
-        _setback = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + time };
-        return _setback.Result;
+        _retry = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + time };
+        return _retry.Result;
     }
 
     private async Task RefreshAsync()
@@ -304,9 +304,9 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     private readonly record struct FailedMessage(StoredMessage Message, DeliveryFailure Failure);
 
     /// <summary>A batch whose methods have run, and whose changes are not known to be stored.</summary>
-    /// <param name="Message">A message of the batch. The setback ends when that message is gone.</param>
+    /// <param name="Message">A message of the batch. This state ends when that message is gone.</param>
     /// <param name="Result">Why the batch has ended.</param>
-    private sealed record Setback(MessageName Message, CommitResult Result)
+    private sealed record RetryState(MessageName Message, CommitResult Result)
     {
         /// <summary>Whether the attempt counts as a failure if the message is still in the mailbox.</summary>
         public bool Counts { get; init; }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
@@ -27,9 +28,11 @@ internal sealed class BulkInstanceCommand(
     private const int Concurrency = 32;
 
     private const int MaxShownErrors = 10;
+    private const int MaxDeferred = 100_000;
 
     private readonly CommandProgress _progress = new(clock);
     private readonly List<string> _errors = [];
+    private readonly ConcurrentQueue<KeyValuePair<string, WorkflowInfo>> _deferred = new();
     private long _matched;
     private long _changed;
     private long _blocked;
@@ -75,10 +78,14 @@ internal sealed class BulkInstanceCommand(
         }
 
         yield return _progress.Report($"Found {Describe(_matched)} to {action.Verb}.");
-        await foreach (var batch in FindAsync(latestStart, cancellationToken).ConfigureAwait(false))
+        await foreach (var (batch, mayDefer) in PlanAsync(latestStart, cancellationToken).ConfigureAwait(false))
         {
-            var calls = batch.Select(instance => ChangeAsync(instance.Key, instance.Value, cancellationToken));
-            Array.ForEach(await Task.WhenAll(calls).ConfigureAwait(false), Record);
+            var calls = batch.Select(instance => ChangeAsync(instance.Key, instance.Value, mayDefer, cancellationToken));
+            foreach (var result in (await Task.WhenAll(calls).ConfigureAwait(false)).OfType<CallResult>())
+            {
+                Record(result);
+            }
+
             if (HasGivenUp)
             {
                 break;
@@ -96,6 +103,21 @@ internal sealed class BulkInstanceCommand(
             var summary = $"Failed to {action.Verb} {Describe(_failed)}."
                 + (HasGivenUp ? " The command stopped early, because too many calls in a row failed. Repeat it to continue." : "");
             throw new CommandFailedException($"{summary} The first errors:\n{string.Join('\n', _errors)}") { Audited = summary };
+        }
+    }
+
+    /// <summary>Ends instances with a running step last. Their workers would start queued jobs that the command has yet to end.</summary>
+    private async IAsyncEnumerable<(KeyValuePair<string, WorkflowInfo>[] Batch, bool MayDefer)> PlanAsync(
+        DateTimeOffset latestStart, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        await foreach (var batch in FindAsync(latestStart, cancellationToken).ConfigureAwait(false))
+        {
+            yield return (batch, action.IsDestructive && _deferred.Count < MaxDeferred);
+        }
+
+        foreach (var batch in _deferred.Chunk(Concurrency))
+        {
+            yield return (batch, false);
         }
     }
 
@@ -124,7 +146,8 @@ internal sealed class BulkInstanceCommand(
         }
     }
 
-    private async Task<CallResult> ChangeAsync(string key, WorkflowInfo found, CancellationToken cancellationToken)
+    /// <summary>Returns null if the change is deferred.</summary>
+    private async Task<CallResult?> ChangeAsync(string key, WorkflowInfo found, bool mayDefer, CancellationToken cancellationToken)
     {
         try
         {
@@ -133,6 +156,12 @@ internal sealed class BulkInstanceCommand(
             if (!filter.StillMatches(found, before) || (action == InstanceAction.Cancel && before.IsCancellationRequested))
             {
                 return new(IsChanged: false);
+            }
+
+            if (mayDefer && before.Open.Any(operation => operation.IsRunning))
+            {
+                _deferred.Enqueue(new(key, found));
+                return null;
             }
 
             var after = await change(filter.Service, key, cancellationToken).ConfigureAwait(false);

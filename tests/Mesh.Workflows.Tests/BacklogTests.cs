@@ -125,6 +125,25 @@ public sealed class BacklogTests(ITestOutputHelper output) : WorkflowTest(output
     }
 
     [Fact]
+    public async Task TerminateAll_WithQueuedJobs_EndsTheRunningJobLast()
+    {
+        await StartClusterAsync(WorkAsync, hocon: OneWorker);
+        var keys = await StartJobsAsync(4);
+        var (operations, order) = (Services.GetRequiredService<WorkflowOperations>(), new ConcurrentQueue<string>());
+        var filter = new InstanceFilter(Services.GetRequiredService<WorkflowEngine>().Definition.Service, [WorkflowPhase.Running], null, false);
+        var command = new BulkInstanceCommand(operations, InstanceAction.Terminate, filter, (service, key, token) =>
+        {
+            order.Enqueue(key);
+            return operations.GetStatusAsync(service, key, token);
+        }, Clock);
+
+        await command.RunAsync(isConfirmed: true, default).ToListAsync();
+
+        Assert.Equal((keys.Length, keys[0]), (order.Count, order.Last()));
+        await AssertAllCompleteAsync(keys);
+    }
+
+    [Fact]
     public async Task Step_WithASlotButNoWorker_KeepsItsSlotAndRuns()
     {
         Configure = mesh => mesh.AddLimit("mail", limit => limit.Concurrency = 3);

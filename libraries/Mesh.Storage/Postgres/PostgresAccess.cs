@@ -5,6 +5,8 @@ namespace Mesh.Storage.Postgres;
 /// <summary>What an application supplies in code in order to connect. At most one member is set.</summary>
 internal sealed record PostgresAccess
 {
+    private const int MaxSharedConnections = 11;
+
     /// <summary>The connection string has everything.</summary>
     public static PostgresAccess None { get; } = new();
 
@@ -13,6 +15,11 @@ internal sealed record PostgresAccess
 
     /// <summary>Returns the password for each new connection.</summary>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
+
+    /// <summary>Returns the number of connections for requests. With the reserved connection, Mesh takes half of a shared pool.</summary>
+    public int GetPoolSize(NpgsqlConnectionStringBuilder settings) => DataSource is null
+        ? settings.MaxPoolSize
+        : Math.Clamp((new NpgsqlConnectionStringBuilder(DataSource.ConnectionString).MaxPoolSize / 2) - 1, 1, MaxSharedConnections);
 
     /// <summary>Returns the settings that Mesh's connections have.</summary>
     /// <exception cref="StoreRefusedException">The data source has a setting that Mesh cannot work with.</exception>

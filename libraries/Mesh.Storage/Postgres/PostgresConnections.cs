@@ -26,7 +26,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
         try
         {
             var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString), Gssapi.KeepsDefault);
-            PoolSize = settings.MaxPoolSize;
+            PoolSize = access.GetPoolSize(settings);
             var idleLifetime = TimeSpan.FromSeconds(settings.ConnectionIdleLifetime);
             settings.ConnectionIdleLifetime = settings.ConnectionPruningInterval; // what comes back to Npgsql's pool was idle for that long
             _source = new PostgresSource(settings, target, access);

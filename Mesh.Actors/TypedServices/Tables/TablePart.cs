@@ -184,7 +184,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_failure is RolledBackException rolledBack)
         {
             var service = _work.Contract.Name;
-            _store.Log.Of($"{service} tables").TableChangesRolledBack(rolledBack.InnerException, service, rolledBack.Message);
+            _store.Log.Of($"{service} tables {ApplicationErrors.GetKind(rolledBack)}")
+                .TableChangesRolledBack(rolledBack.InnerException, service, rolledBack.Message);
         }
 
         return _isEnlisted || !_scope.IsKept ? default : new(ReleaseAsync());

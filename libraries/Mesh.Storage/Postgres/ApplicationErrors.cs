@@ -35,9 +35,13 @@ internal static class ApplicationErrors
     /// <summary>Returns the type and the message of an error. The message of a server's error begins with its SQL state.</summary>
     public static string Describe(Exception exception)
     {
-        var cause = exception.GetBaseException();
+        var cause = Find<NpgsqlException>(exception) ?? exception.GetBaseException();
         return $"{cause.GetType().Name}: {cause.Message}";
     }
+
+    /// <summary>Returns the SQL state or the type of an error, so that a frequent error does not hide a rare one in the log.</summary>
+    public static string? GetKind(Exception? exception) =>
+        Find<PostgresException>(exception)?.SqlState ?? exception?.GetBaseException().GetType().Name;
 
     /// <summary>Returns the outermost exception of a type; null if there is none.</summary>
     public static T? Find<T>(Exception? exception)

@@ -87,6 +87,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
         }
 
         await WaitUntilParkedAsync(stock, 2 * cases.Length);
+        Assert.All(ClosingStates, state => Mentions.Any(stock.Log, "parked", state));
         Assert.All(cases, one => Assert.Equal((2, 2), (stock.Scripts.CountAttempts(one.Message), stock.Scripts.CountAttempts(one.Reminder))));
     }
 
@@ -200,6 +201,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
             await mayEnd.Task;
         })).ToArray();
 
+        await stock.Get(stock.Scripts.Add(run => run.SaveLineAsync())).Change(); // the node learns the size of the pool
         await stock.Cluster.SendAsync(messages =>
         {
             foreach (var key in keys)

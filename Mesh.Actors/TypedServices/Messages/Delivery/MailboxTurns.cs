@@ -108,7 +108,11 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         }
 
         turn.OnQueued();
-        log.Of($"{key.Service} connections").ConnectionBudgetReached(key.Service, Budget.Count.Limit);
+        if (Budget.KnowsPool)
+        {
+            log.Of($"{key.Service} connections").ConnectionBudgetReached(key.Service, Budget.Count.Limit);
+        }
+
         return false;
     }
 

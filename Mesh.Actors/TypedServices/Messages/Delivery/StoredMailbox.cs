@@ -1,6 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
@@ -68,7 +69,7 @@ internal sealed class StoredMailbox(
             ? (before.All, null)
             : MailRules.GetRetry(before.Failures, failure.NeedsOtherVersion, now, GetRetries(message));
         var method = StoredCall.GetMethod(message.Method);
-        var methodLog = log.Of($"{key.Service} {method}");
+        var methodLog = log.Of($"{key.Service} {method} {ApplicationErrors.GetKind(failure.Exception)}");
         if (retryAt is null)
         {
             methodLog.MessageParked(failure.Exception, key.Service, method, key.Key, message.Seq, failures, failure.Detail);

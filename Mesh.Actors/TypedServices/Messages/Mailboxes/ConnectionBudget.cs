@@ -35,6 +35,9 @@ internal sealed class ConnectionBudget(Func<int?, int> getLimit)
         }
     }
 
+    /// <summary>Whether a method has used a pool. Until then, the default limit is provisional.</summary>
+    public bool KnowsPool => _poolSize is not null;
+
     /// <summary>Returns a quarter of the pool, or this node's part of a third of the server's connections if that is less.</summary>
     /// <param name="poolSize">The size of the application's pool; null until a method has used it.</param>
     /// <param name="serverConnections">The connections that the server allows; null if that is not known yet.</param>

@@ -15,7 +15,9 @@ public sealed class StatePageTests(StatePageTests.Node node) : IClassFixture<Sta
     [Fact]
     public async Task OnlyOperatorsAreOfferedTheLink()
     {
-        Assert.Equal(Orders, (await GetAsync("./")).FindLink("Browse keys of orders"));
+        // The page has no services if its first snapshot is late.
+        await Eventually.Async(
+            async () => (await GetAsync("./")).FindLink("Browse keys of orders") == Orders, () => "no link", TimeSpan.FromMinutes(1));
 
         var home = await HtmlPage.GetAsync(node.Reader, "./");
         Assert.Contains("orders", home.Text, StringComparison.Ordinal);

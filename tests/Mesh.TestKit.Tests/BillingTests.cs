@@ -36,9 +36,9 @@ public sealed class BillingTests(ITestOutputHelper output)
     public async Task AwaitedCalls_ReminderIsParkedAndRetriedLater_TakeEffectOnce()
     {
         _mail.Hangs = true;
-        await using var cluster = await StartAsync(nodes: 4);
+        await using var cluster = await StartAsync(nodes: 5);
         await PassAsync(cluster, BillingService.Period);
-        for (var processes = 1; processes <= 2; processes++)
+        for (var processes = 1; processes <= 3; processes++)
         {
             await Eventually.Async(() => _mail.Asked >= processes, () => $"asked {_mail.Asked} times", TimeSpan.FromMinutes(1));
             Assert.Equal(processes, _mail.Asked);
@@ -52,14 +52,14 @@ public sealed class BillingTests(ITestOutputHelper output)
         }
 
         var (key, parked) = Assert.Single(cluster.Database.Tables.AllMail);
-        Assert.Equal((2, null), (_mail.Asked, parked.Due));
+        Assert.Equal((3, null), (_mail.Asked, parked.Due));
         Assert.Equal(11, await cluster.Get<ICard>("anna").Charged());
 
         (_mail.Hangs, _mail.IsDown) = (false, false);
         await cluster.Database.PostponeAsync(key, parked.Message.Name, tries: 0, _clock.GetUtcNow()); // people let it be tried again
         await PassAsync(cluster, TimeSpan.FromMinutes(1));
         await Eventually.Async(() => !cluster.Database.Tables.AllMail.Any(), () => "it waits", TimeSpan.FromMinutes(1));
-        Assert.Equal(3, _mail.Asked);
+        Assert.Equal(4, _mail.Asked);
         Assert.Equal(11, await cluster.Get<ICard>("anna").Charged());
     }
 

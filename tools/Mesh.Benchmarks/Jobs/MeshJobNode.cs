@@ -39,12 +39,30 @@ internal sealed class MeshJobNode(IHost host, ContenderPlace place) : MeshConten
     {
         foreach (var number in numbers)
         {
-            await _mesh.Get<IJob>($"{number}", Options).StartAsync(new(number, milliseconds));
+            await StartJobAsync(number, milliseconds);
         }
     }
 
     /// <summary>Only for the probes.</summary>
     protected override ValueTask<RequestResult> SendAsync(string key, byte[] payload) => _client.SendAsync(Service, key, payload, Options);
+
+    /// <summary>Producers that outpace the limit's key fill its mailbox, and must then wait.</summary>
+    private async Task StartJobAsync(int number, int milliseconds)
+    {
+        const int MaxAttempts = 120;
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                await _mesh.Get<IJob>($"{number}", Options).StartAsync(new(number, milliseconds));
+                return;
+            }
+            catch (MeshException exception) when (exception is { Reason: Reason.Overloaded, RetryAfter: { } pause } && attempt < MaxAttempts)
+            {
+                await Task.Delay(pause, TimeProvider.System);
+            }
+        }
+    }
 
     private sealed class Job : IWorkflowDefinition<JobInput>
     {

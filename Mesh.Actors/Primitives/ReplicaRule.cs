@@ -54,4 +54,7 @@ internal enum ReplicaRule
 
     /// <summary>The cluster waits longer before it removes unreachable members that are still running.</summary>
     WaitForRunningMembers = 1 << 14,
+
+    /// <summary>A node forms no cluster before the younger nodes in its first listing have answered.</summary>
+    AskSimultaneousNodes = 1 << 15,
 }

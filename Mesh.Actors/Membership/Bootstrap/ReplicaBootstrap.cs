@@ -79,6 +79,9 @@ internal sealed class ReplicaBootstrap(
         }
     }
 
+    /// <summary>Completes when the node table has been read for the first time. A tick can then form a cluster.</summary>
+    public Task WaitForFirstListingAsync() => directory.FirstListing;
+
     /// <summary>Handles a message from the node at an address.</summary>
     public void Receive(HostPort from, BootstrapMessage message)
     {
@@ -141,7 +144,7 @@ internal sealed class ReplicaBootstrap(
             AskIfDue(listing!.Contacts);
         }
 
-        _formation = _formation.Observe(listing, Now);
+        _formation = _formation.Observe(listing, directory.Error, Now);
         var decision = _formation.Decide(listing, directory.Error, Now);
         switch (decision)
         {

@@ -18,6 +18,7 @@ internal sealed class ReplicaBootstrapActor : ReceiveActor, IWithTimers, ICluste
     {
         _leave = leave;
         var bootstrap = createBootstrap(this);
+        bootstrap.WaitForFirstListingAsync().PipeTo(Self, success: () => Tick.Instance);
         Receive<Tick>(_ => bootstrap.Tick());
         Receive<BootstrapMessage>(message => bootstrap.Receive(Voters.AddressOf(Sender.Path.Address), message));
     }

@@ -29,6 +29,12 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
     /// <summary>Since when this node has been asking without an answer from a node ahead; null while it cannot ask.</summary>
     private TimeSpan? UnansweredSince { get; init; }
 
+    /// <summary>The IDs of the contacts in the first listing, if any. Only these nodes can have missed this node's row.</summary>
+    private ImmutableHashSet<string>? FirstContacts { get; init; }
+
+    /// <summary>Whether this node has seen the table fail. After a failover, the rows of running nodes may be missing.</summary>
+    private bool HasTableFailed { get; init; }
+
     /// <summary>Returns whether a node may send queries: other nodes have had time to see its row.</summary>
     public static bool MayAsk(NodeListing? listing) => listing?.ReadableFor >= NoticeTime;
 
@@ -37,17 +43,23 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
         this with { Answers = Answers.SetItem(from.ToString(), (answer, now)) };
 
     /// <summary>Forgets old answers, and measures how long the nodes ahead have been silent. Call it before <see cref="Decide"/>.</summary>
-    public ReplicaFormation Observe(NodeListing? listing, TimeSpan now)
+    public ReplicaFormation Observe(NodeListing? listing, string? tableError, TimeSpan now)
     {
         var answers = Answers.RemoveRange(Answers.Where(answer => now - answer.Value.At > BootstrapState.Fresh).Select(answer => answer.Key));
-        if (!MayAsk(listing))
+        var next = this with
         {
-            return this with { Answers = answers, UnansweredSince = null };
+            Answers = answers,
+            FirstContacts = FirstContacts ?? listing?.Contacts.Select(row => row.Id).ToImmutableHashSet(),
+            HasTableFailed = HasTableFailed || tableError is not null,
+        };
+        if (!MayAsk(listing) && !next.IsAlone(listing))
+        {
+            return next with { UnansweredSince = null };
         }
 
         var lastAnswer = listing!.ContactsAhead.Max(row => answers.TryGetValue(row.Address, out var answer) ? answer.At : (TimeSpan?)null);
         var since = UnansweredSince ?? now;
-        return this with { Answers = answers, UnansweredSince = lastAnswer > since ? lastAnswer : since };
+        return next with { UnansweredSince = lastAnswer > since ? lastAnswer : since };
     }
 
     /// <summary>Returns what to do next.</summary>
@@ -78,11 +90,30 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             return new BootstrapDecision.Waits(why);
         }
 
+        if (Safeguards.Applies(ReplicaRule.AskSimultaneousNodes) && now - unansweredSince < WaitForStoppedNodes && MayHaveFormed(listing))
+        {
+            return new BootstrapDecision.Waits("a node that started at the same time has not answered yet");
+        }
+
         return listing.MayHaveUnlistedNodes && Safeguards.Applies(ReplicaRule.WaitForUnlistedNodes)
             ? new BootstrapDecision.Waits(
                 "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
             : new BootstrapDecision.Forms();
     }
+
+    /// <summary>Returns whether no other node needs time to see this node's row.</summary>
+    /// <remarks>Each node writes its row before it reads the table, so at most one of two nodes finds itself alone.</remarks>
+    private bool IsAlone(NodeListing? listing) =>
+        listing is not null && !HasTableFailed && FirstContacts is { IsEmpty: true }
+        && !listing.Contacts.Any() && listing.Rows.Any(row => row.Id == listing.Self.Id);
+
+    /// <summary>Returns whether a younger node may have found itself alone, and may have formed a cluster that its row lacks.</summary>
+    /// <remarks>
+    /// A row gets its time before its commit, so the older of two rows can become visible last. An answer rules that cluster out: a node
+    /// answers only nodes whose rows it has seen, and does not answer while it forms a cluster.
+    /// </remarks>
+    private bool MayHaveFormed(NodeListing listing) =>
+        listing.Contacts.Except(listing.ContactsAhead).Any(row => FirstContacts!.Contains(row.Id) && GetAnswer(row) is null or Wait);
 
     /// <summary>Returns a member that admits this node, from the largest cluster that has one.</summary>
     private BootstrapDecision.Joins? FindOffer(NodeListing listing)

@@ -13,6 +13,7 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
     /// <summary>The table is read every second. After this time, a listing no longer shows which nodes are running.</summary>
     public static readonly TimeSpan MaxListingAge = TimeSpan.FromSeconds(3);
 
+    private readonly TaskCompletionSource _listed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Snapshot? _snapshot;
     private volatile string? _error;
 
@@ -21,6 +22,9 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
 
     /// <summary>The latest listing if it is settled; otherwise null.</summary>
     public NodeListing? Settled => Current is { IsSettled: true } listing ? listing : null;
+
+    /// <summary>Completes when the table has been read for the first time.</summary>
+    public Task FirstListing => _listed.Task;
 
     /// <summary>Why the last attempt to use the table failed; null if it succeeded.</summary>
     public string? Error => _error;
@@ -43,6 +47,7 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
         var formerlyListed = _snapshot?.Trusted.Where(row => members.Contains(row.Id)) ?? [];
         _snapshot = new(listing, listedAt, [.. listing.Rows.Where(row => row.IsReplica).UnionBy(formerlyListed, row => row.Id)]);
         _error = null;
+        _listed.TrySetResult();
     }
 
     /// <summary>Records that the table could not be used. The trusted nodes stay the same.</summary>

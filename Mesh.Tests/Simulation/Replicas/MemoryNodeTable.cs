@@ -14,6 +14,9 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
     /// <summary>Whether this connection fails. If the server is down, all its connections fail.</summary>
     public bool IsDown { get; set; }
 
+    /// <summary>Whether a new row of this connection is older than the rows that were visible before it.</summary>
+    public bool CommitsLate { get; set; }
+
     /// <summary>The number of writes over this connection.</summary>
     public int Writes { get; private set; }
 
@@ -34,6 +37,11 @@ internal sealed class MemoryNodeTable(TimeProvider clock) : INodeTable
 
     public Task WriteAsync(NodeRow row)
     {
+        if (CommitsLate && !Server._rows.ContainsKey(row.Id))
+        {
+            Server._rows.Insert(0, row.Id, default);
+        }
+
         Server._rows[row.Id] = (row, clock.GetTimestamp());
         Writes++;
         return Task.CompletedTask;

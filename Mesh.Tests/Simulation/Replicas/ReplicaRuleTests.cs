@@ -19,6 +19,54 @@ public sealed class ReplicaRuleTests
     }
 
     [Fact]
+    public async Task Start_NoOtherRow_FormsAClusterAfterTheFirstListing()
+    {
+        var world = new ReplicaWorld();
+        var node = world.Start();
+
+        await world.RunAsync(seconds: 0.25);
+
+        Assert.NotNull(node.ClusterId);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Start_OlderRowAppearsAfterASlowNodeFoundItselfAlone_FormsOneCluster(bool hasRule)
+    {
+        var world = CreateWorld(ReplicaRule.AskSimultaneousNodes, hasRule);
+        var younger = world.Start();
+        world.Start().Table.CommitsLate = true;
+        await world.RunAsync(seconds: 0.25);
+
+        younger.IsPaused = true;
+        await world.RunAsync(seconds: 3);
+        younger.IsPaused = false;
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal([2], world.ClusterSizes);
+        Assert.Equal(hasRule, world.Exits.Count == 0);
+    }
+
+    [Fact]
+    public async Task Start_DuringAFailoverThatLosesAllRows_JoinsTheRunningCluster()
+    {
+        var world = new ReplicaWorld();
+        var empty = world.Database.Copy();
+        var members = await world.StartClusterAsync(nodes: 2);
+        var node = world.Start();
+        node.Table.IsDown = true;
+        await world.RunAsync(seconds: 1);
+
+        world.Database.Restore(empty);
+        node.Table.IsDown = false;
+        await world.RunAsync(seconds: 30);
+
+        Assert.Equal(members[0].ClusterId, node.ClusterId);
+        Assert.Empty(world.Exits);
+    }
+
+    [Fact]
     public async Task Start_AllNodesWereKilled_WaitsFiveSecondsForTheirRows()
     {
         var world = new ReplicaWorld();

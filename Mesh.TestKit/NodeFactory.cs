@@ -107,7 +107,7 @@ internal sealed class NodeFactory(
             ? throw new MeshConfigurationException(faults)
             : layers.Aggregate(
                 ProgramConfig.Load(mesh, new ConfigurationBuilder().Build(), AppContext.BaseDirectory, NoVariables).Hocon,
-                (below, layer) => layer.Values.WithFallback(below));
+                (below, layer) => MergedConfig.Create(layer.Values, below));
     }
 
     /// <summary>Whether the test names a store of its own, or nodes are to have none.</summary>

@@ -1,5 +1,6 @@
 using Akka.Configuration;
 using Mesh.Configuration;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Transport;
 using Mesh.TypedServices;
@@ -41,7 +42,7 @@ internal sealed class ActorSystemSettings(
             substitutes?.Hocon ?? string.Empty,
             IsClosed ? Closed : string.Empty,
         ];
-        return ConfigurationFactory.ParseString(string.Join('\n', changes)).WithFallback(config);
+        return MergedConfig.Create(ConfigurationFactory.ParseString(string.Join('\n', changes)), config);
     }
 
     private string? EnterStore()

@@ -52,20 +52,20 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         Timers.StartPeriodicTimer("alarms", PollAlarms.Instance, AlarmInterval);
         _runtime.Node.Alarms.Observe(AlarmPublisher("raised"));
         var services = Context.ActorOf(
-            Props.Create(() => new ServicesActor(_runtime.Services, _runtime.HandlerFactoryOf, () => _runtime.View)), "services");
+            ActorProps.Create(() => new ServicesActor(_runtime.Services, _runtime.HandlerFactoryOf, () => _runtime.View)), "services");
         _router = Context.ActorOf(
-            Props.Create(() => new RouterActor(
+            ActorProps.Create(() => new RouterActor(
                 _runtime.Router, _runtime.Routes, _runtime.Plane, _runtime.LinkFactory, _runtime.Links, () => _runtime.View)),
             "router");
-        var states = Context.ActorOf(Props.Create(() => new StateGossipActor(_runtime.Plane, () => _runtime.Links.Active)), "states");
+        var states = Context.ActorOf(ActorProps.Create(() => new StateGossipActor(_runtime.Plane, () => _runtime.Links.Active)), "states");
         var publish = AlarmPublisher("voters");
         var lease = Context.ActorOf(
-            Props.Create(() => new LeaseActor(_runtime.Node, _runtime.Plane.Leases, _runtime.Plane.States, _runtime.End, publish)),
+            ActorProps.Create(() => new LeaseActor(_runtime.Node, _runtime.Plane.Leases, _runtime.Plane.States, _runtime.End, publish)),
             "lease");
         _viewReceivers.AddRange([services, _router, states, lease]); // services first, so that requests on new routes meet the new ring
         StartFeatures();
         Context.ActorOf(
-            Props.Create(() => new DetectorActor(
+            ActorProps.Create(() => new DetectorActor(
                 _runtime.Node,
                 _runtime.Options.Detection,
                 _runtime.Plane.States,
@@ -74,10 +74,10 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 _runtime.Router.RerouteFrom)),
             "detector");
         Context.ActorOf(
-            Props.Create(() => new MembershipActor(
+            ActorProps.Create(() => new MembershipActor(
                 _runtime.Options.Ring.PointsPerWeight, _runtime.Plane.Leases.Voters, view => self.Tell(view, ActorRefs.NoSender), _runtime.Node.Log)),
             "membership");
-        Context.ActorOf(Props.Create(() => new NodeQueryActor(_runtime.Queries, _runtime.Node.ThrottledLog)), NodeQueryActor.Name);
+        Context.ActorOf(ActorProps.Create(() => new NodeQueryActor(_runtime.Queries, _runtime.Node.ThrottledLog)), NodeQueryActor.Name);
         if (_runtime.HasServices)
         {
             StartFormation(); // this actor was restarted
@@ -161,12 +161,12 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
         if (_runtime.Directory is not { } directory)
         {
             var usesTls = _runtime.Plane.Identity is not null;
-            return Props.Create(() => new BootstrapActor(_runtime, _runtime.Node, self, _runtime.Voters, formation, usesTls));
+            return ActorProps.Create(() => new BootstrapActor(_runtime, _runtime.Node, self, _runtime.Voters, formation, usesTls));
         }
 
         Func<IClusterControl, ReplicaBootstrap> create = control => new(_runtime, control, directory, _runtime.Node, self, formation.GiveUpAfter);
         Action<int, string> leave = _runtime.Lifecycle.LeaveFor;
-        return Props.Create(() => new ReplicaBootstrapActor(create, leave));
+        return ActorProps.Create(() => new ReplicaBootstrapActor(create, leave));
     }
 
     /// <summary>The current alarms of one feature, of the lease, or of <see cref="RaisedAlarms"/>.</summary>

@@ -300,7 +300,7 @@ public static class MeshHosting
                where actor is not null
                select (feature.Name, actor),
         ];
-        var mesh = system.ActorOf(Props.Create(() => new MeshActor(runtime, features)), "mesh");
+        var mesh = system.ActorOf(ActorProps.Create(() => new MeshActor(runtime, features)), "mesh");
         var router = await mesh.Ask<IActorRef>(MeshActor.GetRouter.Instance, TimeSpan.FromMinutes(1)).ConfigureAwait(false);
         registry.Register<MeshRouter>(router);
         ClusterClientReceptionist.Get(system).RegisterService(router);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Mesh.Configuration;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -104,7 +105,7 @@ internal sealed class ServiceFactory(MeshRuntime runtime, IServiceProvider provi
     {
         var ended = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         var props = runtime.PropsOf(service);
-        provider.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new KeyedActorCheck(props, ended)));
+        provider.GetRequiredService<ActorSystem>().ActorOf(ActorProps.Create(() => new KeyedActorCheck(props, ended)));
         return ended.Task;
     }
 

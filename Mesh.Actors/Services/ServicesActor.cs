@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Mesh.Configuration;
 using Mesh.Membership;
+using Mesh.Primitives;
 
 namespace Mesh.Services;
 
@@ -23,7 +24,7 @@ internal sealed class ServicesActor : UntypedActor
         foreach (var host in _hosts.All.OfType<KeyedHost>())
         {
             var factory = _factoryOf(host.Definition);
-            var child = Context.ActorOf(Props.Create(() => new KeyedServiceActor(host, factory)), host.Definition.Name);
+            var child = Context.ActorOf(ActorProps.Create(() => new KeyedServiceActor(host, factory)), host.Definition.Name);
             if (host.Definition.IsStrict)
             {
                 _strict.Add(child);

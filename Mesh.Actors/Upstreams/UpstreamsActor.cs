@@ -94,10 +94,10 @@ internal sealed class UpstreamsActor : ReceiveActor, IWithTimers
 
         if (_resolver is { } resolver)
         {
-            _names = Context.ActorOf(Props.Create(() => new DnsResolverActor(_node, () => _registry.View, resolver)), "names");
+            _names = Context.ActorOf(ActorProps.Create(() => new DnsResolverActor(_node, () => _registry.View, resolver)), "names");
         }
 
-        _catchUp = Context.ActorOf(Props.Create(() => new CatchUpActor(_replicator)), "catch-up");
+        _catchUp = Context.ActorOf(ActorProps.Create(() => new CatchUpActor(_replicator)), "catch-up");
         _registry.Attach(Self);
         OnDeclare();
         OnView(_view()); // after a restart the view exists already

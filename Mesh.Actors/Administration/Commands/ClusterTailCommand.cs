@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Mesh.Inspection;
+using Mesh.Primitives;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -27,7 +28,7 @@ internal static class ClusterTailCommand
         var clock = context.Services.GetRequiredService<TimeProvider>();
         var feed = new Feed<MemberEvent>(MaxWaiting);
         var watch = system.ActorOf(
-            Props.Create(() => new MemberFeedActor(feed, clock)), $"pbm-cluster-tail-{Interlocked.Increment(ref _count)}");
+            ActorProps.Create(() => new MemberFeedActor(feed, clock)), $"pbm-cluster-tail-{Interlocked.Increment(ref _count)}");
         try
         {
             await foreach (var output in feed.ReadAllAsync(change => change.ToOutput(), cancellation))

@@ -30,6 +30,12 @@ public static class AkkaConfig
         "Akka.Cluster.Tools.Client.ClusterClientReceptionistExtensionProvider, Akka.Cluster.Tools",
     ];
 
+    private static readonly Lazy<Config> Defaults = new(() => MergedConfig.Create(
+        EmbeddedConfig.Read("akka-defaults.conf"),
+        MeshSerializer.ClusterClientConfig,
+        ClusterSingleton.DefaultConfig(),
+        Akka.DistributedData.DistributedData.DefaultConfig()));
+
     // Actors that other nodes look up by path: those of Akka.Cluster and its tools, the watchers of remote actors, and Mesh's.
     private static readonly ImmutableArray<string> SelectionPaths =
     [
@@ -62,15 +68,13 @@ public static class AkkaConfig
         var own = deployment?.HasPath("akka") == true
             ? deployment.GetConfig("akka").Root.AtKey("akka")
             : Config.Empty;
-        return ConfigurationFactory.ParseString(OfThisNode(options, [.. services], dataPort, own))
-            .WithFallback(EmbeddedConfig.Read("akka-owned.conf"))
-            .WithFallback(options.Node.IsReplica ? EmbeddedConfig.Read("akka-replica.conf") : Config.Empty)
-            .WithFallback(EmbeddedConfig.Read("serializers.conf"))
-            .WithFallback(own)
-            .WithFallback(EmbeddedConfig.Read("akka-defaults.conf"))
-            .WithFallback(MeshSerializer.ClusterClientConfig)
-            .WithFallback(ClusterSingleton.DefaultConfig())
-            .WithFallback(Akka.DistributedData.DistributedData.DefaultConfig());
+        return MergedConfig.Create(
+            ConfigurationFactory.ParseString(OfThisNode(options, [.. services], dataPort, own)),
+            EmbeddedConfig.Read("akka-owned.conf"),
+            options.Node.IsReplica ? EmbeddedConfig.Read("akka-replica.conf") : null,
+            EmbeddedConfig.Read("serializers.conf"),
+            own,
+            Defaults.Value);
     }
 
     /// <summary>Returns how long membership must be stable before one side of a partitioned cluster is downed; null if Akka can't read it.</summary>
@@ -78,7 +82,7 @@ public static class AkkaConfig
     {
         try
         {
-            return deployment.WithFallback(EmbeddedConfig.Read("akka-defaults.conf")).GetTimeSpan(StableAfterKey);
+            return MergedConfig.Create(deployment, EmbeddedConfig.Read("akka-defaults.conf")).GetTimeSpan(StableAfterKey);
         }
         catch (Exception fault) when (fault is FormatException or OverflowException or ArgumentException)
         {

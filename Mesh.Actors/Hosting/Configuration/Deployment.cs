@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Mesh.Configuration;
+using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
@@ -11,5 +12,5 @@ internal sealed record Deployment(Config Hocon)
     public ImmutableArray<UnreadVariable> Unread { get; init; } = [];
 
     /// <summary>The same on top of the reference and the environment, so that every setting has a value.</summary>
-    public Config Settings { get; } = Hocon.WithFallback(MeshConfig.Reference(Environment.GetEnvironmentVariable));
+    public Config Settings { get; } = MergedConfig.Create(Hocon, MeshConfig.Reference(Environment.GetEnvironmentVariable));
 }

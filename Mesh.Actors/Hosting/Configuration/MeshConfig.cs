@@ -14,6 +14,8 @@ namespace Mesh.Configuration;
 /// </remarks>
 public static class MeshConfig
 {
+    private static readonly HoconDocument ReferenceDocument = HoconParser.Parse(ReferenceSource());
+
     /// <summary>Combines <c>reference.conf</c>, the given sources and the environment variables.</summary>
     /// <param name="sources">The sources, lowest precedence first.</param>
     /// <param name="environment">Returns the value of an environment variable, or null if the variable is not set.</param>
@@ -38,7 +40,7 @@ public static class MeshConfig
     internal static (Config? Config, ImmutableArray<string> Faults) Combine(
         IEnumerable<HoconSource> sources, Func<string, string?> environment, Config code, Config host)
     {
-        var layers = sources.Prepend(ReferenceSource()).Select(HoconParser.Parse).ToImmutableArray();
+        var layers = ParseLayers(sources).ToImmutableArray();
         var faults = layers.SelectMany(layer => layer.Faults).ToImmutableArray();
         if (!faults.IsEmpty)
         {
@@ -46,8 +48,8 @@ public static class MeshConfig
         }
 
         var config = new[] { layers[0].Values, code }.Concat(layers.Skip(1).Select(layer => layer.Values)).Append(host)
-            .Aggregate(Config.Empty, (below, layer) => layer.WithFallback(below));
-        return (FromEnvironment(layers, environment).WithFallback(config), []);
+            .Aggregate(Config.Empty, (below, layer) => MergedConfig.Create(layer, below));
+        return (MergedConfig.Create(FromEnvironment(layers, environment), config), []);
     }
 
     /// <summary>Combines <c>reference.conf</c> and the environment variables.</summary>
@@ -57,7 +59,10 @@ public static class MeshConfig
     /// <summary>The keys that <c>reference.conf</c> and these sources bind to variables.</summary>
     /// <param name="sources">See <see cref="Load"/>; a source that can't be read binds nothing.</param>
     internal static ImmutableArray<VariableBinding> Bindings(IEnumerable<HoconSource> sources) =>
-        [.. sources.Prepend(ReferenceSource()).Select(HoconParser.Parse).Where(layer => layer.Faults.IsEmpty).SelectMany(layer => layer.Bindings)];
+        [.. ParseLayers(sources).Where(layer => layer.Faults.IsEmpty).SelectMany(layer => layer.Bindings)];
+
+    private static IEnumerable<HoconDocument> ParseLayers(IEnumerable<HoconSource> sources) =>
+        sources.Select(HoconParser.Parse).Prepend(ReferenceDocument);
 
     private static Config FromEnvironment(ImmutableArray<HoconDocument> layers, Func<string, string?> environment)
     {

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
@@ -9,6 +9,7 @@ internal sealed class CertificateDisputeFeature(ManagedNode node) : INodeFeature
     public string Name => "certificates";
 
     public FeatureActor? DescribeActor(FeatureContext context) => node.Plane.Identity is { UsesPinning: false } identity
-        ? new("disputes", publish => Props.Create(() => new DisputeActor(node.Plane, identity, context.Queries, context.Leave, publish)))
+        ? new("disputes", publish => ActorProps.Create(
+            () => new DisputeActor(node.Plane, identity, context.Queries, context.Leave, publish)))
         : null;
 }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
@@ -10,7 +10,7 @@ internal sealed class HistoryFeature(ManagedNode node) : INodeFeature
 
     public FeatureActor DescribeActor(FeatureContext context) => new(
         "chronicle", // a documented path
-        _ => Props.Create(() => new NodeHistoryActor(
+        _ => ActorProps.Create(() => new NodeHistoryActor(
             node.Context, node.History, node.Plane.Leases, node.Plane.States, node.Router, node.Services, () => node.Drain.RemainingWork)))
     {
         ReceivesAlarms = true,

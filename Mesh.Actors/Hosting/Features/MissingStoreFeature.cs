@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.TypedServices;
 
@@ -21,6 +21,6 @@ internal sealed class MissingStoreFeature(ManagedNode node) : INodeFeature
         }
 
         var voters = node.Plane.Leases.Voters;
-        return new(Name, _ => Props.Create(() => new MissingStoreActor(node.Context, hosts, voters, context.Exit, context.Leave)));
+        return new(Name, _ => ActorProps.Create(() => new MissingStoreActor(node.Context, hosts, voters, context.Exit, context.Leave)));
     }
 }

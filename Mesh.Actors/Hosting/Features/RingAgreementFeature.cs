@@ -1,6 +1,6 @@
-using Akka.Actor;
 using Mesh.Administration;
 using Mesh.Membership;
+using Mesh.Primitives;
 
 namespace Mesh.Hosting;
 
@@ -10,5 +10,5 @@ internal sealed class RingAgreementFeature(ManagedNode node) : INodeFeature
     public string Name => "rings";
 
     public FeatureActor DescribeActor(FeatureContext context) =>
-        new("agreement", publish => Props.Create(() => new RingAgreementActor(node.Context, node.Plane.States, publish)));
+        new("agreement", publish => ActorProps.Create(() => new RingAgreementActor(node.Context, node.Plane.States, publish)));
 }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Primitives;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -20,7 +20,7 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
     {
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
         return services.GetService<NodeStore>() is { Connection.Provider.HealthCheckInterval: { } interval } store
-            ? new(Name, publish => Props.Create(() => new StoreWatchActor(
+            ? new(Name, publish => ActorProps.Create(() => new StoreWatchActor(
                 node.Context, store, interval, node.Plane.Leases.Voters, context.Queries, context.Leave, setFault, publish)))
             : null;
     }

@@ -1,5 +1,5 @@
-using Akka.Actor;
 using Mesh.Administration;
+using Mesh.Primitives;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -22,7 +22,7 @@ internal sealed class UpstreamsFeature(ManagedNode node, UpstreamRoutingOptions 
         var resolver = services.GetService<INameResolver>() ?? tools.Resolver?.Invoke();
         return prober is null
             ? null
-            : new(Name, _ => Props.Create(() => new UpstreamsActor(
+            : new(Name, _ => ActorProps.Create(() => new UpstreamsActor(
                 node.Context, options, _registry, prober, resolver, () => node.State.View, () => node.State.Doubt)));
     }
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.SBR;
+using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
@@ -23,11 +24,11 @@ internal sealed class VoterDowningProvider(ActorSystem system, Cluster cluster) 
         {
             if (system.Settings.Setup.Get<ReplicaSetup>().HasValue)
             {
-                return Props.Create(() => new ReplicaDowningActor(cluster));
+                return ActorProps.Create(() => new ReplicaDowningActor(cluster));
             }
 
             return system.Settings.Setup.Get<VoterSetup>() is { HasValue: true } setup
-                ? Props.Create(() => new DowningActor(setup.Value.Voters, cluster))
+                ? ActorProps.Create(() => new DowningActor(setup.Value.Voters, cluster))
                 : _resolver.DowningActorProps;
         }
     }

@@ -20,12 +20,16 @@ internal static class ConfigKeyChecker
     {
         var known = settings.Defaults.Keys.Where(IsChecked).ToImmutableSortedSet(StringComparer.Ordinal);
         return settings.Given
-            .Where(given => IsChecked(given.Key))
+            .Where(given => IsChecked(given.Key) && !HasDefaultShape(given.Key, given.Value, settings))
             .Select(given => (Fault: FaultOf(given.Key, given.Value, known), given.Value))
             .Where(found => found.Fault is not null)
             .DistinctBy(found => found.Fault) // an unknown section has several keys
             .Select(found => found.Value.WithOrigin(found.Fault!));
     }
+
+    /// <summary>Returns whether both the deployment and the reference have a value at a path, which is true for most keys.</summary>
+    private static bool HasDefaultShape(string path, Setting setting, SettingsReader settings) =>
+        !setting.IsSection && settings.Defaults.GetValueOrDefault(path) is { IsSection: false };
 
     private static bool IsChecked(string path) => Roots.Any(root => path == root || IsBelow(path, root));
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Mesh.Membership;
+using Mesh.Primitives;
 
 namespace Mesh.Transport;
 
@@ -18,6 +19,6 @@ internal sealed class LinkFactory(DataPlane plane, IRequestSender sender, Random
     public Props KeeperOf(Link link)
     {
         var own = new Random(random.Next()); // Random isn't thread-safe
-        return Props.Create(() => new LinkActor(link, plane, _dialler, own));
+        return ActorProps.Create(() => new LinkActor(link, plane, _dialler, own));
     }
 }

@@ -21,6 +21,10 @@ internal static class HarmlessParameters
         typeof(IOptions<>), typeof(IOptionsSnapshot<>), typeof(IOptionsMonitor<>),
     ];
 
+    /// <summary>A keyed <see cref="IMesh"/> is the client of another cluster, which does not wait for any commit.</summary>
+    public static bool Contains(ParameterInfo parameter, KeyFeatures features) =>
+        Contains(parameter.ParameterType, features) && features.Provides(parameter) == features.Provides(parameter.ParameterType);
+
     public static bool Contains(Type type, KeyFeatures features) => features.FindBinding(type) is { ActsOnlyThroughCommit: true }
         || Types.Contains(type.IsConstructedGenericType ? type.GetGenericTypeDefinition() : type);
 

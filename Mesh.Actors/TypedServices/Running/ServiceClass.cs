@@ -65,7 +65,7 @@ internal sealed record ServiceClass(
 
     /// <summary>Whether its constructor and its fields show that its methods have no effect before their commit.</summary>
     public bool ActsOnlyThroughMesh { get; init; } =
-        Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter.ParameterType, Features))
+        Constructor.GetParameters().All(parameter => HarmlessParameters.Contains(parameter, Features))
         && !HarmlessParameters.HasClientField(Type, Features);
 
     /// <summary>What to do if a dependency needs something of the request that <see cref="RequestTypes"/> does not have.</summary>
@@ -89,13 +89,13 @@ internal sealed record ServiceClass(
     /// <inheritdoc cref="IKeyRequests.IsTrusted"/>
     public bool IsTrusted { get; init; }
 
-    /// <summary>The parameters that come from the request, not from the service provider.</summary>
+    /// <summary>The parameters of the types that features provide. They come from the request, unless they name a service key.</summary>
     public ImmutableArray<ParameterInfo> RequestParameters { get; } =
         [.. Constructor.GetParameters().Where(parameter => Features.Provides(parameter.ParameterType))];
 
     /// <summary>The parameters that come from the service provider.</summary>
     public ImmutableArray<ParameterInfo> ProvidedParameters { get; } =
-        [.. Constructor.GetParameters().Where(parameter => !Features.Provides(parameter.ParameterType))];
+        [.. Constructor.GetParameters().Where(parameter => !Features.Provides(parameter))];
 
     /// <summary>Reads a class; returns every fault of it and its contract instead if there is any.</summary>
     /// <param name="features">The features that the class can use.</param>
@@ -127,7 +127,7 @@ internal sealed record ServiceClass(
             return (null, [.. found]);
         }
 
-        var own = chosen.GetParameters().Where(parameter => features.Provides(parameter.ParameterType)).ToArray();
+        var own = chosen.GetParameters().Where(features.Provides).ToArray();
         var ofDependencies = DependencyGraph.FindRequestParameters(chosen, registrations, features)
             .Where(parameter => parameter.Member != chosen)
             .ToArray();

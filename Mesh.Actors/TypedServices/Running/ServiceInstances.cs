@@ -19,8 +19,13 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         ? (_, _) => fake
         : ActivatorUtilities.CreateFactory(service.Type, [.. service.RequestParameters.Select(parameter => parameter.ParameterType)]);
 
-    private readonly ParameterFactory[] _parameters =
-        [.. service.RequestParameters.Select(parameter => service.Bind(parameter.ParameterType, parameter, provider))];
+    // Keyed services are passed as arguments too, because ActivatorUtilities assigns arguments to parameters by their type alone.
+    private readonly (ParameterFactory? Create, object? ServiceKey)[] _parameters =
+    [
+        .. service.RequestParameters.Select(parameter => (
+            service.Features.Provides(parameter) ? service.Bind(parameter.ParameterType, parameter, provider) : null,
+            KeyFeatures.FindServiceKey(parameter))),
+    ];
 
     private readonly ConcurrentDictionary<Type, ParameterFactory> _containerFactories = new();
     private readonly bool _needsUnitOfWork = service.Has(ServiceNeeds.UnitOfWork);
@@ -118,7 +123,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
             var services = scope.ServiceProvider;
             services.GetRequiredService<RequestScope>().Request = scoped;
             var instance = _registeredType is null
-                ? new ServiceInstance(_create(services, CreateArguments(call)), _isDisposable, scope)
+                ? new ServiceInstance(_create(services, CreateArguments(call, services)), _isDisposable, scope)
                 : new ServiceInstance(services.GetRequiredService(_registeredType), IsDisposable: false, scope); // the container owns it
             return new(instance with { Request = scoped });
         }
@@ -130,12 +135,13 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     }
 
     /// <summary>What the constructor takes from the request.</summary>
-    private object?[] CreateArguments(in MethodContext call)
+    private object?[] CreateArguments(in MethodContext call, IServiceProvider? scope = null)
     {
         var arguments = _parameters.Length == 0 ? [] : new object?[_parameters.Length];
         for (var i = 0; i < arguments.Length; i++)
         {
-            arguments[i] = _parameters[i](call);
+            var (create, serviceKey) = _parameters[i];
+            arguments[i] = create is null ? scope!.GetKeyedService(service.RequestParameters[i].ParameterType, serviceKey) : create(call);
         }
 
         return arguments;

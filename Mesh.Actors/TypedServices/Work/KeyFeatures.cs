@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Reflection;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TypedServices;
 
@@ -29,4 +31,11 @@ internal sealed class KeyFeatures
         ?? (type.IsConstructedGenericType ? _bindings.GetValueOrDefault(type.GetGenericTypeDefinition()) : null);
 
     public bool Provides(Type type) => FindBinding(type) is not null;
+
+    /// <summary>Whether a feature provides a parameter. A parameter that names a service key comes from the container.</summary>
+    public bool Provides(ParameterInfo parameter) => Provides(parameter.ParameterType) && FindServiceKey(parameter) is null;
+
+    /// <summary>Returns the key in a parameter's <c>[FromKeyedServices]</c>; null if there is none.</summary>
+    public static object? FindServiceKey(ParameterInfo parameter) =>
+        parameter.GetCustomAttribute<FromKeyedServicesAttribute>(inherit: false)?.Key;
 }

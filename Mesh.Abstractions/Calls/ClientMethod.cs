@@ -24,12 +24,12 @@ internal abstract class ClientMethod(ContractMethod method)
     private MeshFormatAttribute? GetFormat(ContractProxy proxy) => method.Format is { } format && proxy.Sender.SupportsFormats ? format : null;
 
     private ValueTask<RequestResult> SendAsync(
-        ContractProxy proxy, object?[] arguments, RequestContext? context, CancellationToken cancellationToken)
+        ContractProxy proxy, object?[] arguments, RequestContext? context, CallAttempts? attempts, CancellationToken cancellationToken)
     {
         var payload = GetFormat(proxy) is null
             ? method.Arguments.Write(_jsonHead, arguments)
             : FormattedScratch.Write(method, _formattedHead, arguments);
-        return proxy.SendAsync(payload, method.IsReadOnly, context, cancellationToken);
+        return proxy.SendAsync(payload, method.IsReadOnly, context, attempts, cancellationToken);
     }
 
     /// <summary>Returns the exception for a call that ended without a result.</summary>
@@ -74,9 +74,10 @@ internal abstract class ClientMethod(ContractMethod method)
         }
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))] // callers await a ValueTask once, so it can be pooled
-        private async ValueTask<T> CallAsync(ContractProxy proxy, object?[] arguments, RequestContext? context)
+        private async ValueTask<T> CallAsync(
+            ContractProxy proxy, object?[] arguments, RequestContext? context, CallAttempts? attempts = null)
         {
-            var result = await SendAsync(proxy, arguments, context, GetToken(arguments)).ConfigureAwait(false);
+            var result = await SendAsync(proxy, arguments, context, attempts, GetToken(arguments)).ConfigureAwait(false);
             if (!result.IsReplied)
             {
                 throw CreateException(proxy, result, GetToken(arguments));
@@ -92,7 +93,7 @@ internal abstract class ClientMethod(ContractMethod method)
             return (T)call.GetCheckedResult(typeof(T), call.HasSucceeded)!;
 
             async ValueTask SendFilteredAsync(OutgoingCall filtered) =>
-                filtered.Result = await CallAsync(proxy, arguments, filtered.Context).ConfigureAwait(false);
+                filtered.Result = await CallAsync(proxy, arguments, filtered.Context, filtered.Attempts).ConfigureAwait(false);
         }
     }
 
@@ -105,17 +106,18 @@ internal abstract class ClientMethod(ContractMethod method)
         }
 
         [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder))]
-        private async ValueTask CallAsync(ContractProxy proxy, object?[] arguments, RequestContext? context)
+        private async ValueTask CallAsync(
+            ContractProxy proxy, object?[] arguments, RequestContext? context, CallAttempts? attempts = null)
         {
-            var result = await SendAsync(proxy, arguments, context, GetToken(arguments)).ConfigureAwait(false);
+            var result = await SendAsync(proxy, arguments, context, attempts, GetToken(arguments)).ConfigureAwait(false);
             if (!result.IsReplied)
             {
                 throw CreateException(proxy, result, GetToken(arguments));
             }
         }
 
-        private ValueTask FilterAsync(ContractProxy proxy, object?[] arguments) =>
-            new OutgoingCall(proxy, Method, arguments, call => CallAsync(proxy, arguments, call.Context), GetToken(arguments)).RunAsync();
+        private ValueTask FilterAsync(ContractProxy proxy, object?[] arguments) => new OutgoingCall(
+            proxy, Method, arguments, call => CallAsync(proxy, arguments, call.Context, call.Attempts), GetToken(arguments)).RunAsync();
     }
 
     private sealed class WithStream<T>(ContractMethod method) : ClientMethod(method)
@@ -166,8 +168,8 @@ internal abstract class ClientMethod(ContractMethod method)
                 }
             }
 
-            async ValueTask OpenAsync() =>
-                page = ReadPage(proxy, await SendAsync(proxy, arguments, context, linked.Token).ConfigureAwait(false), linked.Token);
+            async ValueTask OpenAsync() => page = ReadPage(
+                proxy, await SendAsync(proxy, arguments, context, attempts: null, linked.Token).ConfigureAwait(false), linked.Token);
 
             ValueTask OpenFilteredAsync(OutgoingCall call)
             {

@@ -45,10 +45,12 @@ internal class ContractProxy : DispatchProxy
     /// <param name="payload">The call.</param>
     /// <param name="isReadOnly">Whether the call changes nothing, so that it may be repeated.</param>
     /// <param name="context">The call's context.</param>
+    /// <param name="attempts">Null unless a filter can repeat the call.</param>
     /// <param name="cancellationToken">Cancels the call.</param>
-    public ValueTask<RequestResult> SendAsync(byte[] payload, bool isReadOnly, RequestContext? context, CancellationToken cancellationToken)
+    public ValueTask<RequestResult> SendAsync(
+        byte[] payload, bool isReadOnly, RequestContext? context, CallAttempts? attempts, CancellationToken cancellationToken)
     {
-        var options = isReadOnly ? _options with { IsReadOnly = true, Idempotent = true } : _options;
+        var options = isReadOnly ? _options with { IsReadOnly = true, Idempotent = true } : _options with { Attempts = attempts };
         return Sender.SendAsync(Service, Key, payload, options with { Context = context }, cancellationToken);
     }
 

@@ -24,6 +24,8 @@ internal sealed class OutgoingCall : MeshCall
 
     public RequestContext? Context { get; private set; }
 
+    public CallAttempts Attempts { get; } = new();
+
     /// <summary>Whether the service has replied.</summary>
     public bool HasSucceeded { get; private set; }
 
@@ -33,7 +35,19 @@ internal sealed class OutgoingCall : MeshCall
 
     internal override async ValueTask InvokeTargetAsync()
     {
-        await _send(this).ConfigureAwait(false);
+        var isRepeated = Attempts.Id is not null;
+        try
+        {
+            await _send(this).ConfigureAwait(false);
+        }
+        catch (MeshException answer) when (answer.Outcome is Outcome.Refused or Outcome.HandlerFailed
+            || (answer.Outcome is Outcome.Rejected or Outcome.Unreachable && !isRepeated))
+        {
+            Attempts.OnAnswered();
+            throw;
+        }
+
+        Attempts.OnAnswered();
         HasSucceeded = true;
     }
 }

@@ -147,6 +147,13 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
 
         // Only durable services recognize a repeated call on every node, and forget the calls that failed.
         var caller = options.RequestId is null && !options.IsReadOnly && routes!.IsDurable ? options.Caller : null;
+        var earlierId = options.Attempts?.Id;
+        var requestId = earlierId ?? caller?.NextId(service, key, payload.Span) ?? options.RequestId;
+        if (options is { Attempts: { } attempts, Idempotent: not false } && routes!.KeepsState)
+        {
+            requestId = attempts.Begin(requestId ?? NewRequestId());
+        }
+
         var now = _clock.Monotonic();
         var call = new Call(
             service,
@@ -156,14 +163,14 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             now + deadline,
             isIdempotent,
             routes!.IsStrictFor(key),
-            caller?.NextId(service, key, payload.Span) ?? options.RequestId,
+            requestId,
             holdsCaller,
             Calls: options.IsSystemRequest ? Uncounted : routes.Calls,
             IsPart: options.IsSystemRequest,
             Trace: TraceOf(service, trace),
             Metadata: RequestMetadata.Create(chain, options.Context, options.IsExternal),
             IsReadOnly: options.IsReadOnly,
-            MayHaveRun: caller is { MayHaveRun: true },
+            MayHaveRun: earlierId is not null || caller is { MayHaveRun: true },
             PinnedTo: options.PinnedTo);
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }

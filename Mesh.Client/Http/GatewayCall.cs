@@ -30,6 +30,10 @@ internal sealed class GatewayCall
         (_connection, _options, _startedAt) = (connection, options, connection.Clock.GetTimestamp());
         (_name, _path, _arguments) = (name, path, arguments);
         _requestId = options.RequestId ?? (options.IsReadOnly ? null : Guid.NewGuid().ToString("N"));
+        if (_requestId is not null && options.Attempts is { } attempts)
+        {
+            _requestId = attempts.Begin(_requestId);
+        }
     }
 
     private TimeSpan Elapsed => _connection.Clock.GetElapsedTime(_startedAt);

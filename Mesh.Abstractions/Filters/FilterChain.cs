@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Mesh.TypedServices;
 
 /// <summary>Filters that are composed into one delegate. Immutable.</summary>
@@ -9,6 +11,9 @@ internal sealed class FilterChain(IReadOnlyList<IMeshFilter> filters, Func<(ISer
     public MeshCallDelegate First { get; } = filters.Reverse().Aggregate(
         (MeshCallDelegate)(static call => call.InvokeTargetAsync()),
         static (next, filter) => call => filter.InvokeAsync(call, next));
+
+    /// <summary>The JSON options for the details of the filters' refusals; null for the default.</summary>
+    public JsonSerializerOptions? Json { get; init; }
 
     /// <summary>The filters that also check messages, events and subscriptions.</summary>
     public IEnumerable<IMeshSendFilter> SendFilters => filters.OfType<IMeshSendFilter>();

@@ -144,6 +144,11 @@ public abstract class MeshCall
         {
             await Filters.First(this).ConfigureAwait(false);
         }
+        catch (MeshException refusal) when (refusal.IsRefusal && (_method?.Json ?? Filters.Json) is { } json)
+        {
+            refusal.UseJson(json);
+            throw;
+        }
         finally
         {
             if (_scope is not null)

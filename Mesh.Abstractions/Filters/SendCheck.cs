@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Mesh.TypedServices;
 
 /// <summary>Runs the send filters for what one key sends.</summary>
@@ -6,6 +8,9 @@ namespace Mesh.TypedServices;
 /// <param name="SenderKey">The key.</param>
 internal readonly record struct SendCheck(IMeshSendFilter[]? Filters, string SenderService, string SenderKey)
 {
+    /// <inheritdoc cref="FilterChain.Json"/>
+    public JsonSerializerOptions? Json { get; init; }
+
     /// <summary>Throws what a filter throws.</summary>
     public void Run(MeshSendKind kind, string service, string key, string? method = null)
     {
@@ -15,9 +20,17 @@ internal readonly record struct SendCheck(IMeshSendFilter[]? Filters, string Sen
         }
 
         var send = new MeshSend(kind, service, key) { Method = method, SenderService = SenderService, SenderKey = SenderKey };
-        foreach (var filter in Filters)
+        try
         {
-            filter.OnSend(send);
+            foreach (var filter in Filters)
+            {
+                filter.OnSend(send);
+            }
+        }
+        catch (MeshException refusal) when (Json is not null)
+        {
+            refusal.UseJson(Json);
+            throw;
         }
     }
 }

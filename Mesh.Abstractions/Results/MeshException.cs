@@ -1,4 +1,5 @@
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using Mesh.Contracts;
 
 namespace Mesh;
@@ -18,9 +19,12 @@ namespace Mesh;
 /// </remarks>
 public class MeshException : Exception
 {
+    private static readonly JsonSerializerOptions DefaultJson =
+        new(JsonSerializerOptions.Web) { Converters = { new JsonStringEnumConverter() } };
+
     private object? _details; // the object that the service passed; null in an exception that a caller receives
     private ReadOnlyMemory<byte> _detailsJson;
-    private JsonSerializerOptions _json = JsonSerializerOptions.Web;
+    private JsonSerializerOptions _json = DefaultJson;
 
     /// <summary>Creates an exception like the one that a caller receives. Use this constructor in tests that replace a service.</summary>
     /// <param name="code">The error code: 1 to 63 lowercase letters, digits and hyphens, starting with a letter.</param>
@@ -141,7 +145,7 @@ public class MeshException : Exception
             Call = call,
             RetryAfter = result.RetryAfter,
             _detailsJson = result.Outcome == Outcome.Refused ? result.Payload : default,
-            _json = json ?? JsonSerializerOptions.Web,
+            _json = json ?? DefaultJson,
         };
     }
 
@@ -156,6 +160,9 @@ public class MeshException : Exception
     {
         Call = call,
     };
+
+    /// <summary>Gives a refusal that reaches its caller without a reply the same JSON that a reply would have.</summary>
+    internal void UseJson(JsonSerializerOptions json) => _json = json;
 
     /// <summary>Returns the details as JSON; empty if there are none.</summary>
     internal ReadOnlyMemory<byte> SerializeDetails(JsonSerializerOptions json) =>

@@ -87,7 +87,7 @@ internal sealed class CallRegistrations
         ImmutableArray<Func<IServiceProvider, IMeshFilter>> incoming = Authorizes ? [CreateFactory<AuthorizationFilter>(), .. Incoming] : [.. Incoming];
         services.AddSingleton(this);
         services.AddSingleton(provider => new CallPipeline(
-            types, () => CreateChain(incoming, provider), () => CreateChain(Outgoing, provider))
+            types, () => CreateChain(incoming, provider, json), () => CreateChain(Outgoing, provider, json))
         {
             Authorizes = Authorizes,
         });
@@ -102,9 +102,10 @@ internal sealed class CallRegistrations
         _ = services.Any(service => service.ServiceType == typeof(IWebHostEnvironment)) ? services.AddAuthorization() : services.AddAuthorizationCore();
     }
 
-    private static FilterChain? CreateChain(IReadOnlyList<Func<IServiceProvider, IMeshFilter>> factories, IServiceProvider provider)
+    private static FilterChain? CreateChain(
+        IReadOnlyList<Func<IServiceProvider, IMeshFilter>> factories, IServiceProvider provider, JsonSerializerOptions json)
     {
-        return factories.Count == 0 ? null : new([.. factories.Select(create => create(provider))], CreateScope);
+        return factories.Count == 0 ? null : new([.. factories.Select(create => create(provider))], CreateScope) { Json = json };
 
         (IServiceProvider, IAsyncDisposable) CreateScope()
         {

@@ -97,7 +97,8 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         var context = added is null ? null : AmbientContext.Begin(RequestContext.Merge(AmbientContext.Current, added));
         try
         {
-            new SendCheck(Pipeline.GetSendFilters(), SenderService: "", SenderKey: "").Run(MeshSendKind.Publish, to.Topic, to.Key);
+            new SendCheck(Pipeline.GetSendFilters(), SenderService: "", SenderKey: "") { Json = Json }
+                .Run(MeshSendKind.Publish, to.Topic, to.Key);
         }
         finally
         {

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.Routing;
 
@@ -97,9 +98,17 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
             goesOn = !stream.HasEnded;
             return Reply.With(page);
         }
-        catch (MeshException refusal) when (stream.Origin.Method.IsAnswer(refusal))
+        catch (Exception exception)
         {
-            return stream.Origin.Method.ToReply(refusal);
+            var failure = stream.Origin.OnFailure is { } filters && !cancellation.IsCancellationRequested
+                ? await filters.FilterAsync(exception).ConfigureAwait(false)
+                : exception;
+            if (failure is not MeshException || !stream.Origin.Method.IsAnswer(failure))
+            {
+                ExceptionDispatchInfo.Throw(failure);
+            }
+
+            return stream.Origin.Method.ToReply(failure);
         }
         finally
         {

@@ -9,5 +9,8 @@ namespace Mesh.TypedServices;
 /// <param name="Context">The context, which lasts as long as the stream; null for none.</param>
 internal sealed record StreamOrigin(PreparedMethod Method, string? Key, Guid Caller, AmbientContext? Context)
 {
+    /// <summary>Passes a failure of the stream through the filters; null without filters.</summary>
+    public FailedStreamCall? OnFailure { get; init; }
+
     public bool Allows(in Request request) => request.Key == Key && request.CallerIdentity == Caller;
 }

@@ -29,6 +29,7 @@ internal sealed class StreamRunner(
         var changes = instances.BeginChanges(request, target, method.IsReadOnly);
         target.State?.FollowCommits();
         var instance = default(ServiceInstance);
+        var onFailure = instances.Pipeline.Incoming is { } chain ? new FailedStreamCall(chain, method, request, call) : null;
         OpenStream stream;
         try
         {
@@ -47,7 +48,7 @@ internal sealed class StreamRunner(
 
         stream.MaxReplyBytes = maxReplyBytes;
         stream.AtEnd = changes is null ? null : changes.Accept; // throws if the stream has changed the state
-        var origin = new StreamOrigin(method, request.Key, request.CallerIdentity, context);
+        var origin = new StreamOrigin(method, request.Key, request.CallerIdentity, context) { OnFailure = onFailure };
         return await _openStreams.BeginAsync(stream, origin, GetMaxItemWait(request), cancellationToken).ConfigureAwait(false);
 
         async ValueTask<object> InvokeAsync()

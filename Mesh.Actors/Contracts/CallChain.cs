@@ -15,8 +15,6 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
     /// <summary>How many calls travel with a request. A longer cycle lasts until its first deadline.</summary>
     public const int MaxLength = 16;
 
-    private static readonly AsyncLocal<CallChain?> Flow = new();
-    private static readonly AsyncLocal<CallChain?> Inherited = new();
     private static long _lastId = BitConverter.ToInt64(RandomNumberGenerator.GetBytes(sizeof(long))); // differs between nodes
 
     private long _id; // most calls send no requests, and need none
@@ -26,27 +24,14 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
     public CallChain(string service, string key, CallChain? caller, ulong id)
         : this(service, key, caller) => _id = (long)id;
 
-    /// <summary>
-    /// The keyed call that the current code works for; null for none. It flows like any <see cref="AsyncLocal{T}"/>, also into work
-    /// that the handler leaves running: nobody waits for that once the call has ended.
-    /// </summary>
-    public static CallChain? Current
-    {
-        get => Flow.Value is { _hasEnded: false } call ? call : null;
-        set => Flow.Value = value;
-    }
-
-    /// <summary>The same as <see cref="Current"/>, but null in a stateless handler that the keyed call has called.</summary>
-    public static CallChain? Own => Current is { } call && call != Inherited.Value ? call : null;
+    /// <summary>Whether the call has been answered, so that it waits for nothing. Known only on the call's own node.</summary>
+    public bool HasEnded => _hasEnded;
 
     public string Service => service;
 
     public string Key => key;
 
     public CallChain? Caller => caller;
-
-    /// <summary>What the call's own requests must wait for; null if its method sees only committed state.</summary>
-    public IEarlierCalls? EarlierCalls { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>Identifies the call on every node.</summary>
     public ulong Id
@@ -61,9 +46,6 @@ internal sealed class CallChain(string service, string key, CallChain? caller)
             return (ulong)Volatile.Read(ref _id);
         }
     }
-
-    /// <summary>Makes the call that waits for a stateless handler the current call of that handler.</summary>
-    public static void Inherit(CallChain caller) => Flow.Value = Inherited.Value = caller;
 
     /// <summary>Called when the call was answered.</summary>
     public void End() => _hasEnded = true;

@@ -31,7 +31,7 @@ public sealed record MeshRequest(string Service, string? Key, ReadOnlyMemory<byt
     internal ActivityContext Current { get; } = Activity.Current?.Context ?? default;
 
     /// <summary>The calls of keyed actors that wait for the request, if a handler of this process created it.</summary>
-    internal CallChain? Chain { get; } = CallChain.Current;
+    internal CallChain? Chain { get; } = RunningCall.CurrentChain;
 
     /// <summary>
     /// The size of a payload that was too large for the control plane, and the largest that it carries there. The payload is empty

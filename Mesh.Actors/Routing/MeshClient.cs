@@ -51,15 +51,15 @@ public sealed class MeshClient
             return _router.RefuseAfterExit(service, options, exit);
         }
 
-        return CallChain.Current?.EarlierCalls is { } earlierCalls
-            ? new(SendAfterCommitAsync(earlierCalls, service, key, payload, options, cancellation))
+        return RunningCall.SeesUncommittedState
+            ? new(SendAfterCommitAsync(service, key, payload, options, cancellation))
             : SendOrWaitForStartAsync(service, key, payload, options, cancellation);
     }
 
     /// <summary>Like <see cref="SendAsync"/>, but fails at once while the node starts: external callers can ask another node.</summary>
     internal ValueTask<RequestResult> SendAtOnceAsync(
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
-        _router.SendAsync(service, key, payload, options, cancellation, chain: CallChain.Current);
+        _router.SendAsync(service, key, payload, options, cancellation, chain: RunningCall.CurrentChain);
 
     private ValueTask<RequestResult> SendOrWaitForStartAsync(
         string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation) =>
@@ -69,10 +69,9 @@ public sealed class MeshClient
 
     /// <summary>The sender has seen changes that are not committed, and its request may be based on them.</summary>
     private async Task<RequestResult> SendAfterCommitAsync(
-        IEarlierCalls earlierCalls, string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options,
-        CancellationToken cancellation)
+        string service, string? key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)
     {
-        await earlierCalls.CommitAsync().ConfigureAwait(false);
+        await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
         return await SendOrWaitForStartAsync(service, key, payload, options, cancellation).ConfigureAwait(false);
     }
 

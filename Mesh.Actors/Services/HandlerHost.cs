@@ -132,7 +132,7 @@ internal sealed class HandlerHost(
             span = HandlerSpan.Of(request, Node);
             if (request.Chain is not null)
             {
-                CallChain.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
+                RunningCall.Inherit(request.Chain); // the handler's own requests carry on the calls that wait for this one
             }
 
             try

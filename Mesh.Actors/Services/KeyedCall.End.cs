@@ -126,7 +126,7 @@ internal sealed partial class KeyedCall
     /// <summary>Releases the call's resources; false if it was abandoned before.</summary>
     private bool Release()
     {
-        _chain?.End();
+        _running?.End();
         if (_tracked is not null)
         {
             return host.Untrack(_tracked);

@@ -34,7 +34,7 @@ internal sealed partial class KeyedCall(
     private CancellationTokenSource? _cancellation; // from the start of the call until it ends or is tracked
     private RunningRequest? _tracked;
     private HandlerSpan? _span;
-    private CallChain? _chain; // from the start of the handler's code
+    private RunningCall? _running; // from the start of the handler's code
     private bool _isKnownToWaitForItself;
     private bool _ownsThread; // the thread has no further work once the call has ended
 
@@ -81,7 +81,7 @@ internal sealed partial class KeyedCall(
     /// <param name="running">The call that runs now.</param>
     public bool WaitsForItself(KeyedCall running)
     {
-        var isWaiting = Volatile.Read(ref running._chain) is { } call && request.Chain?.Contains(call) == true;
+        var isWaiting = Volatile.Read(ref running._running)?.IsIn(request.Chain) == true;
         var wasWaiting = _isKnownToWaitForItself;
         _isKnownToWaitForItself = isWaiting;
         return isWaiting && wasWaiting;
@@ -200,6 +200,7 @@ internal sealed partial class KeyedCall(
             _span.Enter();
         }
 
-        CallChain.Current = _chain ??= new CallChain(request.Service, activation.Key, request.Chain);
+        _running ??= new(request.Service, activation.Key, request.Chain);
+        _running.Enter();
     }
 }

@@ -10,12 +10,12 @@ namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>Warns if a call that has <see cref="IMeshDb{TContext}"/> writes through another context, which commits by itself.</summary>
 /// <remarks>It only warns, because an application can do that on purpose, for example to record a failed attempt.</remarks>
-internal sealed partial class SecondContextCheck(CallChain call, DbContextSession session, ThrottledLog log)
+internal sealed partial class SecondContextCheck(RunningCall call, DbContextSession session, ThrottledLog log)
 {
-    private static readonly ConcurrentDictionary<CallChain, SecondContextCheck> Running = new();
+    private static readonly ConcurrentDictionary<RunningCall, SecondContextCheck> Running = new();
 
     /// <summary>Watches the current call until <see cref="Stop"/>. Returns null if no call is current.</summary>
-    public static SecondContextCheck? Start(DbContextSession session) => CallChain.Own is { } own
+    public static SecondContextCheck? Start(DbContextSession session) => RunningCall.Own is { } own
         ? Running[own] = new(own, session, session.Part.Services.GetRequiredService<NodeStore>().Log)
         : null;
 
@@ -24,7 +24,7 @@ internal sealed partial class SecondContextCheck(CallChain call, DbContextSessio
     {
         if (eventData.CommandSource
                 is CommandSource.SaveChanges or CommandSource.ExecuteUpdate or CommandSource.ExecuteDelete or CommandSource.ExecuteSqlRaw
-            && CallChain.Own is { } own && Running.TryGetValue(own, out var check))
+            && RunningCall.Own is { } own && Running.TryGetValue(own, out var check))
         {
             check.OnWriting(eventData);
         }

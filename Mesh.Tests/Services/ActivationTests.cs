@@ -228,7 +228,7 @@ public sealed class ActivationTests
 
         public ValueTask<Reply> HandleAsync(Request request, CancellationToken cancellation)
         {
-            Chain = CallChain.Current;
+            Chain = RunningCall.CurrentChain;
             return new(new TaskCompletionSource<Reply>().Task);
         }
     }

@@ -106,7 +106,7 @@ public sealed class CallCycleTests : KeyedActorTest
         _hosts[service].Accept(
             new IncomingRequest(id, Answers, service, key, Encoding.UTF8.GetBytes(rest), Clock.Monotonic() + TimeSpan.FromSeconds(5))
             {
-                Metadata = RequestMetadata.Create(CallChain.Current),
+                Metadata = RequestMetadata.Create(RunningCall.CurrentChain),
             });
         return id;
     }

@@ -128,7 +128,7 @@ internal sealed class StrictRig
         Host.Accept(new IncomingRequest(
             id, _answers, "s", key, Encoding.UTF8.GetBytes(what), Clock.Monotonic() + TimeSpan.FromSeconds(9))
         {
-            Metadata = RequestMetadata.Create(CallChain.Current),
+            Metadata = RequestMetadata.Create(RunningCall.CurrentChain),
         });
         return id;
     }

@@ -13,13 +13,10 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan deadline, Calling
     /// <summary>The request, if it may run again.</summary>
     public CallingRequest? Request => request;
 
-    /// <summary>The call whose parts can refuse calls to other services; null for none.</summary>
-    public UnitOfWork? Work { get; init; }
-
     private TypedClient Client => (TypedClient)Inner;
 
     /// <summary>Returns an object for the same request that can be detached separately.</summary>
-    public RequestMesh Copy() => new(Client, deadline, request) { Work = Work };
+    public RequestMesh Copy() => new(Client, deadline, request);
 
     /// <summary>Makes further calls independent of the request.</summary>
     public void Detach() => _isDetached = true;
@@ -27,7 +24,11 @@ internal sealed class RequestMesh(TypedClient client, TimeSpan deadline, Calling
     public override ValueTask<RequestResult> SendAsync(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellationToken)
     {
-        Work?.OnCalling(service);
+        if (!_isDetached)
+        {
+            RunningCall.Own?.Part?.OnCalling(service);
+        }
+
         var nested = _isDetached ? options : Client.LimitDeadline(options with { Caller = request }, deadline);
         return Client.SendAsync(service, key, payload, nested, cancellationToken);
     }

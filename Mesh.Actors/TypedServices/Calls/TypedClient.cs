@@ -56,7 +56,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             return ValueTask.FromCanceled(cancellationToken);
         }
 
-        return Pipeline.GetSendFilters().Length > 0 || CallChain.Current?.EarlierCalls is not null
+        return Pipeline.GetSendFilters().Length > 0 || RunningCall.SeesUncommittedState
             ? FilterAndPublishAsync(context, to, serialized, cancellationToken)
             : new(publisher.PublishAsync(to, serialized, cancellationToken));
     }
@@ -68,11 +68,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
     public override async ValueTask<RequestResult> SendQueryAsync(
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken)
     {
-        if (CallChain.Current?.EarlierCalls is { } earlierCalls) // the query must find the changes that its sender has seen
-        {
-            await earlierCalls.CommitAsync().ConfigureAwait(false);
-        }
-
+        await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
         return await SendQuery!(service, query, options, cancellationToken).ConfigureAwait(false);
     }
 
@@ -105,11 +101,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
             context?.End();
         }
 
-        if (CallChain.Current?.EarlierCalls is { } earlierCalls) // the event may be based on their uncommitted changes
-        {
-            await earlierCalls.CommitAsync().ConfigureAwait(false);
-        }
-
+        await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
         await TransientEvents!.PublishAsync(to, serialized, cancellationToken).ConfigureAwait(false);
     }
 

@@ -177,11 +177,11 @@ internal sealed class CallBatch<TState>(
             return;
         }
 
-        var chain = CallChain.Current!;
-        chain.EarlierCalls = _commit;
+        var running = RunningCall.Own!;
+        running.EarlierCalls = _commit;
         var changes = context.ContinueChanges(loaded, _latest, _commit, call.Deadline);
         await runner.RunMethodAsync(call, loaded, changes).ConfigureAwait(false);
-        chain.EarlierCalls = null;
+        running.EarlierCalls = null;
     }
 
     /// <summary>Waits for a call's method. Returns false if the call has been answered, because its method did not run.</summary>

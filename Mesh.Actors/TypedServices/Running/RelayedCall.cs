@@ -1,3 +1,5 @@
+using Mesh.Contracts;
+
 namespace Mesh.TypedServices;
 
 /// <summary>
@@ -7,14 +9,12 @@ namespace Mesh.TypedServices;
 /// <param name="Request">The caller's request.</param>
 /// <param name="Key">The key as the call has found it.</param>
 /// <param name="CancellationToken">The request's token.</param>
-internal sealed record RelayedCall(Request Request, KeyState Key, CancellationToken CancellationToken)
+internal sealed record RelayedCall(Request Request, KeyState Key, CancellationToken CancellationToken) : IAmbientPart
 {
-    private static readonly AsyncLocal<RelayedCall?> Flow = new();
-
     /// <summary>Null if the method runs in the key's turn, as it does for a message.</summary>
-    public static RelayedCall? Current => Flow.Value;
+    public static RelayedCall? Current => RunningCall.Own?.Part as RelayedCall;
 
-    public static async ValueTask<Reply> RunAsync(
+    public static ValueTask<Reply> RunAsync(
         MethodRunner runner,
         Request request,
         PreparedMethod method,
@@ -22,8 +22,8 @@ internal sealed record RelayedCall(Request Request, KeyState Key, CancellationTo
         CallTarget target,
         CancellationToken cancellationToken)
     {
-        Flow.Value = new(request, target.State!, cancellationToken);
-        return await runner.RunAsync(request, method, call, target, cancellationToken).ConfigureAwait(false);
+        RunningCall.Own!.Part = new RelayedCall(request, target.State!, cancellationToken);
+        return runner.RunAsync(request, method, call, target, cancellationToken);
     }
 }
 

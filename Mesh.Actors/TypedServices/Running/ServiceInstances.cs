@@ -96,7 +96,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <summary>Creates the object for a request, if nothing needs disposal.</summary>
     public object Create(in Request request, CallChanges? changes) =>
         _create(
-            provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request, changes) : client, isStream: false)));
+            provider, CreateArguments(new(request, changes, service.MakesCalls ? CreateMesh(request) : client, isStream: false)));
 
     /// <summary>Creates the object for a request.</summary>
     /// <param name="request">The request.</param>
@@ -104,7 +104,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// <param name="outlivesRequest">Whether the object is for a stream, which continues after the request's deadline.</param>
     public ValueTask<ServiceInstance> CreateAsync(in Request request, CallChanges? changes, bool outlivesRequest = false)
     {
-        var mesh = outlivesRequest || (_scopes is null && !service.MakesCalls) ? null : CreateMesh(request, changes);
+        var mesh = outlivesRequest || (_scopes is null && !service.MakesCalls) ? null : CreateMesh(request);
         var call = new MethodContext(request, changes, mesh ?? (IMesh)client, isStream: outlivesRequest);
         if (_scopes is null)
         {
@@ -147,9 +147,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         return arguments;
     }
 
-    /// <summary>Background work may keep the result for long, so it refers to the unit of work only where a part needs that.</summary>
-    private RequestMesh CreateMesh(in Request request, CallChanges? changes) =>
-        new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request)) { Work = _sharesScope ? (UnitOfWork?)changes : null };
+    private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request));
 
     private CallingRequest? CallerOf(in Request request) =>
         request is { IsStored: true, AttemptsId: { } id }

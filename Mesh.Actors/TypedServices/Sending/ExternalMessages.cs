@@ -25,7 +25,7 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
     /// <param name="operation">The API that the application has used.</param>
     public static void ThrowIfInStatefulMethod(string operation)
     {
-        if (CallChain.Own is { } call && StepFlow.Current is null)
+        if (RunningCall.Own is { } call && StepFlow.Current is null)
         {
             throw new InvalidOperationException(
                 $"Cannot use {operation} in a method of the stateful service '{call.Service}': the messages would be sent even if the "

@@ -1,6 +1,7 @@
 using System.Data;
 using System.Data.Common;
 using System.Transactions;
+using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.Extensions.DependencyInjection;
@@ -12,7 +13,7 @@ namespace Mesh.TypedServices;
 /// What one call writes to the application's tables. The first write begins a transaction, and the key's commit ends it (decision 40).
 /// </summary>
 /// <remarks>The connection belongs to the call's scope, so this part keeps the scope until the transaction has ended.</remarks>
-internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
+internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction, IAmbientPart
 {
     private readonly Lock _lock = new();
     private readonly UnitOfWork _work;
@@ -32,6 +33,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         (_work, _kind, _scope) = (work, kind, work.Scope!);
         _store = Services.GetRequiredService<NodeStore>();
         _scope.IsKept = kind != MeshCallKind.Stream; // a stream has its scope until it ends
+        RunningCall.Own?.Part = this;
     }
 
     /// <summary>The services of the call's scope.</summary>
@@ -107,7 +109,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     }
 
     /// <inheritdoc/>
-    public override void OnCalling(string service)
+    public void OnCalling(string service)
     {
         if (_beginning is not null && !_hasEnded)
         {

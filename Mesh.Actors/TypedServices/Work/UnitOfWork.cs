@@ -109,15 +109,6 @@ internal sealed class UnitOfWork : CallChanges
         }
     }
 
-    /// <inheritdoc cref="WorkPart.OnCalling"/>
-    public void OnCalling(string service)
-    {
-        for (var part = _firstPart; part is not null; part = part.Next)
-        {
-            part.OnCalling(service);
-        }
-    }
-
     /// <inheritdoc/>
     public override Exception? FindCause(Exception exception)
     {

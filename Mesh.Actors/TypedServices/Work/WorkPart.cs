@@ -6,11 +6,6 @@ internal abstract class WorkPart
     /// <summary>Only <see cref="UnitOfWork"/> uses this link, which saves each call a list.</summary>
     public WorkPart? Next { get; set; }
 
-    /// <summary>Called before the method calls another service. An exception refuses that call.</summary>
-    public virtual void OnCalling(string service)
-    {
-    }
-
     /// <summary>Returns the failure that counts instead of an exception of the method or a filter; null if the part knows none.</summary>
     public virtual Exception? FindCause(Exception exception) => null;
 

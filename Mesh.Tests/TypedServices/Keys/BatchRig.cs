@@ -255,7 +255,7 @@ internal sealed class WalletService(
 
     public async ValueTask<int> Export()
     {
-        await (CallChain.Current!.EarlierCalls?.CommitAsync() ?? default);
+        await RunningCall.BeforeLeavingAsync();
         rig.Exported.Enqueue(state.Value.Cents);
         return await Look();
     }

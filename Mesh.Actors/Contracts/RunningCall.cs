@@ -1,0 +1,90 @@
+namespace Mesh.Contracts;
+
+/// <summary>
+/// The call to a key that the current code works for. It flows like any <see cref="AsyncLocal{T}"/>, and ends with the call, so work that
+/// a method leaves running belongs to no call. Thread-safe.
+/// </summary>
+/// <param name="service">The key's service.</param>
+/// <param name="key">The key.</param>
+/// <param name="caller">The calls that wait for this call; null for none.</param>
+internal sealed class RunningCall(string service, string key, CallChain? caller)
+{
+    private static readonly AsyncLocal<RunningCall?> Flow = new();
+
+    private volatile CallChain? _chain = caller; // gets its own link on first use, because most calls send no request
+    private volatile bool _hasOwnLink;
+    private volatile bool _hasEnded;
+    private bool _isInherited;
+
+    /// <summary>The call whose own method is running; null in any other code, including a stateless handler that it has called.</summary>
+    public static RunningCall? Own => Flow.Value is { _hasEnded: false, _isInherited: false } call ? call : null;
+
+    /// <summary>The calls that wait for a request that the current code sends; null for none.</summary>
+    public static CallChain? CurrentChain => Flow.Value is { _hasEnded: false } call && call.GetChain() is { HasEnded: false } chain
+        ? chain
+        : null;
+
+    /// <summary>Whether <see cref="BeforeLeavingAsync"/> has something to wait for.</summary>
+    public static bool SeesUncommittedState => Own?.EarlierCalls is not null;
+
+    public string Service => service;
+
+    public string Key => key;
+
+    /// <summary>The calls whose uncommitted changes the method sees; null if the method sees only committed state.</summary>
+    public IEarlierCalls? EarlierCalls { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>What code without access to the method's parameters must find, such as the method's transaction; usually null.</summary>
+    public IAmbientPart? Part { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+    /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions, as an endpoint does.</summary>
+    public bool IsStateless { get; set; }
+
+    /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>
+    public static void Inherit(CallChain caller) =>
+        Flow.Value = new(caller.Service, caller.Key, caller) { _isInherited = true, _hasOwnLink = true };
+
+    /// <summary>Must complete before a call, a query or an event leaves the method, because it may be based on uncommitted state.</summary>
+    /// <inheritdoc cref="IEarlierCalls.CommitAsync" path="/exception"/>
+    public static ValueTask BeforeLeavingAsync() => Own?.EarlierCalls?.CommitAsync() ?? default;
+
+    /// <summary>Makes this call the current call.</summary>
+    public void Enter() => Flow.Value = this;
+
+    /// <summary>Whether this call waits for a request that has a given chain.</summary>
+    public bool IsIn(CallChain? chain) => _hasOwnLink && chain?.Contains(_chain!) == true;
+
+    /// <summary>Called when the call has been answered.</summary>
+    public void End()
+    {
+        _hasEnded = true;
+        Part = null; // work that the method has left running keeps this object alive
+        if (_hasOwnLink)
+        {
+            _chain!.End();
+        }
+    }
+
+    private CallChain GetChain()
+    {
+        lock (this)
+        {
+            if (!_hasOwnLink)
+            {
+                _chain = new(service, key, _chain);
+                _hasOwnLink = true;
+            }
+
+            return _chain!;
+        }
+    }
+}
+
+/// <summary>A part of a <see cref="RunningCall"/>.</summary>
+internal interface IAmbientPart
+{
+    /// <summary>Called before the method calls another service. An exception refuses that call.</summary>
+    void OnCalling(string service)
+    {
+    }
+}

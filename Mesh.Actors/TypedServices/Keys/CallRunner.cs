@@ -115,14 +115,15 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             return call.Reply;
         }
 
-        if (changes.Sent.Count > 0 && await ValidateMailboxesAsync(changes, call.Deadline).ConfigureAwait(false) is { } limitError)
+        var result = await context.Committer
+            .CommitCallsAsync(loaded, changes, call.StoredReply is { } reply ? [reply] : [], call.Deadline, out var unserializable)
+            .ConfigureAwait(false);
+        unserializable?.Throw();
+        if (result.IsMailboxFull)
         {
-            return StoreReplies.MailboxFull(limitError);
+            return StoreReplies.MailboxFull(result.Detail!);
         }
 
-        context.Expirer.Renew(loaded, changes);
-        var commit = loaded.CreateCommit(changes, call.StoredReply);
-        var result = await context.CommitAsync(loaded, changes, commit, isBrief: true, call.Deadline.Token).ConfigureAwait(false);
         StartDueReminders(loaded, changes);
         if (result.Outcome == CommitOutcome.Committed)
         {
@@ -144,23 +145,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
     public async Task<CommitResult> CommitTogetherAsync(
         LoadedState<TState> loaded, KeyChanges<TState> changes, StoredReply[] replies, StoreDeadline deadline)
     {
-        if (await ValidateMailboxesAsync(changes, deadline).ConfigureAwait(false) is { } limitError)
-        {
-            return new(CommitOutcome.Refused, limitError);
-        }
-
-        KeyCommit commit;
-        try
-        {
-            context.Expirer.Renew(loaded, changes);
-            commit = loaded.CreateCommit(changes, replies.FirstOrDefault()) with { MoreReplies = [.. replies.Skip(1)] };
-        }
-        catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
-        {
-            return new(CommitOutcome.Refused, exception.Message);
-        }
-
-        var result = await context.CommitAsync(loaded, changes, commit, isBrief: true, deadline.Token).ConfigureAwait(false);
+        var result = await context.Committer.CommitCallsAsync(loaded, changes, replies, deadline, out _).ConfigureAwait(false);
         StartDueReminders(loaded, changes);
         return result;
     }
@@ -191,9 +176,6 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             Origin = isChange ? CallOrigin.Parse(id.Origin) : null,
         };
     }
-
-    private ValueTask<string?> ValidateMailboxesAsync(KeyChanges<TState> changes, StoreDeadline deadline) =>
-        context.ValidateMailboxesAsync(changes, changes.Sent.Select(message => message.To), MailRules.MailboxLimit, deadline);
 
     private void StartDueReminders(LoadedState<TState> before, KeyChanges<TState> changes)
     {

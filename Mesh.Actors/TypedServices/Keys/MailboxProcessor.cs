@@ -130,7 +130,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // A refused commit counts as no work. Otherwise this turn would retry it without a pause.
-        var result = await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
+        var result = await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false);
         return result.Outcome == CommitOutcome.Refused ? null : result;
     }
 

@@ -30,6 +30,9 @@ internal enum CommitOutcome
 /// <param name="Detail">A readable explanation of why the commit did not succeed.</param>
 internal readonly record struct CommitResult(CommitOutcome Outcome, string? Detail = null)
 {
+    /// <summary>Whether the commit was not sent, because the mailbox of a receiver is full.</summary>
+    public bool IsMailboxFull { get; init; }
+
     /// <summary>
     /// The application's transaction was rolled back (<see cref="CommitOutcome.Unavailable"/>), for example after a deadlock, or its
     /// outcome is unknown (<see cref="CommitOutcome.InDoubt"/>). The store may be healthy, and running the method again can succeed.

@@ -129,14 +129,15 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
 
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
+        var outgoing = changes.GetOutgoing();
         var result = changes.DiffersFrom(loaded)
-            ? await context.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
+            ? await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
             : new(CommitOutcome.Committed);
         if (result.Outcome == CommitOutcome.Committed)
         {
             turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
                 && MailboxBatch.IsComplete(messages, _mailbox.Limit)
-                && !changes.Sent.Any(message => message.To == Key); // a key that sends to itself continues in this turn
+                && !outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
             _mailbox.OnConsumed(changes.Consumed, isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
@@ -150,7 +151,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         }
         else if (changes.Consumed.Count > 0)
         {
-            result = await PlanRetryAsync(changes, result, outage).ConfigureAwait(false);
+            result = await PlanRetryAsync(changes, outgoing, result, outage).ConfigureAwait(false);
         }
 
         foreach (var (message, failure) in failed)
@@ -166,12 +167,13 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         return messages.Count == 0 ? null : result;
     }
 
-    private async Task<CommitResult> PlanRetryAsync(KeyChanges<TState> changes, CommitResult result, OutageCheck outage)
+    private async Task<CommitResult> PlanRetryAsync(
+        KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing, CommitResult result, OutageCheck outage)
     {
         var message = changes.Consumed[0];
         if (!result.HasLostTransaction)
         {
-            _retry = new(message, result) { Receivers = [.. changes.Sent.Select(sent => sent.To).Distinct()] };
+            _retry = new(message, result) { Receivers = [.. outgoing.Select(sent => sent.To).Distinct()] };
             return result;
         }
 

@@ -221,7 +221,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
     /// <summary>A receiver's full mailbox counts as a failure of the reminder, so the reminder is retried after a pause.</summary>
     private Task<CommitResult> CommitAsync(LoadedState<TState> before, KeyChanges<TState> changes) =>
-        context.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
+        context.Committer.CommitBackgroundAsync(before, changes, outcomeIfMailboxFull: CommitOutcome.Refused);
 
     private void LogFailure(string name, StoredReminder reminder, in DeliveryFailure failure, TimeSpan retryAfter)
     {

@@ -14,6 +14,10 @@ internal sealed class CommitParticipants
 
     public bool Has(KeyState copy) => _waiting.Exists(entry => entry.Copy == copy);
 
+    /// <inheritdoc cref="ICommitParticipant.Messages"/>
+    public IEnumerable<OutgoingMessage> GetMessages(KeyState copy) =>
+        _waiting.Where(entry => entry.Copy == copy).SelectMany(entry => entry.Participant.Messages);
+
     /// <summary>Lets the participants of a working copy join its commit, stores the commit, and tells them the outcome.</summary>
     public async Task<CommitResult> CommitAsync(
         KeyState copy, KeyCommit commit, Func<KeyCommit, Task<CommitResult>> store, CancellationToken cancellationToken)

@@ -51,6 +51,8 @@ internal sealed class DurableKeyContext<TState>
     /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
     public bool UsesTables { get; }
 
+    public KeyCommitter<TState> Committer => new(this);
+
     public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
 
     /// <summary>
@@ -129,92 +131,6 @@ internal sealed class DurableKeyContext<TState>
         }
     }
 
-    /// <summary>Commits changes. If that succeeds, notifies the receivers of their messages and runs their callbacks.</summary>
-    /// <inheritdoc cref="StoredKey{T}.CommitAsync"/>
-    public async Task<CommitResult> CommitAsync(
-        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, bool isBrief, CancellationToken cancellationToken)
-    {
-        if (CommitGate is not null && !await CommitGate.BeginCommitAsync(cancellationToken).ConfigureAwait(false))
-        {
-            return new(CommitOutcome.Unavailable, $"Timed out while {Key} was waiting for methods that read its collections.");
-        }
-
-        CommitResult result;
-        try
-        {
-            result = changes.HasParticipants
-                ? await CommitWithParticipantsAsync(before, changes, commit, cancellationToken).ConfigureAwait(false)
-                : await StoredKey.CommitAsync(before, changes, commit, isBrief, cancellationToken).ConfigureAwait(false);
-        }
-        finally
-        {
-            CommitGate?.EndCommit();
-        }
-
-        if (result.Outcome == CommitOutcome.InDoubt)
-        {
-            changes.OnUnknownOutcome();
-        }
-
-        if (result.Outcome != CommitOutcome.Committed)
-        {
-            return result;
-        }
-
-        Store.Notices?.Add(changes.Sent);
-        changes.OnCommitted();
-        if (changes.Reminders != before.Reminders)
-        {
-            Store.FailingReminders.Update(Key, changes.Reminders, Served.Definition.BackgroundTimeout);
-        }
-
-        return result;
-    }
-
-    /// <summary>Commits the changes of messages, a reminder or an expiry. No caller waits for them, so no reply is stored.</summary>
-    /// <param name="before">The state from which the changes began.</param>
-    /// <param name="changes">The changes.</param>
-    /// <param name="outcomeIfMailboxFull">The outcome if the changes send a message to another key whose mailbox is full.</param>
-    public async Task<CommitResult> CommitBackgroundAsync(
-        LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome outcomeIfMailboxFull)
-    {
-        KeyCommit commit;
-        Expirer.Renew(before, changes);
-        try
-        {
-            commit = before.CreateCommit(changes, reply: null);
-        }
-        catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
-        {
-            await AbandonParticipantsAsync().ConfigureAwait(false);
-            return new(CommitOutcome.Refused, exception.Message);
-        }
-
-        // The key's own mailbox is exempt from the limit, because this commit may be what empties it.
-        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, Stopping);
-        var otherKeys = changes.Sent.Select(message => message.To).Where(receiver => receiver != Key);
-        var limitError = await ValidateMailboxesAsync(changes, otherKeys, MailRules.MailboxLimitForMail, deadline).ConfigureAwait(false);
-        if (limitError is null)
-        {
-            return await CommitAsync(before, changes, commit, isBrief: false, deadline.Token).ConfigureAwait(false);
-        }
-
-        if (outcomeIfMailboxFull == CommitOutcome.Unavailable)
-        {
-            Store.Log.Of($"{Key.Service} held up").MessagesHeldUp(Key.Service, Key.Key, limitError);
-        }
-
-        await AbandonParticipantsAsync().ConfigureAwait(false);
-        return new(outcomeIfMailboxFull, limitError);
-    }
-
-    /// <summary>Returns an error if changes cannot be committed because a receiver's mailbox is full; otherwise null.</summary>
-    public ValueTask<string?> ValidateMailboxesAsync(
-        KeyChanges<TState> changes, IEnumerable<DurableKey> receivers, int limit, StoreDeadline deadline) =>
-        StoredKey.SharesPooler && changes.HasParticipants
-            ? new(Store.Mailboxes.ValidateWithoutWaiting(Store.Store, receivers, limit))
-            : Store.Mailboxes.ValidateAsync(Store.Store, receivers, limit, deadline.Token);
-
     /// <summary>Returns whether the key's messages must keep waiting, because the mailbox of a key that they send to is full.</summary>
     public async Task<bool> IsHeldUpAsync(IEnumerable<DurableKey> receivers, StoreDeadline deadline)
     {
@@ -248,10 +164,4 @@ internal sealed class DurableKeyContext<TState>
         Store.Health.OnNotReached(Key.Service, exception.Message);
         return StoreReplies.Unavailable(exception.Message);
     }
-
-    /// <summary>The commit is not brief, because participants may run the application's code when it has ended.</summary>
-    private Task<CommitResult> CommitWithParticipantsAsync(
-        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, CancellationToken cancellationToken) =>
-        Participants!.CommitAsync(
-            changes, commit, joined => StoredKey.CommitAsync(before, changes, joined, isBrief: false, cancellationToken), cancellationToken);
 }

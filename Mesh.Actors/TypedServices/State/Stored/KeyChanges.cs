@@ -71,6 +71,9 @@ internal sealed class KeyChanges<T>(
     /// <inheritdoc/>
     public DeferredAnswer? RunningAnswer { get; set; }
 
+    /// <summary>Returns <see cref="Sent"/>, and the messages that the method has inserted in its own transaction.</summary>
+    public IReadOnlyList<OutgoingMessage> GetOutgoing() => HasParticipants ? [.. Participants!.GetMessages(this), .. Sent] : Sent;
+
     /// <summary>The total size of the sent messages.</summary>
     public long SentBytes { get; private set; }
 

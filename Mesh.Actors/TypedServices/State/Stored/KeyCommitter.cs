@@ -1,0 +1,148 @@
+using System.Runtime.ExceptionServices;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>
+/// Runs every commit of a stored key: renews the expiry, builds the commit, checks the receivers' mailboxes, stores the commit, and then
+/// notifies the receivers and runs the callbacks.
+/// </summary>
+/// <param name="context">The key.</param>
+internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
+    where TState : class, new()
+{
+    private NodeStore Store => context.Store;
+
+    /// <summary>Commits the changes of one call or of several calls, with their replies.</summary>
+    public Task<CommitResult> CommitCallsAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, ReadOnlySpan<StoredReply> replies, StoreDeadline deadline,
+        out ExceptionDispatchInfo? failure)
+    {
+        failure = TryBuild(before, changes, replies, out var commit);
+        return failure is null ? StoreAsync(before, changes, commit, isBackground: false, deadline) : RefuseAsync(failure);
+    }
+
+    /// <summary>Commits the changes of messages, a reminder or an expiry. No caller waits for them, so no reply is stored.</summary>
+    /// <param name="before">The state from which the changes began.</param>
+    /// <param name="changes">The changes.</param>
+    /// <param name="outcomeIfMailboxFull">The outcome if the changes send a message to another key whose mailbox is full.</param>
+    public async Task<CommitResult> CommitBackgroundAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome outcomeIfMailboxFull)
+    {
+        if (TryBuild(before, changes, replies: [], out var commit) is { } failure)
+        {
+            return await RefuseAsync(failure).ConfigureAwait(false);
+        }
+
+        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping);
+        var result = await StoreAsync(before, changes, commit, isBackground: true, deadline).ConfigureAwait(false);
+        if (!result.IsMailboxFull || outcomeIfMailboxFull == CommitOutcome.Refused)
+        {
+            return result;
+        }
+
+        Store.Log.Of($"{context.Key.Service} held up").MessagesHeldUp(context.Key.Service, context.Key.Key, result.Detail!);
+        return result with { Outcome = outcomeIfMailboxFull };
+    }
+
+    private ExceptionDispatchInfo? TryBuild(
+        LoadedState<TState> before, KeyChanges<TState> changes, ReadOnlySpan<StoredReply> replies, out KeyCommit commit)
+    {
+        try
+        {
+            context.Expirer.Renew(before, changes);
+            commit = before.CreateCommit(changes, replies.IsEmpty ? null : replies[0]);
+            commit = replies.Length > 1 ? commit with { MoreReplies = [.. replies[1..]] } : commit;
+            return null;
+        }
+        catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
+        {
+            commit = null!;
+            return ExceptionDispatchInfo.Capture(exception);
+        }
+    }
+
+    private async Task<CommitResult> RefuseAsync(ExceptionDispatchInfo failure)
+    {
+        await context.AbandonParticipantsAsync().ConfigureAwait(false);
+        return new(CommitOutcome.Refused, failure.SourceException.Message);
+    }
+
+    private async Task<CommitResult> StoreAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, bool isBackground, StoreDeadline deadline)
+    {
+        var outgoing = changes.GetOutgoing();
+        if (outgoing.Count > 0 && await CheckMailboxesAsync(changes, outgoing, isBackground, deadline).ConfigureAwait(false)
+            is { IsMailboxFull: true } refusal)
+        {
+            return refusal;
+        }
+
+        if (context.CommitGate is not null && !await context.CommitGate.BeginCommitAsync(deadline.Token).ConfigureAwait(false))
+        {
+            return new(CommitOutcome.Unavailable, $"Timed out while {context.Key} was waiting for methods that read its collections.");
+        }
+
+        CommitResult result;
+        try
+        {
+            result = changes.HasParticipants
+                ? await StoreWithParticipantsAsync(before, changes, commit, deadline.Token).ConfigureAwait(false)
+                : await context.StoredKey.CommitAsync(before, changes, commit, !isBackground, deadline.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            context.CommitGate?.EndCommit();
+        }
+
+        if (result.Outcome == CommitOutcome.InDoubt)
+        {
+            changes.OnUnknownOutcome();
+        }
+        else if (result.Outcome == CommitOutcome.Committed)
+        {
+            OnCommitted(before, changes, outgoing);
+        }
+
+        return result;
+    }
+
+    /// <summary>Returns a refusal if a receiver's mailbox is full, and otherwise the default value.</summary>
+    private async Task<CommitResult> CheckMailboxesAsync(
+        KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing, bool isBackground, StoreDeadline deadline)
+    {
+        // Background work can exceed the limit of its own mailbox, because this commit may be what empties that mailbox.
+        var own = context.Key;
+        var receivers = outgoing.Select(message => message.To).Where(receiver => !isBackground || receiver != own);
+        var limit = isBackground ? MailRules.MailboxLimitForMail : MailRules.MailboxLimit;
+        var error = context.StoredKey.SharesPooler && changes.HasParticipants
+            ? Store.Mailboxes.ValidateWithoutWaiting(Store.Store, receivers, limit)
+            : await Store.Mailboxes.ValidateAsync(Store.Store, receivers, limit, deadline.Token).ConfigureAwait(false);
+        if (error is null)
+        {
+            return default;
+        }
+
+        await context.AbandonParticipantsAsync().ConfigureAwait(false);
+        return new(CommitOutcome.Refused, error) { IsMailboxFull = true };
+    }
+
+    /// <summary>The commit is not brief, because participants may run the application's code when it has ended.</summary>
+    private Task<CommitResult> StoreWithParticipantsAsync(
+        LoadedState<TState> before, KeyChanges<TState> changes, KeyCommit commit, CancellationToken cancellationToken)
+    {
+        var key = context.StoredKey;
+        return context.Participants!.CommitAsync(
+            changes, commit, joined => key.CommitAsync(before, changes, joined, isBrief: false, cancellationToken), cancellationToken);
+    }
+
+    private void OnCommitted(LoadedState<TState> before, KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing)
+    {
+        Store.Notices?.Add(outgoing);
+        changes.OnCommitted();
+        if (changes.Reminders != before.Reminders)
+        {
+            Store.FailingReminders.Update(context.Key, changes.Reminders, context.Served.Definition.BackgroundTimeout);
+        }
+    }
+}

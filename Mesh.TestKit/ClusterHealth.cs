@@ -1,6 +1,5 @@
 using Akka.Cluster;
 using Mesh.Administration;
-using Mesh.Services;
 
 namespace Mesh.TestKit;
 
@@ -34,7 +33,7 @@ internal static class ClusterHealth
             return $"{node.Name} is not ready: {string.Join(' ', problems)}";
         }
 
-        var waiting = node.Runtime.Services.All.OfType<KeyedHost>()
+        var waiting = node.Runtime.Services.Keyed
             .FirstOrDefault(host => host.Strict is { State.IsSettled: false } or { MayReadFromMemory: false });
         return waiting is null ? null : $"{node.Name} is still waiting to take over keys of '{waiting.Definition.Name}'.";
     }

@@ -54,10 +54,10 @@ public sealed class MeshTestNode
     internal StateStore? ExternalStore => _hasEnded == 0 ? _externalStore : null;
 
     /// <summary>Whether a key runs its messages or reminders.</summary>
-    internal bool HasMailboxTurns => _hosts?.All.Any(host => host is KeyedHost { Background.Count.Running: > 0 }) == true;
+    internal bool HasMailboxTurns => _hosts?.Keyed.Any(host => host.Background.Count.Running > 0) == true;
 
     internal IEnumerable<string> StoredServices =>
-        _hosts?.All.OfType<KeyedHost>().Where(host => host.Definition.IsDurable).Select(host => host.Definition.Name) ?? [];
+        _hosts?.Keyed.Where(host => host.Definition.IsDurable).Select(host => host.Definition.Name) ?? [];
 
     /// <inheritdoc/>
     public override string ToString() => Name;

@@ -44,6 +44,9 @@ public readonly record struct RequestOptions
     /// </summary>
     internal uint PinnedTo { get; init; }
 
+    /// <summary>Whether the request goes to the key's owner even if the service is stateless, because it concerns the mailbox.</summary>
+    internal bool IsForOwner { get; init; }
+
     /// <summary>The time left of the request on whose behalf this one is sent; null for none. It limits the default deadline.</summary>
     internal TimeSpan? CallersTimeLeft { get; init; }
 

@@ -191,10 +191,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         State.Identity = identity;
         Plane.States.Self = identity;
         Router.Origin = identity.ToString();
-        foreach (var host in Services.All.OfType<KeyedHost>().Where(host => host.Definition.IsStrict))
+        foreach (var host in Services.All.Where(host => host.Keyed is { Definition.IsStrict: true }))
         {
-            host.Strict = new KeyOwnershipGuard(
-                host.Definition.Name,
+            host.Keyed!.Strict = new KeyOwnershipGuard(
+                (host as HandlerHost)?.Mailboxes!.HandoverName ?? host.Definition.Name,
                 identity,
                 Plane.States,
                 Plane.Leases.Own.Holds,
@@ -202,6 +202,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Node.Clock,
                 Node.Safeguards)
             {
+                RingService = host.Definition.Name,
                 Leases = host.Definition.IsDurable ? Plane.Leases : null,
                 IsAbsent = Directory is null ? null : IsAbsent,
             };
@@ -229,7 +230,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             return null;
         }
 
-        string[] stored = [.. Options.Services.Where(service => service.IsDurable).Select(service => service.Name)];
+        string[] stored = [.. Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name)];
         var unjoined = new NodeRow(State.Identity.ToString(), Plane.Leases.Voters.Own.ToString(), Cluster: null, stored)
         {
             CertificateHash = Plane.Identity!.Current.CertificateHash,
@@ -314,7 +315,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 Node = Node.Name,
                 Log = Node.ThrottledLog,
                 Pool = pool,
-                KeyedServices = Options.Services.Count(one => one.IsKeyed),
+                KeyedServices = Math.Max(1, Options.Services.Count(one => one.IsKeyed)),
                 AnswerWithoutActivation = service.IsDurable ? KeyCalls.AnswerWithoutActivation : null,
             }
             : new HandlerHost(
@@ -326,6 +327,9 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
                 _running)
             {
                 Node = Node.Name,
+                Mailboxes = service.Mailboxes is { } keys
+                    ? new((KeyedHost)HostOf(keys, pool), static payload => KeyCalls.Classify(payload.Span) is not null)
+                    : null,
             };
 
     /// <summary>The seed of random choices: different for each node, and the same when a node runs again.</summary>

@@ -126,7 +126,7 @@ internal sealed class ServiceStartup(
 
     private void StartEmptyKeySweep()
     {
-        var hosts = runtime.Services.All.OfType<KeyedHost>().Where(host => host.Definition is { IsDurable: true, IsStrict: true });
+        var hosts = runtime.Services.Keyed.Where(host => host.Definition is { IsDurable: true, IsStrict: true });
         _ = new EmptyKeySweep([.. hosts], store.Connection, store.Clock).RunAsync(lifetime.ApplicationStopping);
     }
 

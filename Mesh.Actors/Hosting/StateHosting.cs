@@ -1,7 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Primitives;
 using Mesh.Routing;
-using Mesh.Services;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,8 +16,10 @@ internal static class StateHosting
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
     internal static MeshOptions WithStore(this MeshOptions options)
     {
-        // A replica needs the node table.
-        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore)
+        // A replica needs the node table. In a test, stateless services receive messages as they do on a replica.
+        var hasMailboxes = options.Services.Any(DurableServices.CanHaveMailboxes)
+            && (options.ComparesReads || options.State.Provider is { CompletesSynchronously: true });
+        if (!options.Services.Any(DurableServices.HasState) && !options.Node.IsReplica && !options.AlwaysOpensStore && !hasMailboxes)
         {
             return options with { State = StateOptions.InMemory };
         }
@@ -104,7 +105,7 @@ internal static class StateHosting
             return new MailSweep(
                 provider.GetRequiredService<NodeStore>(),
                 runtime.Node,
-                [.. runtime.Options.Services.Where(service => service.IsDurable).Select(service => service.Name)],
+                [.. runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name)],
                 () => runtime.State.View,
                 NotifierOf(runtime.Router, runtime.Options.Requests, service => PauseSweepAsync(runtime, service)));
         });
@@ -128,7 +129,7 @@ internal static class StateHosting
 
     private static Task PauseSweepAsync(MeshRuntime runtime, string service)
     {
-        var host = runtime.Services.All.OfType<KeyedHost>().FirstOrDefault(host => host.Definition.Name == service);
+        var host = runtime.Services.Keyed.FirstOrDefault(host => host.Definition.Name == service);
         return Task.Delay(SweepRules.GetDelayedKeyPause(host?.Background.LongestWait ?? TimeSpan.Zero), runtime.Node.RequestClock);
     }
 
@@ -144,6 +145,7 @@ internal static class StateHosting
             Idempotent = true,
             IsReadOnly = true,
             IsSystemRequest = true,
+            IsForOwner = true,
         };
         return async key =>
         {

@@ -42,8 +42,8 @@ public static class NodeRoles
     internal const string DurablePrefix = "durable:";
 
     /// <summary>
-    /// The prefix of the role for a service whose messages and reminders the node delivers; in addition to its <see cref="DurablePrefix"/>
-    /// role, which nodes of 0.6.0 have, too.
+    /// The prefix of the role for a service whose messages and reminders the node delivers. A stateless service has this role without
+    /// a <see cref="DurablePrefix"/> role.
     /// </summary>
     internal const string MailPrefix = "mail:";
 

@@ -52,7 +52,9 @@ internal sealed class Dispatcher(TimeProvider clock, WaitingRequests waiting, De
 
             var peer = routes.Peers[route.Member];
             request.Attempts++;
-            request.BeginAttempt(routes.LoadOf(route.Member), now);
+            // The notification of a stateless service's message lasts as long as the message, and says nothing about the node's calls.
+            var isNotification = request.IsPart && request.PinnedTo != NodeTag.None;
+            request.BeginAttempt(isNotification ? null : routes.LoadOf(route.Member), now);
             request.Trace?.BeginAttempt(
                 peer.Name, request.Attempts, EnumNames.Of(route.Rule), RouteExplainer.Why(routes, route.Rule, request.Position));
             var before = request.Peer;

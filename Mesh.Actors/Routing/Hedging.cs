@@ -20,7 +20,7 @@ internal sealed class Hedging(
     /// <summary>Whether a slow request is sent a second time.</summary>
     /// <remarks>Not for keyed actors: another node would answer from other state.</remarks>
     public static bool Covers(ServiceRoutes routes, in Call call) =>
-        routes.Definition.Hedge && call.Idempotent && !call.IsStrict && !routes.KeepsState;
+        routes.Definition.Hedge && call.Idempotent && !call.IsStrict && !routes.KeepsState && call.PinnedTo == NodeTag.None;
 
     /// <param name="call">The request. Its payload is copied, because one attempt may still read it when the other has ended.</param>
     /// <param name="node">The node of the first attempt.</param>

@@ -171,7 +171,7 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
             Metadata: RequestMetadata.Create(chain, options.Context, options.IsExternal),
             IsReadOnly: options.IsReadOnly,
             MayHaveRun: earlierId is not null || caller is { MayHaveRun: true },
-            PinnedTo: options.PinnedTo);
+            PinnedTo: options.IsForOwner ? routes.FindMailboxOwner(key!) : options.PinnedTo);
         return Hedging.Covers(routes, call) ? new(SendHedgedAsync(call, routes, now, cancellation)) : Send(call, now, routes, cancellation);
     }
 

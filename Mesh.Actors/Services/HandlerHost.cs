@@ -34,15 +34,26 @@ internal sealed class HandlerHost(
         set => Volatile.Write(ref _handler, value);
     }
 
-    public override int Pending => _limiter.Running + _limiter.Waiting;
+    /// <summary>Null unless the service is typed, and the node has a store.</summary>
+    public StatelessMailboxes? Mailboxes { get; init; }
 
-    public override int Active => _limiter.Running;
+    public override KeyedHost? Keyed => Mailboxes?.Host;
+
+    public override int Pending => _limiter.Running + _limiter.Waiting + (Keyed?.Pending ?? 0);
+
+    public override int Active => _limiter.Running + (Keyed?.Active ?? 0);
 
     public override void Accept(in IncomingRequest request)
     {
         if (Handler is null)
         {
             Refuse(request);
+            return;
+        }
+
+        if (Mailboxes?.Takes(request) == true)
+        {
+            Mailboxes.Host.Accept(request);
             return;
         }
 
@@ -83,7 +94,7 @@ internal sealed class HandlerHost(
             Refuse(request);
         }
 
-        await drained.WaitAsync(cancellation).ConfigureAwait(false);
+        await Task.WhenAll(drained.WaitAsync(cancellation), Keyed?.DrainAsync(cancellation) ?? Task.CompletedTask).ConfigureAwait(false);
     }
 
     /// <summary>Answers requests that expired in the queue, even if no place becomes free.</summary>
@@ -95,6 +106,7 @@ internal sealed class HandlerHost(
         }
 
         _abandoned.LogNew(now);
+        Keyed?.Sweep(now);
     }
 
     public bool MayAbandon() => _abandoned.TryCount();

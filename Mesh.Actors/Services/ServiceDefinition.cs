@@ -128,6 +128,12 @@ public sealed record ServiceDefinition
     /// <summary>Whether the service's state and its replies are stored together.</summary>
     internal bool IsDurable { get; init; }
 
+    /// <summary>The settings of the stored keys that run the messages of a stateless typed service; null for other services.</summary>
+    internal ServiceDefinition? Mailboxes { get; init; }
+
+    /// <summary>Whether this node delivers stored messages to the service.</summary>
+    internal bool ReceivesMessages => IsDurable || Mailboxes is not null;
+
     /// <summary>How long a keyed actor may take to save its state when it is stopped.</summary>
     public required TimeSpan DeactivateTimeout { get; init; }
 }

@@ -25,6 +25,9 @@ internal abstract class ServiceHost(
     /// <summary>Counts the requests that arrive.</summary>
     public KeyTraffic Traffic { get; } = new(clock);
 
+    /// <summary>The host of the service's keys; null if the service has neither keys nor mailboxes.</summary>
+    public virtual KeyedHost? Keyed => this as KeyedHost;
+
     /// <summary>Requests that wait or run here.</summary>
     public abstract int Pending { get; }
 

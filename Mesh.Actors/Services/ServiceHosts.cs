@@ -18,6 +18,9 @@ internal sealed class ServiceHosts(
 
     public IEnumerable<ServiceHost> All => _hosts.Values;
 
+    /// <summary>The hosts of all keys, including the mailboxes of stateless services.</summary>
+    public IEnumerable<KeyedHost> Keyed => All.Select(host => host.Keyed).OfType<KeyedHost>();
+
     /// <summary>Notified of each request, so that timers run at full pace.</summary>
     public BusyState Busy { get; init; } = new();
 
@@ -56,6 +59,9 @@ internal sealed class ServiceHosts(
 
     /// <summary>Whether this node offers the service as strict.</summary>
     public bool IsStrict(string service) => _hosts.TryGetValue(service, out var host) && host.Definition.IsStrict;
+
+    /// <summary>Whether a name is the <see cref="StatelessMailboxes.HandoverName"/> of a service of this node.</summary>
+    public bool IsHandoverName(string name) => All.Any(host => (host as HandlerHost)?.Mailboxes?.HandoverName == name);
 
     /// <summary>The answer to a strict request while this node has no lease; otherwise null. Runs no code of a service.</summary>
     public AttemptReply? RefusalWithoutLease(in IncomingRequest request) =>

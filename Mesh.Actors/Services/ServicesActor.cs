@@ -21,7 +21,7 @@ internal sealed class ServicesActor : UntypedActor
 
     protected override void PreStart()
     {
-        foreach (var host in _hosts.All.OfType<KeyedHost>())
+        foreach (var host in _hosts.Keyed)
         {
             var factory = _factoryOf(host.Definition);
             var child = Context.ActorOf(ActorProps.Create(() => new KeyedServiceActor(host, factory)), host.Definition.Name);

@@ -38,12 +38,12 @@ internal static class ServiceMeter
             "Maximum number of active keys of the service on this node (key-limit).");
         meter.CreateObservableUpDownCounter(
             "mesh.service.background.running",
-            () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Running ?? 0),
+            () => Each(hosts, host => host.Keyed?.Background.Count.Running ?? 0),
             "{key}",
             "Keys that are running messages, events or reminders on this node.");
         meter.CreateObservableUpDownCounter(
             "mesh.service.background.waiting",
-            () => Each(hosts, host => (host as KeyedHost)?.Background.Count.Waiting ?? 0),
+            () => Each(hosts, host => host.Keyed?.Background.Count.Waiting ?? 0),
             "{key}",
             "Keys whose messages, events or reminders wait because the service's background-limit is reached.");
     }

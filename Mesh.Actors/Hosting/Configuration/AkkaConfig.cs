@@ -116,11 +116,12 @@ public static class AkkaConfig
         var typed = services.Where(service => options.DefinitionOf(service).Type is { } type && ServiceClass.Of(type) != type);
         var strict = services.Where(service => options.DefinitionOf(service).IsStrict);
         string[] durable = [.. services.Where(service => options.DefinitionOf(service).IsDurable)];
+        string[] receiving = [.. services.Where(service => options.DefinitionOf(service).ReceivesMessages)];
         string[] more =
         [
             .. typed.Select(service => NodeRoles.TypedPrefix + service),
             .. durable.Select(service => NodeRoles.DurablePrefix + service),
-            .. durable.Select(service => NodeRoles.MailPrefix + service),
+            .. receiving.Select(service => NodeRoles.MailPrefix + service),
             .. durable.Select(service => (Name: service, State: DurableServices.StateOf(options.DefinitionOf(service))))
                 .Where(service => service.State is not null)
                 .Select(service => $"{NodeRoles.StatePrefix}{service.Name}:{StateVersion.Of(service.State!, options.Json)}"),
@@ -129,7 +130,7 @@ public static class AkkaConfig
             .. options.StoreId is { } store ? [NodeRoles.StorePrefix + store] : Array.Empty<string>(),
             .. durable.Length == 0 ? Array.Empty<string>() : [$"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}", RoleOf(options.Lease.ReadDuration)],
             .. durable.Length > 0 ? [NodeRoles.KeyMetadata, NodeRoles.QueryTokens, NodeRoles.WorkflowQueues] : Array.Empty<string>(),
-            .. durable.Length > 0 && options.CrashLimit > MailRules.MinCrashLimit ? [NodeRoles.Suspects] : Array.Empty<string>(),
+            .. receiving.Length > 0 && options.CrashLimit > MailRules.MinCrashLimit ? [NodeRoles.Suspects] : Array.Empty<string>(),
             .. durable.Length > 0 && options.Lease.ConfirmReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
             .. node.ClusterName is { } cluster ? [NodeRoles.ClusterNamePrefix + cluster] : Array.Empty<string>(),
             .. GetApplicationRoles(options, services),

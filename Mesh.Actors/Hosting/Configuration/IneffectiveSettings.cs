@@ -13,7 +13,7 @@ internal static class IneffectiveSettings
         "it applies only to services whose state is in a store. Configure a store (mesh.state), or remove the setting.";
 
     private const string OnlyBackground =
-        "it applies only to stateful services that receive messages, events or reminders. Remove the setting.";
+        "it applies only to services that receive messages, events or reminders. Remove the setting.";
 
     private static readonly Rule[] Rules =
     [
@@ -24,18 +24,18 @@ internal static class IneffectiveSettings
             + "set expire-after. To keep them, set expire-after = 0s."),
         new("expire-after", (service, isGiven) => service.ExpireAfter > TimeSpan.Zero && !service.IsDurable && !isGiven("forget-after"),
             "it applies only to stored state, and this node stores none for the service. For state in memory, set forget-after."),
-        new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.IsDurable, OnlyStored),
+        new("message-order", (service, _) => service.MessageOrder == MessageOrder.Strict && !service.ReceivesMessages, OnlyStored),
         new("max-staleness", (service, _) => service.StaleReads == StaleReads.Never,
             "it applies only together with stale-reads. Set stale-reads to during-outage or always, or remove the setting."),
         new("shared-commits",
             (service, _) => service.SharedCommits != SharedCommits.Auto
                 && !(service.IsDurable && service.Type!.IsAssignableTo(typeof(ITypedHost))),
             "it applies only to typed services whose state is in a store. Configure a store (mesh.state), or remove the setting."),
-        new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.IsDurable, OnlyStored),
-        new("background-timeout", (service, _) => !HasState(service),
+        new("background-limit", (service, _) => service.BackgroundLimit is not null && !service.ReceivesMessages, OnlyStored),
+        new("background-timeout", (service, _) => !HasBackgroundWork(service),
             "it applies only to services that receive messages, events or reminders. For calls, set a deadline."),
-        new("message-attempts", (service, _) => !HasState(service), OnlyBackground),
-        new("max-retry-delay", (service, _) => !HasState(service), OnlyBackground),
+        new("message-attempts", (service, _) => !HasBackgroundWork(service), OnlyBackground),
+        new("max-retry-delay", (service, _) => !HasBackgroundWork(service), OnlyBackground),
         new("reminder-attempts", (service, _) => service.ReminderAttempts is not null && !service.IsDurable, OnlyStored),
         new("mailbox-limit", (service, _) => !service.IsKeyed, OnlyKeyed),
         new("key-limit", (service, _) => service.KeyLimit is not null && !service.IsKeyed, OnlyKeyed),
@@ -82,6 +82,8 @@ internal static class IneffectiveSettings
     }
 
     private static string GetPath(ServiceDefinition service, string key) => $"mesh.services.{service.Name}.{key}";
+
+    private static bool HasBackgroundWork(ServiceDefinition service) => HasState(service) || service.ReceivesMessages;
 
     private static bool HasState(ServiceDefinition service) => DurableServices.StateOf(service) is not null;
 

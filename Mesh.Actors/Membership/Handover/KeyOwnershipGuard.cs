@@ -51,6 +51,9 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>Raised when this node may serve more keys than before, on the thread that caused it.</summary>
     public event Action? Settled;
 
+    /// <summary>The service whose ring assigns the keys; null if the handover has the name of that service.</summary>
+    public string? RingService { get; init; }
+
     /// <inheritdoc cref="Handover.Term"/>
     public long Term => State.Term;
 
@@ -69,7 +72,7 @@ internal sealed partial class KeyOwnershipGuard
     /// <summary>Applies a membership change; see <see cref="Handover.WithRing"/>.</summary>
     public void ApplyView(MeshView view)
     {
-        var service = State.Service;
+        var service = RingService ?? State.Service;
         var offering = view.Members.Where(member => member.Services.Contains(service)).ToArray();
         var ring = IncarnationRing.Of(view.Services.GetValueOrDefault(service), _self);
         Update(now =>

@@ -84,6 +84,11 @@ internal sealed record ServiceRoutes(ServiceView Service, IPeer[] Peers, Service
         ? StrictRoute.Choose(Ring, Peers, position, IsDurable)
         : PolicyFor(key).Choose(Query(position, tried));
 
+    /// <summary>Returns the <see cref="NodeTag"/> of the node that runs a key's messages; none unless the service is stateless.</summary>
+    public uint FindMailboxOwner(string key) => KeepsState || Peers.Length == 0
+        ? NodeTag.None
+        : NodeTag.Of(Peers[StrictRoute.Choose(Ring, Peers, Ring.PositionOf(key), isDurable: true).Member].Name);
+
     /// <summary>The route to the node with a <see cref="NodeTag"/>; null if it is not on the ring, was tried, or the key is strict.</summary>
     public Route? Pinned(string? key, uint node, ReadOnlySpan<string> tried) =>
         !IsStrictFor(key) && Array.FindIndex(Peers, peer => NodeTag.Of(peer.Name) == node) is >= 0 and var member

@@ -89,7 +89,7 @@ internal sealed class StateGossipActor : ReceiveActor, IWithTimers
     /// Whether this node hosts the service as strict: its host then publishes a term, and when it has released keys. Determined
     /// by what the node offers, not by its roles in the view: a joining node isn't a member in its first views.
     /// </summary>
-    private bool IsPublishedByHost(string service) => _plane.Services.IsStrict(service);
+    private bool IsPublishedByHost(string service) => _plane.Services.IsStrict(service) || _plane.Services.IsHandoverName(service);
 
     private sealed class RelaysPending : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {

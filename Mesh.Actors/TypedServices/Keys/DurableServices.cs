@@ -5,6 +5,12 @@ namespace Mesh.TypedServices;
 /// <summary>Lets services keep their state in a store.</summary>
 internal static class DurableServices
 {
+    /// <summary>Such methods often use a connection that Mesh does not see, so a backlog must leave most of a default pool free.</summary>
+    private const int StatelessBackgroundLimit = 32;
+
+    /// <summary>A stateless service may allow no waiting calls, but its notifications and mailbox turns need places.</summary>
+    private const int MinQueueLimit = 4_096;
+
     /// <summary>Whether a service has state that belongs into the node's store.</summary>
     public static bool HasState(ServiceDefinition service) => !service.KeepsStateInMemory && StateOf(service) is not null;
 
@@ -15,5 +21,20 @@ internal static class DurableServices
         : ActorStates.TypeOf(host);
 
     /// <summary>Returns the definition of a service for a node that has a store.</summary>
-    public static ServiceDefinition Store(ServiceDefinition service) => HasState(service) ? service with { IsDurable = true } : service;
+    public static ServiceDefinition Store(ServiceDefinition service) =>
+        HasState(service) ? service with { IsDurable = true } : service with { Mailboxes = CreateMailboxes(service) };
+
+    /// <summary>Whether a service is typed and stateless, so that it has mailboxes if its node has a store.</summary>
+    public static bool CanHaveMailboxes(ServiceDefinition service) =>
+        service is { IsKeyed: false, KeepsStateInMemory: false, Type: { } host } && host.IsAssignableTo(typeof(ITypedHost));
+
+    private static ServiceDefinition? CreateMailboxes(ServiceDefinition service) => !CanHaveMailboxes(service) ? null : service with
+    {
+        Type = typeof(StatefulService<,,>).MakeGenericType([.. service.Type!.GenericTypeArguments, typeof(NoState)]),
+        IsDurable = true,
+        Affinity = Affinity.Strict,
+        ExpireAfter = TimeSpan.Zero,
+        BackgroundLimit = service.BackgroundLimit ?? Math.Min(service.Concurrency, StatelessBackgroundLimit),
+        QueueLimit = Math.Max(service.QueueLimit, MinQueueLimit),
+    };
 }

@@ -16,6 +16,11 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
     public ValueTask<Reply> RunAsync(
         in Request request, PreparedMethod method, in MethodCall call, CallTarget target, CancellationToken cancellationToken)
     {
+        if (instances.Class.IsStateless && target.State is not null)
+        {
+            RunningCall.Own?.IsStateless = true;
+        }
+
         if (instances.Pipeline.Incoming is { } filters && !call.Method.IsSystem)
         {
             var incoming = new IncomingCall(filters, instances, method, request, call, cancellationToken, cancellationToken) { Target = target };

@@ -38,6 +38,10 @@ internal sealed record ServiceClass(
         ? typeof(StatefulService<,,>).MakeGenericType(Contract.Type, Type, StateType ?? typeof(NoState))
         : typeof(StatelessService<,>).MakeGenericType(Contract.Type, Type);
 
+    /// <summary>Whether it takes nothing that belongs to a key's commit. Its messages and events still run in the turns of a key.</summary>
+    public bool IsStateless { get; } = !Type.IsAssignableTo(typeof(IKeyLifecycle))
+        && Parameters.All.All(parameter => !Features.FindBinding(parameter.ParameterType)!.Needs.HasFlag(ServiceNeeds.KeyQueue));
+
     public bool NeedsStore => Has(ServiceNeeds.Store);
 
     public bool HasCollections => Has(ServiceNeeds.Collections);

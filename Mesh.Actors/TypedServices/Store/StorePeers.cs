@@ -12,13 +12,17 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
     /// <summary>Returns why a service cannot receive messages, or null. Messages to a service that no node offers yet can wait.</summary>
     public string? ValidateReceiver(string service)
     {
-        if (!getView().Services.TryGetValue(service, out var offered) || offered.Members.Any(member => member.StoresStateOf(service)))
+        // The mailboxes of a stateless service follow its ring, so each member of that ring must have them.
+        if (!getView().Services.TryGetValue(service, out var offered)
+            || offered.Members.Any(member => member.StoresStateOf(service))
+            || offered.Members.All(member => member.DeliversMailOf(service)))
         {
             return null;
         }
 
-        return $"Cannot send a message to '{service}', because the service does not use a store. The service must take IState, IMessages "
-            + "or IReminders, and its nodes need mesh.state.postgres or mesh.state.directory.";
+        return $"Cannot send a message to '{service}', because the service does not use a store on all of its nodes. Give them a store "
+            + "with UsePostgresCluster. In seed mode, a node with only stateless services also needs mesh.state.always-open = on. A "
+            + "stateless service needs a version of Mesh after 1.5.0 on all of its nodes.";
     }
 
     /// <summary>

@@ -18,5 +18,8 @@ internal sealed class FilterChain(IReadOnlyList<IMeshFilter> filters, Func<(ISer
     /// <summary>The filters that also check messages, events and subscriptions.</summary>
     public IEnumerable<IMeshSendFilter> SendFilters => filters.OfType<IMeshSendFilter>();
 
+    /// <summary>Returns a chain with only the filters of one type.</summary>
+    public FilterChain Select<T>() => new([.. filters.Where(filter => filter is T)], createScope) { Json = Json };
+
     public (IServiceProvider Services, IAsyncDisposable Scope) CreateScope() => createScope();
 }

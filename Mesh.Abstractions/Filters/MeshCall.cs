@@ -84,6 +84,9 @@ public abstract class MeshCall
         }
     }
 
+    /// <summary>The method's name and its former names.</summary>
+    internal ImmutableArray<string> MethodNames => _method?.Names ?? [];
+
     private protected object?[] ArgumentsByPosition { get; }
 
     private protected abstract FilterChain Filters { get; }
@@ -151,9 +154,10 @@ public abstract class MeshCall
         }
         finally
         {
-            if (_scope is not null)
+            if (_scope is { } scope)
             {
-                await _scope.DisposeAsync().ConfigureAwait(false);
+                (_services, _scope) = (null, null); // a repeated save authorizes its messages again
+                await scope.DisposeAsync().ConfigureAwait(false);
             }
         }
     }

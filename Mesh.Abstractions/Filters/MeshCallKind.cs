@@ -6,7 +6,7 @@ public enum MeshCallKind
     /// <summary>A caller that waits for the result.</summary>
     Request,
 
-    /// <summary>A caller that opens a stream. Filters run once for each stream.</summary>
+    /// <summary>A caller that opens a stream. Incoming filters run again if the stream throws.</summary>
     Stream,
 
     /// <summary>A message from another key.</summary>

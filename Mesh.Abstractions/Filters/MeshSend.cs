@@ -20,10 +20,10 @@ public sealed class MeshSend(MeshSendKind kind, string service, string key)
     /// <summary>The name of the method that a message calls; null for an event or a subscription.</summary>
     public string? Method { get; init; }
 
-    /// <summary>The service or workflow that sends, publishes or subscribes; empty for <c>IMesh</c> and for an outbox.</summary>
+    /// <summary>The service or workflow that sends, publishes or subscribes; empty outside a key's commit.</summary>
     public string SenderService { get; init; } = "";
 
-    /// <summary>The key that sends, publishes or subscribes; empty for <c>IMesh</c> and for an outbox.</summary>
+    /// <summary>The key that sends, publishes or subscribes; empty outside a key's commit.</summary>
     public string SenderKey { get; init; } = "";
 
     /// <inheritdoc cref="MeshCall.IsOperator"/>

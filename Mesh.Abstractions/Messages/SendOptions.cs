@@ -17,4 +17,10 @@ public readonly record struct SendOptions
     /// The maximum time to wait for the store (a timeout). It must be positive, and at most 10 minutes. The default is 20 seconds.
     /// </summary>
     public TimeSpan? Deadline { get; init; }
+
+    /// <summary>
+    /// Called with the service and the key of each receiver that already had messages under <see cref="MessageId"/>, before the send
+    /// completes. It is also called if Mesh itself has repeated the send, because a connection was lost after the commit.
+    /// </summary>
+    public Action<string, string>? OnDuplicate { get; init; }
 }

@@ -1,4 +1,3 @@
-using System.Collections;
 using Akka.Configuration;
 using Mesh.Hosting;
 using Mesh.Primitives;
@@ -47,11 +46,11 @@ public static class MeshHostBuilderExtensions
                 "This host already has a Mesh node. Call AddMesh only once, and add all services in that call.");
         }
 
+        MeshOutboxHosting.ThrowIfAdded(builder.Services);
         var mesh = new MeshBuilder();
         ServiceFolder.Configure(mesh, builder.Services);
         configure?.Invoke(mesh);
-        var variables = Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(one => (string)one.Key, one => (string)one.Value!);
-        var config = ProgramConfig.Load(mesh, builder.Configuration, builder.Environment.ContentRootPath, variables);
+        var config = ProgramConfig.Load(mesh, builder);
         var deployment = new Deployment(config.Hocon) { Unread = config.Unread };
         var program = RunningProgram.Current;
         if (program.IsBuildTool || ProgramUnderTest.IsRunning())

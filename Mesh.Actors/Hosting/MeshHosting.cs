@@ -223,6 +223,7 @@ public static class MeshHosting
         builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options, builder.Features);
         services.AddNodeStore(builder.Postgres);
+        services.AddNodeSending(builder);
         services.AddListeners();
         services.AddTransientTopics(options);
         services.AddHostedService<LeaveOnStop>();

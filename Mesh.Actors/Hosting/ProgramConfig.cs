@@ -1,7 +1,9 @@
+using System.Collections;
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Mesh.Configuration;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
@@ -12,6 +14,13 @@ internal sealed record ProgramConfig(Config Hocon, ImmutableArray<UnreadVariable
 {
     /// <summary>What the host's configuration takes for <c>Mesh:</c>.</summary>
     private const string OfTheHost = "MESH__";
+
+    /// <summary>Reads all layers for a host of this process.</summary>
+    internal static ProgramConfig Load(MeshBuilder mesh, IHostApplicationBuilder host) => Load(
+        mesh,
+        host.Configuration,
+        host.Environment.ContentRootPath,
+        Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().ToDictionary(one => (string)one.Key, one => (string)one.Value!));
 
     /// <summary>Reads all layers.</summary>
     /// <param name="mesh">What code has set, and the files that it names.</param>

@@ -109,22 +109,6 @@ internal static class StateHosting
                 () => runtime.State.View,
                 NotifierOf(runtime.Router, runtime.Options.Requests, service => PauseSweepAsync(runtime, service)));
         });
-        services.AddExternalMessages();
-    }
-
-    /// <summary>Registers the inbox and the outbox.</summary>
-    private static void AddExternalMessages(this IServiceCollection services)
-    {
-        services.AddSingleton(provider => new ExternalMessages(
-            provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<CallPipeline>().ContextTypes));
-        services.AddSingleton(provider => new InboxSender(
-            provider.GetRequiredService<ExternalMessages>(),
-            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
-            provider.GetRequiredService<NodeStore>().Sends,
-            provider.GetRequiredService<NodeStore>().Clock));
-        services.AddSingleton(provider => new MeshOutbox(
-            provider.GetRequiredService<ExternalMessages>(), provider.GetRequiredService<NodeStore>().Clock));
-        services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
     }
 
     private static Task PauseSweepAsync(MeshRuntime runtime, string service)

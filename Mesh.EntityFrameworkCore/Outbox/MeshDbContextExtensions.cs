@@ -26,18 +26,17 @@ public static class MeshDbContextExtensions
     /// <summary>Returns an object that adds messages and events to the context. The next <c>SaveChanges</c> stores them.</summary>
     /// <remarks>
     /// The context tracks each message like an added row. A message stays in the context if <c>SaveChanges</c> fails, and is discarded if
-    /// you clear the change tracker or dispose of the context. Mesh delivers the message after its transaction has been committed.
+    /// you clear the change tracker, dispose of the context, or roll back the transaction in which you have sent it. Mesh delivers the
+    /// message after its transaction has been committed. In a key's method, that is the key's commit.
     /// </remarks>
     /// <param name="context">A context whose options call <see cref="UseMeshOutbox(DbContextOptionsBuilder)"/>.</param>
     /// <exception cref="InvalidOperationException">
     /// The context is not set up for the outbox, the context or the node does not use PostgreSQL, or the caller is a method of a stateful
-    /// service.
+    /// service and the context is not that of <see cref="IMeshDb{TContext}"/>.
     /// </exception>
-    /// <exception cref="MeshException">The node has not opened its store yet.</exception>
     public static IOutgoingMessages Messages(this DbContext context)
     {
         ArgumentNullException.ThrowIfNull(context);
-        ExternalMessages.ThrowIfInStatefulMethod(OutboxInterceptor.Operation);
         var failed = $"Cannot send messages from {context.GetType().Name}";
         var interceptor = context.GetInfrastructure().GetService<OutboxInterceptor>() ?? throw new InvalidOperationException(
             $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
@@ -49,8 +48,8 @@ public static class MeshDbContextExtensions
 
         var services = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
         var outbox = services?.GetService<MeshOutbox>() ?? throw new InvalidOperationException(
-            $"{failed}, because it cannot find a Mesh node. Register the context in the host that calls AddMesh. If you build the "
-            + "context's options yourself, call UseApplicationServiceProvider with that host's services.");
+            $"{failed}, because it cannot find Mesh. Register the context in a host that calls AddMesh or AddMeshOutbox. If you build "
+            + "the context's options yourself, call UseApplicationServiceProvider with that host's services.");
         return interceptor.CreateRecorder(context, outbox);
     }
 }

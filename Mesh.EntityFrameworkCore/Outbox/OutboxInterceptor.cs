@@ -1,12 +1,14 @@
 using System.Data.Common;
 using System.Runtime.ExceptionServices;
 using System.Transactions;
+using Mesh.EntityFrameworkCore.Tables;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
 using Npgsql;
 
 namespace Mesh.EntityFrameworkCore.Outbox;
@@ -16,20 +18,21 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 internal sealed class OutboxInterceptor
     : DbCommandInterceptor, ISaveChangesInterceptor, IDbTransactionInterceptor, IResettableService, IDisposable
 {
-    public const string Operation = "DbContext.Messages()";
-
-    private readonly List<(Dictionary<string, object> Row, OutgoingMessage Message)> _tracked = [];
+    private readonly TrackedMessages _tracked = new();
     private (Guid TransactionId, List<OutgoingMessage> Messages)? _uncommitted;
-    private MeshOutbox _outbox = null!; // these two are set before the first message is tracked
-    private OutboxAddress _address = null!;
-    private int _unseen; // the number of messages at the end of the list that no save has seen
+    private MeshOutbox _outbox = null!; // set before the first message is tracked
+    private OutboxAddress? _address; // set by the first save that has a message
     private bool _isSaveUnfinished; // a flag, because EF Core reports only some failures to an interceptor
+    private bool _isInKey; // Mesh saves such a context, unless its method has failed
     private bool _hasCheckedKeys; // since the last save
-    private Guid? _lastSentIn; // the transaction that was open at the last send
 
     public IOutgoingMessages CreateRecorder(DbContext context, MeshOutbox outbox)
     {
-        (_outbox, _address) = (outbox, outbox.GetAddress());
+        var sender = GetSender(context);
+        outbox.ThrowIfUnsupported();
+        _outbox = outbox;
+        _isInKey = MeshExecutionStrategy.Find(context)?.Session is not null;
+        _tracked.OnDiscarded ??= message => _outbox.Messages.GetLog(message).MessageRolledBack(message.Method, message.To.Service);
         if (context.Model.FindEntityType(OutboxModel.EntityName) is null)
         {
             throw new InvalidOperationException(
@@ -38,26 +41,26 @@ internal sealed class OutboxInterceptor
         }
 
         var lease = context.ContextId;
-        return outbox.Messages.CreateRecorder(context: null, message => Add(context, lease, message));
+        return outbox.Messages.CreateRecorder(context: null, sender, message => Add(context, lease, message));
     }
 
     public InterceptionResult<int> SavingChanges(DbContextEventData eventData, InterceptionResult<int> result)
     {
-        BeginSaveAsync(eventData.Context!).AsTask().GetAwaiter().GetResult();
+        BeginSaveAsync(eventData.Context!, CancellationToken.None).AsTask().GetAwaiter().GetResult();
         return result;
     }
 
     public async ValueTask<InterceptionResult<int>> SavingChangesAsync(
         DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
     {
-        await BeginSaveAsync(eventData.Context!).ConfigureAwait(false);
+        await BeginSaveAsync(eventData.Context!, cancellationToken).ConfigureAwait(false);
         return result;
     }
 
     public override InterceptionResult<DbDataReader> ReaderExecuting(
         DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result)
     {
-        PrepareCommandAsync(command, eventData).AsTask().GetAwaiter().GetResult();
+        PrepareCommandAsync(command, eventData, CancellationToken.None).AsTask().GetAwaiter().GetResult();
         return result;
     }
 
@@ -67,16 +70,16 @@ internal sealed class OutboxInterceptor
         InterceptionResult<DbDataReader> result,
         CancellationToken cancellationToken = default)
     {
-        await PrepareCommandAsync(command, eventData).ConfigureAwait(false);
+        await PrepareCommandAsync(command, eventData, cancellationToken).ConfigureAwait(false);
         return result;
     }
 
     public int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
-        if (_tracked.Count > 0)
+        if (_tracked.TakeSaved(hasWritten: result > 0) is { Count: > 0 } saved)
         {
-            NotifyAfterCommit(eventData.Context!, TakeSaved(eventData.Context!));
+            NotifyAfterCommit(eventData.Context!, saved);
         }
 
         return result;
@@ -88,19 +91,20 @@ internal sealed class OutboxInterceptor
 
     public void SaveChangesFailed(DbContextErrorEventData eventData)
     {
-        if (_tracked.Count == 0)
+        if (_tracked.All.Count == 0)
         {
             return;
         }
 
         _isSaveUnfinished = true;
+        _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
         if (eventData.Exception is DbUpdateException { InnerException: MeshException refusal })
         {
             ExceptionDispatchInfo.Throw(refusal); // from PrepareCommandAsync
         }
 
         if (eventData.Exception is DbUpdateException { InnerException: PostgresException error } failure
-            && PostgresOutbox.Explain(error, _address) is { } explanation)
+            && _address is not null && PostgresOutbox.Explain(error, _address) is { } explanation)
         {
             throw new DbUpdateException(explanation, error, failure.Entries);
         }
@@ -114,7 +118,13 @@ internal sealed class OutboxInterceptor
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result)
     {
-        if (_unseen > 0 && eventData.Context is { } context && IsAnyPending(context, _unseen))
+        if (_tracked.All is not [.., { WasSeen: false }] || eventData.Context is not { } context)
+        {
+            return result;
+        }
+
+        _tracked.FollowTransaction(context);
+        if (_tracked.Unseen.Exists(IsPending))
         {
             throw new InvalidOperationException(
                 $"Cannot commit the transaction of {context.GetType().Name}, because the context has unsaved messages. The transaction "
@@ -132,9 +142,10 @@ internal sealed class OutboxInterceptor
 
     public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
     {
+        _tracked.OnCommitted(eventData.TransactionId);
         if (_uncommitted is var (transactionId, messages) && transactionId == eventData.TransactionId)
         {
-            _outbox.Messages.Notify(messages);
+            _outbox.Messages.Store.Notify(messages);
         }
 
         _uncommitted = null;
@@ -150,14 +161,14 @@ internal sealed class OutboxInterceptor
     /// <summary>Called when the context returns to its pool.</summary>
     public void ResetState()
     {
-        if (_unseen > 0 && _tracked is [.., var (_, last)])
+        if (!_isInKey && _tracked.Unseen is [.., { Message: var last }] unseen)
         {
-            _outbox.Messages.GetLog(last).MessagesNotSaved(_unseen, last.Method, last.To.Service);
+            _outbox.Messages.GetLog(last).MessagesNotSaved(unseen.Count, last.Method, last.To.Service);
         }
 
         _tracked.Clear();
         _uncommitted = null;
-        (_unseen, _isSaveUnfinished, _hasCheckedKeys) = (0, false, false);
+        (_isSaveUnfinished, _hasCheckedKeys) = (false, false);
     }
 
     public void Dispose() => ResetState();
@@ -168,32 +179,44 @@ internal sealed class OutboxInterceptor
         return Task.CompletedTask;
     }
 
-    private static DbSet<Dictionary<string, object>> GetRows(DbContext context) =>
-        context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
+    /// <summary>Returns the key's commit that the context writes in; null if the context commits by itself.</summary>
+    private static TablePart? FindCommit(DbContext context) => MeshExecutionStrategy.Find(context)?.Session?.Part
+        ?? TablePart.FindOwner(context.Database.CurrentTransaction?.GetDbTransaction());
 
-    private void Add(DbContext context, DbContextId lease, OutgoingMessage message)
+    /// <exception cref="InvalidOperationException">The code is a stateful method, and the context is not part of its commit.</exception>
+    private static DurableKey? GetSender(DbContext context)
     {
-        ExternalMessages.ThrowIfInStatefulMethod(Operation);
+        var sender = FindCommit(context)?.Key;
+        if (sender is null)
+        {
+            ExternalMessages.ThrowIfInStatefulMethod("DbContext.Messages()", ", or take IMeshDb<TContext> and use its context");
+        }
+
+        return sender;
+    }
+
+    private static bool IsPending(TrackedMessage message) => message.Row.State == EntityState.Added;
+
+    private void Add(DbContext context, DbContextId lease, PendingMessage pending)
+    {
         ObjectDisposedException.ThrowIf(context.ContextId != lease, context); // a pooled context may serve another request by now
-        message = _outbox.AddId(message);
-        var row = OutboxModel.CreateRow(message, _address);
-        WarnOfMistakes(context, row, message);
-        GetRows(context).Add(row);
-        _tracked.Add((row, message));
-        _unseen++;
+        _ = GetSender(context);
+        pending = _outbox.AddId(pending);
+        var row = OutboxModel.CreateRow(pending.Message);
+        _tracked.FollowTransaction(context);
+        _tracked.Add(context, row, pending);
+        WarnOfMistakes(context, row, pending.Message);
     }
 
     /// <summary>Only warns, because a correct application can do each of these things on purpose.</summary>
     private void WarnOfMistakes(DbContext context, Dictionary<string, object> row, OutgoingMessage message)
     {
-        var transactionId = context.Database.CurrentTransaction?.TransactionId;
-        var wasRolledBack = _unseen > 0 && _lastSentIn is not null && _lastSentIn != transactionId;
-        if ((_isSaveUnfinished || wasRolledBack) && IsAnyPending(context, _tracked.Count))
+        if (_isSaveUnfinished && _tracked.All.SkipLast(1).Any(IsPending))
         {
             _outbox.Messages.GetLog(message).SentAfterFailedSave(message.Method, message.To.Service);
         }
 
-        (_isSaveUnfinished, _lastSentIn) = (false, transactionId);
+        _isSaveUnfinished = false;
         if (!_hasCheckedKeys && UnsetIds.AppearIn(message.To.Key, (string)row["body"]))
         {
             _hasCheckedKeys = true;
@@ -204,67 +227,57 @@ internal sealed class OutboxInterceptor
         }
     }
 
-    /// <summary>Returns whether the next save would store one of the latest messages.</summary>
-    private bool IsAnyPending(DbContext context, int latest) =>
-        _tracked.TakeLast(latest).Any(one => GetRows(context).Entry(one.Row).State == EntityState.Added);
-
-    private async ValueTask BeginSaveAsync(DbContext context)
+    private async ValueTask BeginSaveAsync(DbContext context, CancellationToken cancellationToken)
     {
-        if (_tracked.Count == 0)
+        if (context.Database.IsNpgsql())
+        {
+            _tracked.FollowTransaction(context);
+        }
+
+        if (_tracked.All.Count == 0)
         {
             return;
         }
 
-        var rows = GetRows(context);
-        _tracked.RemoveAll(one => rows.Entry(one.Row).State == EntityState.Detached);
+        _tracked.RemoveDiscarded();
+        _tracked.MarkSeen(context, hasDetectedChanges: false);
         var hasFailedBefore = _isSaveUnfinished;
         _isSaveUnfinished = true;
-        await ValidateAsync(_tracked.Count).ConfigureAwait(false);
+        await AdmitAsync(context, _tracked.All, cancellationToken).ConfigureAwait(false);
         _isSaveUnfinished = hasFailedBefore; // the application's interceptors run next, and may send
     }
 
-    private ValueTask PrepareCommandAsync(DbCommand command, CommandEventData eventData)
+    private async ValueTask PrepareCommandAsync(DbCommand command, CommandEventData eventData, CancellationToken cancellationToken)
     {
-        if (_tracked.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
+        if (_tracked.All.Count == 0 || eventData.CommandSource != CommandSource.SaveChanges)
         {
-            return default;
+            return;
         }
 
         _isSaveUnfinished = true;
-        command.CommandText = command.CommandText.Replace(
-            OutboxModel.PlaceholderName, $"{_address.Schema}.{PostgresInboxSchema.View}", StringComparison.Ordinal);
-        return _unseen > 0 ? ValidateAsync(_unseen) : default; // an interceptor of the application has sent these during the save
-    }
-
-    private ValueTask ValidateAsync(int latest)
-    {
-        _unseen = 0;
-        return _outbox.Messages.ThrowIfMailboxFullAsync([.. _tracked.TakeLast(latest).Select(one => one.Message)]);
-    }
-
-    /// <summary>Returns the tracked messages, and stops tracking those whose changes the context has accepted.</summary>
-    private List<OutgoingMessage> TakeSaved(DbContext context)
-    {
-        var rows = GetRows(context);
-        var saved = _tracked.ConvertAll(one => one.Message);
-        _tracked.RemoveAll(one =>
+        if (_tracked.Unseen is { Count: > 0 } unseen) // an interceptor of the application has sent these during the save
         {
-            var entry = rows.Entry(one.Row);
-            if (entry.State == EntityState.Added)
-            {
-                return false; // after SaveChanges(acceptAllChangesOnSuccess: false), a retry saves the row again
-            }
+            await AdmitAsync(eventData.Context!, unseen, cancellationToken).ConfigureAwait(false);
+            _tracked.MarkSeen(eventData.Context!, hasDetectedChanges: true);
+        }
 
-            entry.State = EntityState.Detached;
-            return true;
-        });
-        return saved;
+        OutboxModel.Address(command, _address!);
+    }
+
+    private async ValueTask AdmitAsync(DbContext context, IEnumerable<TrackedMessage> messages, CancellationToken cancellationToken)
+    {
+        PendingMessage[] pending = FindCommit(context) is null ? [.. messages.Select(message => message.Pending)] : [];
+        _address = await _outbox.PrepareAsync(pending, cancellationToken).ConfigureAwait(false);
     }
 
     private void NotifyAfterCommit(DbContext context, List<OutgoingMessage> saved)
     {
-        var messages = _outbox.Messages;
-        if (context.Database.CurrentTransaction is { } transaction)
+        var messages = _outbox.Messages.Store;
+        if (FindCommit(context) is { } commit)
+        {
+            commit.OnInserted(saved);
+        }
+        else if (context.Database.CurrentTransaction is { } transaction)
         {
             if (_uncommitted?.TransactionId != transaction.TransactionId)
             {

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Text;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
@@ -20,14 +21,31 @@ internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConven
     public const string EntityName = "MeshOutboxMessage";
 
     /// <summary>The view as EF Core writes it. The schema is a placeholder, because a model can be built before a node starts.</summary>
-    public const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";
+    private const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";
 
     private const string PlaceholderSchema = "$mesh";
 
-    public static Dictionary<string, object> CreateRow(OutgoingMessage message, OutboxAddress outbox) => new()
+    /// <summary>Stands for the database's ID, because a send cannot wait for the store to open.</summary>
+    private static readonly object PlaceholderId = Guid.NewGuid();
+
+    /// <summary>Replaces the placeholders in a command of <c>SaveChanges</c>.</summary>
+    public static void Address(DbCommand command, OutboxAddress outbox)
+    {
+        var view = $"{outbox.Schema}.{PostgresInboxSchema.View}";
+        command.CommandText = command.CommandText.Replace(PlaceholderName, view, StringComparison.Ordinal);
+        foreach (DbParameter parameter in command.Parameters)
+        {
+            if (PlaceholderId.Equals(parameter.Value))
+            {
+                parameter.Value = outbox.DatabaseId;
+            }
+        }
+    }
+
+    public static Dictionary<string, object> CreateRow(OutgoingMessage message) => new()
     {
         ["id"] = message.Id!.Value,
-        ["database_id"] = outbox.DatabaseId,
+        ["database_id"] = PlaceholderId,
         ["service"] = message.To.Service,
         ["key"] = message.To.Key,
         ["method"] = message.Method,

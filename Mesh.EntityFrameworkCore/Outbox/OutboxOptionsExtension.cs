@@ -1,3 +1,4 @@
+using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Metadata.Conventions.Infrastructure;
@@ -8,7 +9,7 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// <summary>Adds the outbox to EF Core's internal services. Each context instance gets its own interceptor.</summary>
 internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
 {
-    public DbContextOptionsExtensionInfo Info => field ??= new ExtensionInfo(this);
+    public DbContextOptionsExtensionInfo Info => field ??= new MeshExtensionInfo(this, "Outbox");
 
     public void ApplyServices(IServiceCollection services)
     {
@@ -21,18 +22,5 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
     public void Validate(IDbContextOptions options)
     {
         // A context with another provider stays usable, for example in a unit test. Only Messages() refuses it.
-    }
-
-    private sealed class ExtensionInfo(IDbContextOptionsExtension extension) : DbContextOptionsExtensionInfo(extension)
-    {
-        public override bool IsDatabaseProvider => false;
-
-        public override string LogFragment => "MeshOutbox ";
-
-        public override int GetServiceProviderHashCode() => 0;
-
-        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) => other is ExtensionInfo;
-
-        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo) => debugInfo["Mesh:Outbox"] = "1";
     }
 }

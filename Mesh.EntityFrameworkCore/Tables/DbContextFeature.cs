@@ -18,6 +18,7 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
     public void Add<TContext>()
         where TContext : DbContext => _contexts[typeof(TContext)] = static services => services
         .AddScoped<DbContextSession<TContext>>()
+        .ConfigureDbContext<TContext>(TransactionOptionsExtension.AddTo)
         .ConfigureDbContext<TContext>(options => options
             .AddInterceptors(TableInterceptor.Instance, RawSqlTagger.Instance)
             .ReplaceService<IExecutionStrategy, MeshExecutionStrategy>());

@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Mesh.Storage;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
@@ -19,7 +20,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>The session that is opening its connection for the transaction. Connection interceptors run in that flow.</summary>
+    /// <summary>The session that is beginning its transaction. Connection and transaction interceptors run in that flow.</summary>
     private static readonly AsyncLocal<DbContextSession?> Opener = new();
 
     private TablePart? _part;
@@ -28,7 +29,6 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     private DbConnection? _observedConnection;
     private AutoTransactionBehavior _autoTransactions;
     private IDbContextTransaction? _transaction;
-    private SecondContextCheck? _secondContexts;
     private EntityEntry? _unacceptedInsert;
     private int _opens;
     private volatile bool _isBeginningSave;
@@ -40,6 +40,11 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     public DbTransaction? Transaction { get; private set; }
 
     public TablePart Part => _part!;
+
+    public MethodTransactions Transactions { get; private set; } = null!;
+
+    /// <summary>The ID that EF Core has given to <see cref="Transaction"/>.</summary>
+    public Guid? TransactionId => _transaction?.TransactionId;
 
     public bool HasChanges => context.ChangeTracker.HasChanges();
 
@@ -65,6 +70,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             $"Cannot use {name} in a key's commit, because it does not get its options from the container. Register it with AddDbContext, "
             + $"and pass the DbContextOptions<{name}> of its constructor to the base class.");
         part.UseSession(this);
+        Transactions = new(context, part);
         (_part, _strategy, strategy.Session) = (part, strategy, this);
         _detector = context.GetService<IConcurrencyDetector>();
         context.SavedChanges += OnSaved;
@@ -75,7 +81,6 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         _observedConnection = context.Database.GetDbConnection();
         _observedConnection.StateChange += OnStateChange;
         part.AddPool(context.GetType(), () => _observedConnection.ConnectionString);
-        _secondContexts = SecondContextCheck.Start(this);
     }
 
     /// <summary>Begins the transaction before EF Core looks for it, so that a failed save rolls back to a savepoint.</summary>
@@ -116,7 +121,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             _ => false,
         };
 
-        // A statement of a connection interceptor cannot wait for the transaction, because the transaction waits for the interceptor.
+        // A statement of such an interceptor cannot wait for the transaction, because the transaction waits for the interceptor.
         if (!isRead && Opener.Value != this)
         {
             command.Transaction = await Part.GetAsync(cancellationToken).ConfigureAwait(false);
@@ -135,7 +140,11 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     {
         Transaction = transaction;
         _transaction = await context.Database.UseTransactionAsync(transaction, cancellationToken).ConfigureAwait(false);
+        Opener.Value = this;
+        await Transactions.OnBegunAsync(transaction, cancellationToken).ConfigureAwait(false);
     }
+
+    public ValueTask OnEndedAsync(CommitOutcome? outcome) => Transactions.OnEndedAsync(outcome);
 
     public async ValueTask SaveAsync(CancellationToken cancellationToken)
     {
@@ -147,6 +156,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             throw refusal;
         }
 
+        await Transactions.CloseAsync().ConfigureAwait(false);
+        var hasRolledBack = Transactions.RolledBack.Discard();
         var hasChanges = HasChanges;
         if (hasChanges && !OverridesAsyncSave() && OverridesSyncSave())
         {
@@ -156,7 +167,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         // An override or an interceptor can publish the domain events of an unchanged entity, and can add rows after a save.
-        var mustSave = hasChanges || (Part.CanWrite && context.ChangeTracker.Entries().Any());
+        var mustSave = hasChanges || (Part.CanWrite && !hasRolledBack && context.ChangeTracker.Entries().Any());
         for (var saves = 0; mustSave; saves++)
         {
             if (_unacceptedInsert is { State: EntityState.Added })
@@ -176,6 +187,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             await SaveOnceAsync(cancellationToken).ConfigureAwait(false);
             mustSave = HasChanges;
         }
+
+        await Transactions.OnCommittingAsync(cancellationToken).ConfigureAwait(false);
     }
 
     public async ValueTask DisposeAsync()
@@ -186,8 +199,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
             return;
         }
 
-        _secondContexts?.Stop();
         await WaitForOperationAsync(CancellationToken.None).ConfigureAwait(false);
+        await Transactions.CloseAsync().ConfigureAwait(false);
         _observedConnection.StateChange -= OnStateChange;
         _observedConnection = null;
         context.SavedChanges -= OnSaved;
@@ -273,9 +286,16 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         new Func<CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext)
         || new Func<bool, CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext);
 
-    private void OnSaved(object? sender, SavedChangesEventArgs saved) => _unacceptedInsert = saved.AcceptAllChangesOnSuccess
-        ? null
-        : context.ChangeTracker.Entries().FirstOrDefault(entry => entry.State == EntityState.Added);
+    private void OnSaved(object? sender, SavedChangesEventArgs saved)
+    {
+        _unacceptedInsert = saved.AcceptAllChangesOnSuccess
+            ? null
+            : context.ChangeTracker.Entries().FirstOrDefault(entry => entry.State == EntityState.Added);
+        if (saved.AcceptAllChangesOnSuccess)
+        {
+            Transactions.RolledBack.Forget();
+        }
+    }
 
     /// <summary>Statements that bypass EF Core before the transaction has begun would be committed by themselves.</summary>
     private void OnStateChange(object sender, StateChangeEventArgs change)

@@ -7,8 +7,8 @@ namespace Mesh;
 /// reply. Take it in the service's constructor, and register it with <see cref="MeshDbExtensions.UseDbContext{TContext}"/>.
 /// </summary>
 /// <remarks>
-/// Mesh saves the tracked changes after the method has returned. If the method throws, nothing is stored. Do not begin, commit or roll back
-/// a transaction. The context must use the PostgreSQL database that stores Mesh's state.
+/// Mesh saves the tracked changes after the method has returned. If the method throws, nothing is stored. <c>BeginTransaction</c> creates a
+/// savepoint. The context must use the PostgreSQL database that stores Mesh's state.
 /// </remarks>
 /// <typeparam name="TContext">The application's context.</typeparam>
 public interface IMeshDb<out TContext>

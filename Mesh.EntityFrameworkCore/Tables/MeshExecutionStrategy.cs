@@ -9,7 +9,8 @@ namespace Mesh.EntityFrameworkCore.Tables;
 /// times, it passes each operation to the configured strategy.
 /// </summary>
 /// <remarks>EF Core creates one for each context, so it is also where interceptors find the context's session.</remarks>
-internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, ICurrentDbContext current) : IExecutionStrategy
+internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, ICurrentDbContext current)
+    : IExecutionStrategy, IExecutionStrategyFactory
 {
     private readonly IExecutionStrategy _configured = factory.Create();
 
@@ -19,6 +20,9 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
     public bool RetriesOnFailure => _configured.RetriesOnFailure;
 
     public static MeshExecutionStrategy? Find(DbContext? context) => context?.GetService<IExecutionStrategy>() as MeshExecutionStrategy;
+
+    /// <summary>Implements <c>CreateExecutionStrategy</c>. A retry inside a key's method could not restore the key's transaction.</summary>
+    public IExecutionStrategy Create() => Session is null ? factory.Create() : new NonRetryingExecutionStrategy(current.Context);
 
     public TResult Execute<TState, TResult>(
         TState state, Func<DbContext, TState, TResult> operation, Func<DbContext, TState, ExecutionResult<TResult>>? verifySucceeded) =>
@@ -36,7 +40,7 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
     private TResult Run<TState, TResult>(DbContextSession session, TState state, Func<DbContext, TState, TResult> operation)
     {
         var result = operation(current.Context, state);
-        if (state is DatabaseFacade)
+        if (state is DatabaseFacade && result is not IDbContextTransaction)
         {
             session.OnOpenedByApplicationAsync(CancellationToken.None).GetAwaiter().GetResult();
         }
@@ -49,7 +53,7 @@ internal sealed class MeshExecutionStrategy(IExecutionStrategyFactory factory, I
         CancellationToken cancellationToken)
     {
         var result = await operation(current.Context, state, cancellationToken).ConfigureAwait(false);
-        if (state is DatabaseFacade)
+        if (state is DatabaseFacade && result is not IDbContextTransaction)
         {
             await session.OnOpenedByApplicationAsync(cancellationToken).ConfigureAwait(false);
         }

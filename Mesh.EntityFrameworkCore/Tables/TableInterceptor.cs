@@ -5,7 +5,7 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>
-/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and refuses the application's own transactions. It changes
+/// Tells a context's <see cref="DbContextSession"/> about writes and errors, and keeps the key's transaction from ending. It changes
 /// nothing for a context outside of a key's method.
 /// </summary>
 internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInterceptor, IDbConnectionInterceptor, IDbTransactionInterceptor
@@ -87,7 +87,7 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
 
     public InterceptionResult<DbTransaction> TransactionStarting(
         DbConnection connection, TransactionStartingEventData eventData, InterceptionResult<DbTransaction> result) =>
-        RefuseNewTransaction(eventData.Context, "begin", result);
+        FindSession(eventData.Context) is { Part.CanWrite: true } ? RefuseNewTransaction(eventData.Context, "begin", result) : result;
 
     public ValueTask<InterceptionResult<DbTransaction>> TransactionStartingAsync(
         DbConnection connection, TransactionStartingEventData eventData, InterceptionResult<DbTransaction> result,
@@ -101,7 +101,7 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         new(TransactionUsed(connection, eventData, result));
 
     public InterceptionResult TransactionCommitting(DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
-        RefuseInSession(eventData.Context, "commit", result);
+        RefuseEnd(eventData, "commit", result);
 
     public ValueTask<InterceptionResult> TransactionCommittingAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
@@ -110,7 +110,7 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
 
     public InterceptionResult TransactionRollingBack(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result) =>
-        RefuseInSession(eventData.Context, "roll back", result);
+        RefuseEnd(eventData, "roll back", result);
 
     public ValueTask<InterceptionResult> TransactionRollingBackAsync(
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
@@ -129,7 +129,7 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         }
         else
         {
-            SecondContextCheck.OnExecuting(eventData);
+            PlainContextCheck.OnExecuting(eventData);
         }
 
         return result;
@@ -146,10 +146,15 @@ internal sealed class TableInterceptor : ISaveChangesInterceptor, IDbCommandInte
         return RefuseInSession(context, verb, result);
     }
 
+    private static InterceptionResult RefuseEnd(TransactionEventData eventData, string verb, InterceptionResult result) =>
+        FindSession(eventData.Context)?.TransactionId == eventData.TransactionId
+            ? RefuseInSession(eventData.Context, verb, result)
+            : result;
+
     private static T RefuseInSession<T>(DbContext? context, string verb, T result) => FindSession(context) is { } session
         ? throw session.Part.Refuse(
-            $"Cannot {verb} a transaction on the context of IMeshDb. Mesh begins a read-committed transaction at the first write, and "
-            + "commits it after the method has returned. To roll back, throw an exception. To lock rows, use SELECT ... FOR UPDATE.")
+            $"Cannot {verb} the transaction of a key's method, because Mesh commits it after the method has returned. To commit or roll "
+            + "back a part of the method, call Database.BeginTransaction. To roll everything back, throw an exception.")
         : result;
 
     /// <summary>The synchronous methods of EF Core block their thread anyway.</summary>

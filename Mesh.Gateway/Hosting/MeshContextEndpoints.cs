@@ -86,7 +86,7 @@ public static class MeshContextEndpoints
             return;
         }
 
-        var context = AmbientContext.Begin(extended);
+        var context = value is null && typeof(T) == typeof(MeshUser) ? AmbientContext.BeginAnonymous() : AmbientContext.Begin(extended);
         try
         {
             await next(http);

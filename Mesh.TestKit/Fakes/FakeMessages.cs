@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Telemetry;
 using Mesh.TypedServices;
 
 namespace Mesh;
@@ -14,6 +15,7 @@ public sealed class FakeMessages : IMessages
     internal const int MaxBytes = 1024 * 1024;
 
     private readonly RequestMessages _messages;
+    private readonly MessageRecorder _recorder;
 
     /// <summary>Creates a fake with no messages.</summary>
     public FakeMessages()
@@ -28,8 +30,12 @@ public sealed class FakeMessages : IMessages
     {
     }
 
-    private FakeMessages(JsonSerializerOptions json) =>
-        _messages = new(new RequestAccess(isReadOnly: false), MaxBytes, static _ => null, json);
+    private FakeMessages(JsonSerializerOptions json)
+    {
+        var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: null, ThrottledLog.None);
+        _messages = new(new RequestAccess(isReadOnly: false), settings);
+        _recorder = new(settings, _messages);
+    }
 
     /// <summary>The sent messages, in the order of sending.</summary>
     public IReadOnlyList<SentMessage> Sent =>
@@ -38,10 +44,10 @@ public sealed class FakeMessages : IMessages
 
     /// <inheritdoc/>
     public IMailbox<T> To<T>(string key)
-        where T : class => _messages.To<T>(key);
+        where T : class => _recorder.To<T>(key);
 
     /// <inheritdoc/>
-    IMailbox<T> IMessages.To<T>(MeshRef<T> reference) => ((IMessages)_messages).To(reference);
+    IMailbox<T> IMessages.To<T>(MeshRef<T> reference) => ((IMessages)_recorder).To(reference);
 
     /// <summary>Returns the sent messages, one on each line, for example <c>account/ben deposit {"cents":100}</c>.</summary>
     public override string ToString() => string.Join('\n', Sent);

@@ -56,7 +56,8 @@ internal sealed class StateStore : IAsyncDisposable
         _comparisons = new GroupRunner(group => CompareEntry.RunAsync(database, group), database.Writers, options.MaxWaiting, options.Clock);
         _releases = new GroupRunner(group => ReleaseEntry.RunAsync(database, group), maxGroups: 1, options.MaxWaiting, options.Clock);
         _olderSeenAt = options.Clock.GetTimestamp();
-        _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, ReplyRemovalInterval, ReplyRemovalInterval);
+        var interval = options.RunsCleanup ? ReplyRemovalInterval : Timeout.InfiniteTimeSpan;
+        _removalTimer = options.Clock.CreateTimer(_ => StartRemoval(), null, interval, interval);
     }
 
     /// <summary>How often a connection was lost. Keys that were loaded before the last time are checked before they answer.</summary>

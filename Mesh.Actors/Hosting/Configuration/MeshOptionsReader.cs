@@ -153,10 +153,12 @@ public static class MeshOptionsReader
         settings.Duration("mesh.formation.sole-seed-wait", Millisecond, Minute),
         settings.Duration("mesh.formation.give-up-after", TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10)));
 
+    internal static int ReadMaxPayload(SettingsReader settings) => settings.Bytes("mesh.requests.max-payload", KiB, 64 * MiB);
+
     private static RequestLimits Requests(SettingsReader settings) => new(
         settings.Duration("mesh.requests.default-deadline", Millisecond, TimeSpan.FromHours(1)),
         settings.Duration("mesh.requests.max-deadline", TenMilliseconds, TimeSpan.FromHours(1)),
-        settings.Bytes("mesh.requests.max-payload", KiB, 64 * MiB),
+        ReadMaxPayload(settings),
         settings.Number("mesh.requests.max-in-flight", 1, 1_048_576),
         Retry(settings));
 

@@ -47,8 +47,9 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         if (!publisher.Topics.IsDeclared(to.Topic))
         {
             throw new InvalidOperationException(
-                $"Cannot publish to '{to.Topic}' through IMesh, because this node has not declared the topic transient. Call "
-                + $"AddTransientTopic<{TypeNames.Of(typeof(T))}>() in AddMesh, or publish the event from a service with IEvents.");
+                $"Cannot publish to '{to.Topic}' with PublishAsync, because this node has not declared the topic transient. For a stored "
+                + "event, use SendAsync(messages => messages.Publish(key, value)), or IEvents in a stateful service. Otherwise, call "
+                + $"AddTransientTopic<{TypeNames.Of(typeof(T))}>() in AddMesh.");
         }
 
         if (cancellationToken.IsCancellationRequested)

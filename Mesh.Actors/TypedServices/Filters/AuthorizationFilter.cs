@@ -8,7 +8,9 @@ using Microsoft.Extensions.Logging;
 namespace Mesh.TypedServices;
 
 /// <summary>Evaluates <c>[Authorize]</c> against the <see cref="MeshUser"/> of a call.</summary>
-/// <remarks>Messages, reminders, events and timers are not checked, because only code that has already been authorized creates them.</remarks>
+/// <remarks>
+/// The messages of a key, reminders, events and timers are not checked, because code that has already been authorized creates them.
+/// </remarks>
 internal sealed class AuthorizationFilter(
     IMeshContext<MeshUser> user, IMeshContext<SchemeUsers> schemeUsers, IAuthorizationPolicyProvider policies,
     MeshAuthorizationOptions options)
@@ -18,12 +20,15 @@ internal sealed class AuthorizationFilter(
     private readonly ConcurrentDictionary<string, bool> _reported = new();
 
     public ValueTask InvokeAsync(MeshCall call, MeshCallDelegate next) =>
-        !IsExempt(call) && AttributePolicy.IsRequired(call.Attributes) ? AuthorizeAsync(call, next) : next(call);
+        AttributePolicy.IsRequired(call.Attributes) && !IsExempt(call) ? AuthorizeAsync(call, next) : next(call);
 
     private static MeshException CreateRefusal(MeshCall call, AuthorizationPolicy policy, ClaimsPrincipal principal)
     {
         var action = call.Kind == MeshCallKind.Listen ? $"listen to '{call.Service}'" : $"call {call.Method} of '{call.Service}'";
-        if (principal.Identity is { IsAuthenticated: true })
+
+        // Only a forbidden message is parked at once, and no retry could supply a user.
+        var isDelivery = call is { Kind: MeshCallKind.Message, IsWorkflowCall: false } and not SendCall;
+        if (isDelivery || principal.Identity is { IsAuthenticated: true })
         {
             return MeshException.Forbidden($"The user is not authorized to {action}.");
         }
@@ -36,14 +41,24 @@ internal sealed class AuthorizationFilter(
 
     private bool IsExempt(MeshCall call) => (call.IsOperator && options.AllowOperators) || call.Kind switch
     {
-        MeshCallKind.Message => !(call.IsWorkflowCall && options.CheckWorkflowCalls),
+        MeshCallKind.Message =>
+            !(call is SendCall || (call.IsWorkflowCall && options.CheckWorkflowCalls) || DeliveryCheck.IsRequested(call)),
         MeshCallKind.Reminder or MeshCallKind.Event or MeshCallKind.Timer => true,
         _ => false,
     };
 
     private async ValueTask AuthorizeAsync(MeshCall call, MeshCallDelegate next)
     {
-        var policy = await AttributePolicy.CombineAsync(policies, call.Attributes).ConfigureAwait(false);
+        AuthorizationPolicy policy;
+        try
+        {
+            policy = await AttributePolicy.CombineAsync(policies, call.Attributes).ConfigureAwait(false);
+        }
+        catch (InvalidOperationException) when (call is SendCall { IsCheckedOnDelivery: true })
+        {
+            return; // only the receiver's nodes define the policy
+        }
+
         var principal = await GetPrincipalAsync(policy.AuthenticationSchemes, call).ConfigureAwait(false);
         var result = await call.Services.GetRequiredService<IAuthorizationService>().AuthorizeAsync(principal, call, policy)
             .ConfigureAwait(false);

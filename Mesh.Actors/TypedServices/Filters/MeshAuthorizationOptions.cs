@@ -9,6 +9,12 @@ public sealed class MeshAuthorizationOptions
     /// </summary>
     public bool CheckWorkflowCalls { get; set; }
 
+    /// <summary>
+    /// Whether <c>[Authorize]</c> also applies to a message without a user, if it is sent with <c>IMesh.SendAsync</c> or an outbox. Such
+    /// messages are always checked if they carry a user. The default is false. Set it to true in new applications.
+    /// </summary>
+    public bool CheckSendsWithoutUser { get; set; }
+
     /// <summary>Whether calls with <see cref="MeshCall.IsOperator"/> pass every policy. The default is false.</summary>
     public bool AllowOperators { get; set; }
 

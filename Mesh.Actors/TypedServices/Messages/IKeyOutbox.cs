@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -33,4 +34,14 @@ internal sealed record OutboxSettings(
     Func<string, string?> ValidateReceiver,
     JsonSerializerOptions Json,
     Func<IMeshSendFilter[]>? GetSendFilters,
-    ThrottledLog Log);
+    ThrottledLog Log)
+{
+    /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
+    public EventTypeCheck? EventTypes { get; init; }
+
+    /// <summary>Returns whether a topic is declared transient.</summary>
+    public Func<string, bool> IsTransient { get; init; } = static _ => false;
+
+    /// <summary>The types that <c>WithContext</c> accepts.</summary>
+    public ContextTypes ContextTypes { get; init; } = ContextTypes.None;
+}

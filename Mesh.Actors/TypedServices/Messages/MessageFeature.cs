@@ -5,7 +5,7 @@ internal sealed class MessageFeature : IKeyFeature
 {
     public IEnumerable<ParameterBinding> Bindings =>
     [
-        new(typeof(IMessages), ServiceNeeds.Store, _ => (in call) => MessagePart.Get(call.Work).Messages) { ActsOnlyThroughCommit = true },
+        new(typeof(IMessages), ServiceNeeds.Store, _ => (in call) => MessagePart.Get(call.Work).Recorder) { ActsOnlyThroughCommit = true },
     ];
 }
 
@@ -15,14 +15,13 @@ internal sealed class MessagePart : WorkPart
     private MessagePart(UnitOfWork work)
     {
         Outbox = (IKeyOutbox)work.Target;
-        var settings = Outbox.Settings;
-        Messages = new(work.Access, settings.MaxPayloadBytes, settings.ValidateReceiver, settings.Json)
-        {
-            Filters = new(settings.GetSendFilters?.Invoke(), work.Contract.Name, work.Key),
-            IsOneWay = Outbox.IsRunningOneWayMessage,
-            Answer = Outbox.RunningAnswer,
-        };
+        Messages = new(work.Access, Outbox.Settings) { IsOneWay = Outbox.IsRunningOneWayMessage, Answer = Outbox.RunningAnswer };
+        Recorder = new(Outbox.Settings, Messages) { Sender = new(work.Contract.Name, work.Key) };
     }
+
+    public MessageRecorder Recorder { get; }
+
+    public override int SentCount => Messages.Count;
 
     public IKeyOutbox Outbox { get; }
 
@@ -30,6 +29,8 @@ internal sealed class MessagePart : WorkPart
 
     /// <summary>Requires <see cref="ServiceNeeds.Store"/> or <see cref="ServiceNeeds.Topics"/>.</summary>
     public static MessagePart Get(UnitOfWork work) => work.GetPart(static work => new MessagePart(work));
+
+    public override void DiscardSentAfter(int count) => Messages.DiscardAfter(count);
 
     public override void Apply()
     {

@@ -11,6 +11,9 @@ namespace Mesh.TypedServices;
 /// <param name="Arguments">A JSON object in UTF-8, also for contracts that have another format.</param>
 internal sealed record RecordedCall(string Method, byte[] Arguments)
 {
+    /// <summary>The contract's method and its arguments by position, for authorization.</summary>
+    public (ContractMethod Method, object?[] Arguments) Source { get; init; }
+
     /// <summary>Records the one call that a lambda makes, such as <c>account => account.Deposit(100)</c>.</summary>
     /// <param name="call">The lambda.</param>
     /// <param name="maxBytes">The most bytes that the arguments may have.</param>
@@ -98,7 +101,7 @@ internal class CallRecorder : DispatchProxy
             throw Fault($"{missing.Name} of {method.Info.Name} is null", $"Pass a value of type {TypeNames.Of(missing.Type)}");
         }
 
-        _recorded = new(method.Name, method.Arguments.Write(default, args!));
+        _recorded = new(method.Name, method.Arguments.Write(default, args!)) { Source = (method, args!) };
         return called.Returned;
     }
 

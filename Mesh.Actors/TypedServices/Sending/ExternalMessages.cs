@@ -7,60 +7,51 @@ using Microsoft.Extensions.Logging;
 
 namespace Mesh.TypedServices;
 
-/// <summary>What the inbox and the outbox share: recording messages outside a key's commit, and their limits. Thread-safe.</summary>
-/// <param name="store">The node's store.</param>
-/// <param name="contextTypes">The registered context types.</param>
-internal sealed class ExternalMessages(NodeStore store, ContextTypes contextTypes)
-{
-    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(1);
+/// <summary>A message that has been recorded for the inbox or an outbox.</summary>
+/// <param name="Message">The message.</param>
+/// <param name="Check">The authorization that must pass before the message is stored; null for none.</param>
+internal readonly record struct PendingMessage(OutgoingMessage Message, SendCall? Check);
 
+/// <summary>What the inbox and the outbox share: recording messages, and admitting them before they are stored. Thread-safe.</summary>
+/// <param name="store">The store.</param>
+/// <param name="settings">The checks of the recorder.</param>
+/// <param name="authorization">Applies <c>[Authorize]</c>.</param>
+/// <param name="clock">The clock of timeouts.</param>
+internal sealed class ExternalMessages(SenderStore store, OutboxSettings settings, SendAuthorization authorization, TimeProvider clock)
+{
     /// <summary>A count that takes longer is skipped.</summary>
     private static readonly TimeSpan CountTimeout = TimeSpan.FromSeconds(1);
 
-    /// <summary>Creates the exception for a send that has stored nothing, and that may succeed later.</summary>
-    public static MeshException Rejected(Reason reason, string detail) =>
-        new(EnumNames.Of(reason), $"Failed to send messages: {detail}", Outcome.Rejected, reason) { RetryAfter = RetryAfter };
+    private readonly SharedDeadlines _deadlines = new(clock);
 
-    /// <summary>Refuses a send in a stateful method. That send would look atomic with the key's state, and would not be.</summary>
+    public SenderStore Store => store;
+
+    /// <summary>Refuses a send beside a stateful method's commit. That send would look atomic with the key's state, and would not be.</summary>
     /// <param name="operation">The API that the application has used.</param>
-    public static void ThrowIfInStatefulMethod(string operation)
+    /// <param name="remedy">What to do, besides using <see cref="IMessages"/>.</param>
+    public static void ThrowIfInStatefulMethod(string operation, string remedy = "")
     {
-        if (RunningCall.Own is { } call && StepFlow.Current is null)
+        if (RunningCall.Own is { IsStateless: false } call && StepFlow.Current is null)
         {
             throw new InvalidOperationException(
-                $"Cannot use {operation} in a method of the stateful service '{call.Service}': the messages would be sent even if the "
-                + "method fails, and again when it is retried. Take IMessages or IEvents in the service's constructor instead.");
+                $"Cannot use {operation} outside the commit of the stateful service '{call.Service}': the messages would be sent even if "
+                + $"the method fails. Take IMessages or IEvents in the service's constructor{remedy}.");
         }
-    }
-
-    /// <summary>Returns the open store.</summary>
-    /// <exception cref="InvalidOperationException">The node has no store.</exception>
-    /// <exception cref="MeshException">The store is not open.</exception>
-    public StateStore GetStore()
-    {
-        var connection = store.Connection;
-        if (connection.Provider is null)
-        {
-            throw new InvalidOperationException(
-                "Cannot send durable messages, because this node has no store. Set mesh.state.postgres, or set mesh.state.store = sqlite "
-                + "if all nodes run on one machine. If the node has no stateful service, also set mesh.state.always-open = on.");
-        }
-
-        return connection.IsOpen
-            ? connection.Store
-            : throw Rejected(
-                Reason.StoreUnavailable,
-                $"the node's store is not open: {connection.WaitReason ?? "the host has not started, or has stopped"}.");
     }
 
     /// <summary>Returns an object that passes each message to a delegate.</summary>
-    public IOutgoingMessages CreateRecorder(RequestContext? context, Action<OutgoingMessage> add) =>
-        new OutgoingMessages(store, contextTypes, context, add);
+    /// <param name="context">The values to add to the current context; null for none.</param>
+    /// <param name="sender">The key whose commit stores the messages; null outside a key.</param>
+    /// <param name="add">Receives each message.</param>
+    public IOutgoingMessages CreateRecorder(RequestContext? context, DurableKey? sender, Action<PendingMessage> add) =>
+        new MessageRecorder(settings, new Destination(store, sender is null ? authorization : null, add))
+        {
+            Context = context,
+            Sender = sender,
+        };
 
     /// <summary>Runs the application's delegate, and returns its messages in their order.</summary>
-    /// <param name="write">The delegate.</param>
-    /// <param name="context">The values to add to the current context; null for none.</param>
-    public OutgoingMessage[] Record(Action<IOutgoingMessages> write, RequestContext? context)
+    public List<PendingMessage> Record(Action<IOutgoingMessages> write, RequestContext? context, DurableKey? sender = null)
     {
         ArgumentNullException.ThrowIfNull(write);
         if (write.Method.IsDefined(typeof(AsyncStateMachineAttribute), inherit: false))
@@ -73,47 +64,62 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
         var batch = new Batch();
         try
         {
-            write(CreateRecorder(context, batch.Add));
+            write(CreateRecorder(context, sender, batch.Add));
         }
         finally
         {
             batch.HasEnded = true;
         }
 
-        return [.. batch.Messages];
+        return batch.Messages;
     }
 
-    /// <exception cref="MeshException">The mailbox of a receiver is full.</exception>
-    public async ValueTask ThrowIfMailboxFullAsync(IEnumerable<OutgoingMessage> messages, bool mayHoldConnection = true)
+    /// <summary>Runs the checks that need to wait. Every message from outside a key must pass here before it is stored.</summary>
+    /// <exception cref="MeshException">A policy refuses a message, or the mailbox of a receiver is full.</exception>
+    public async ValueTask AdmitAsync(StateStore open, IReadOnlyList<PendingMessage> messages, bool mayHoldConnection)
     {
-        var timeout = store.Deadlines.At(store.Clock.Monotonic() + CountTimeout);
-        var receivers = messages.Select(message => message.To);
+        foreach (var (_, check) in messages)
+        {
+            await (check?.AuthorizeAsync() ?? default).ConfigureAwait(false);
+        }
+
+        var timeout = _deadlines.At(clock.Monotonic() + CountTimeout);
+        var receivers = messages.Select(pending => pending.Message.To);
 
         // The sender's transaction may hold the pooler's last connection.
-        var full = mayHoldConnection && GetStore().ApplicationTables is { IsPooled: true }
-            ? store.Mailboxes.ValidateWithoutWaiting(GetStore(), receivers, MailRules.MailboxLimit)
-            : await store.Mailboxes.ValidateAsync(GetStore(), receivers, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
+        var full = mayHoldConnection && open.ApplicationTables is { IsPooled: true }
+            ? store.Mailboxes.ValidateWithoutWaiting(open, receivers, MailRules.MailboxLimit)
+            : await store.Mailboxes.ValidateAsync(open, receivers, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
         if (full is not null)
         {
-            throw Rejected(Reason.Overloaded, full);
+            throw SenderStore.Rejected(Reason.Overloaded, full);
         }
     }
 
     /// <summary>Returns the log for warnings about a message. It limits repeated warnings for each service.</summary>
-    public ILogger GetLog(OutgoingMessage message) => store.Log.Of(message.To.Service);
+    public ILogger GetLog(OutgoingMessage message) => settings.Log.Of(message.To.Service);
 
-    /// <summary>Notifies the receivers of messages that are stored.</summary>
-    public void Notify(IReadOnlyList<OutgoingMessage> messages) => store.Notices?.Add(messages);
+    private sealed class Destination(SenderStore store, SendAuthorization? authorization, Action<PendingMessage> add) : IMessageDestination
+    {
+        public void Add(DurableKey to, StoredCall call, RecordedCall? source)
+        {
+            store.CheckReceiver(to.Service);
+            var (context, check) = source is null || authorization is null
+                ? (call.Context, null)
+                : authorization.Prepare(to, source, call.Context);
+            add(new(MessageTrace.AddCurrent([(call with { Context = context }).ToMessage(to)]).Single(), check));
+        }
+    }
 
     private sealed class Batch
     {
         private long _bytes;
 
-        public List<OutgoingMessage> Messages { get; } = [];
+        public List<PendingMessage> Messages { get; } = [];
 
         public bool HasEnded { get; set; }
 
-        public void Add(OutgoingMessage message)
+        public void Add(PendingMessage pending)
         {
             if (HasEnded)
             {
@@ -121,15 +127,9 @@ internal sealed class ExternalMessages(NodeStore store, ContextTypes contextType
                     "Cannot send a message after its lambda has returned. Do not keep the lambda's argument for later use.");
             }
 
-            _bytes += message.Body.Length;
-            if (Messages.Count == RequestMessages.MaxMessages || _bytes > RequestMessages.MaxTotalBytes)
-            {
-                throw new InvalidOperationException(
-                    $"Cannot send {Messages.Count + 1} messages with {_bytes} bytes at once; the maximum is {RequestMessages.MaxMessages} "
-                    + $"messages and events with {RequestMessages.MaxTotalBytes} bytes. Send them in several batches.");
-            }
-
-            Messages.Add(message);
+            _bytes += pending.Message.Body.Length;
+            RequestMessages.ThrowIfTooMany(Messages.Count + 1, _bytes);
+            Messages.Add(pending);
         }
     }
 }

@@ -3,8 +3,8 @@ using System.Data;
 namespace Mesh;
 
 /// <summary>
-/// Stores messages and events in a transaction of your application (a transactional outbox), for ADO.NET and Dapper. <c>AddMesh</c>
-/// registers this interface as a singleton. This type is thread-safe.
+/// Stores messages and events in a transaction of your application (a transactional outbox), for ADO.NET and Dapper. <c>AddMesh</c> and
+/// <c>AddMeshOutbox</c> register this interface as a singleton. This type is thread-safe.
 /// </summary>
 public interface IMeshOutbox
 {
@@ -16,9 +16,9 @@ public interface IMeshOutbox
     /// <exception cref="ArgumentException">The transaction is null or not an <c>NpgsqlTransaction</c>, or a message is invalid.</exception>
     /// <exception cref="InvalidOperationException">
     /// The transaction has ended, belongs to another database or lacks privileges, the node's store is not PostgreSQL, or the caller is a
-    /// method of a stateful service.
+    /// method of a stateful service and does not pass the transaction of <see cref="IMeshTransaction"/>.
     /// </exception>
-    /// <exception cref="MeshException">A filter refuses a message, a receiver's mailbox is full, or the store is not open yet.</exception>
+    /// <exception cref="MeshException">A filter or a policy refuses a message, a mailbox is full, or the store is unreachable.</exception>
     ValueTask<IOutboxReceipt> WriteAsync(
         IDbTransaction transaction, Action<IOutgoingMessages> write, CancellationToken cancellationToken = default);
 }

@@ -27,19 +27,21 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         ExternalMessages.ThrowIfInStatefulMethod("IMesh.SendAsync");
         ThrowIfInTransactionScope();
         cancellationToken.ThrowIfCancellationRequested();
-        var open = external.GetStore();
-        var messages = external.Record(write, context);
+        _ = external.Store.Provider; // a missing store is the cause of other errors
+        var recorded = external.Record(write, context);
+        OutgoingMessage[] messages = [.. recorded.Select(pending => pending.Message)];
         if (messages.Length == 0)
         {
             return;
         }
 
+        var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
         var items = CreateItems(messages, options.MessageId);
         SendResult? result = null;
         try
         {
             using var deadline = new StoreDeadline(clock, options.Deadline ?? DefaultDeadline, cancellationToken);
-            await external.ThrowIfMailboxFullAsync(messages, mayHoldConnection: false).ConfigureAwait(false);
+            await external.AdmitAsync(open, recorded, mayHoldConnection: false).ConfigureAwait(false);
             result = await open.SendAsync(items, deadline.OrStopped).ConfigureAwait(false);
         }
         finally
@@ -54,7 +56,14 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         }
 
         // Also for duplicates: the attempt that has stored the messages may have lost its connection, or its process.
-        external.Notify(messages);
+        external.Store.Notify(messages);
+        if (options is { OnDuplicate: { } onDuplicate, MessageId: not null })
+        {
+            foreach (var item in items.ExceptBy(result.Stored.Select(stored => stored.Id), item => item.Id))
+            {
+                onDuplicate(item.Receiver.Service, item.Receiver.Key);
+            }
+        }
     }
 
     private static void Validate(SendOptions options)
@@ -80,7 +89,8 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
         {
             throw new InvalidOperationException(
                 "Cannot use IMesh.SendAsync in a TransactionScope: the messages would be sent even if the transaction rolls back. Send "
-                + "them with db.Messages() or IMeshOutbox. To send regardless of the transaction, use TransactionScopeOption.Suppress.");
+                + "them with db.Messages(). With Dapper, replace the scope with BeginTransaction, and pass that transaction to "
+                + "IMeshOutbox. To send regardless of the transaction, use TransactionScopeOption.Suppress.");
         }
     }
 
@@ -90,7 +100,7 @@ internal sealed class InboxSender(ExternalMessages external, TimeSpan retention,
             $"Failed to confirm that messages were stored: {result.Detail}. Send them again with the same MessageId.",
             Outcome.Unknown,
             Reason.StoreUnavailable)
-        : ExternalMessages.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
+        : SenderStore.Rejected(Reason.StoreUnavailable, $"{result.Detail}.");
 
     private InboxItem[] CreateItems(OutgoingMessage[] messages, string? messageId) =>
     [

@@ -5,7 +5,7 @@ using Npgsql;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The outbox of a node, for ADO.NET and for the package <c>Mesh.EntityFrameworkCore</c>. Thread-safe.</summary>
+/// <summary>The outbox, for ADO.NET and for the package <c>Mesh.EntityFrameworkCore</c>. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>
 /// <param name="clock">The clock of the IDs.</param>
 internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) : IMeshOutbox
@@ -14,26 +14,48 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
 
     public ExternalMessages Messages => external;
 
-    /// <exception cref="InvalidOperationException">The node's store is not PostgreSQL.</exception>
-    /// <exception cref="MeshException">The store is not open.</exception>
-    public OutboxAddress GetAddress() => external.GetStore().Inbox.Outbox ?? throw new InvalidOperationException(
-        "Cannot send messages from a database transaction, because the node's store is not PostgreSQL. Configure the application's "
-        + "database as the store (UsePostgresCluster or UsePostgres), or send with IMesh.SendAsync.");
+    /// <exception cref="InvalidOperationException">The store is not PostgreSQL.</exception>
+    public void ThrowIfUnsupported()
+    {
+        if (!external.Store.Provider.SupportsApplicationTables)
+        {
+            throw new InvalidOperationException(
+                "Cannot send messages from a database transaction, because the node's store is not PostgreSQL. Configure the application's "
+                + "database as the store (UsePostgresCluster or UsePostgres), or send with IMesh.SendAsync.");
+        }
+    }
 
     /// <summary>Gives a message its ID, which must stay the same when the application repeats the insert.</summary>
-    public OutgoingMessage AddId(OutgoingMessage message) => message with { Id = _ids.Next() };
+    public PendingMessage AddId(PendingMessage pending) => pending with { Message = pending.Message with { Id = _ids.Next() } };
+
+    /// <summary>Admits messages, and returns where to insert them.</summary>
+    /// <param name="messages">The messages, except those of a key's commit. That commit checks the mailboxes itself.</param>
+    /// <param name="cancellationToken">Cancels the wait for the store.</param>
+    public async ValueTask<OutboxAddress> PrepareAsync(IReadOnlyList<PendingMessage> messages, CancellationToken cancellationToken)
+    {
+        var open = await external.Store.GetAsync(cancellationToken).ConfigureAwait(false);
+        await external.AdmitAsync(open, messages, mayHoldConnection: true).ConfigureAwait(false);
+        return open.Inbox.Outbox ?? throw new InvalidOperationException(
+            "Cannot send messages from a database transaction, because the table mesh_schema has no ID. Start a node on this database.");
+    }
 
     /// <inheritdoc/>
     public async ValueTask<IOutboxReceipt> WriteAsync(
         IDbTransaction transaction, Action<IOutgoingMessages> write, CancellationToken cancellationToken = default)
     {
         var open = Validate(transaction);
-        ExternalMessages.ThrowIfInStatefulMethod("IMeshOutbox");
-        var address = GetAddress();
-        OutgoingMessage[] messages = [.. external.Record(write, context: null).Select(AddId)];
+        var commit = TablePart.FindOwner(open);
+        if (commit is null)
+        {
+            ExternalMessages.ThrowIfInStatefulMethod("IMeshOutbox", ", or pass the transaction of IMeshTransaction");
+        }
+
+        ThrowIfUnsupported();
+        var recorded = external.Record(write, context: null, commit?.Key);
+        OutgoingMessage[] messages = [.. recorded.Select(pending => AddId(pending).Message)];
         if (messages.Length > 0)
         {
-            await external.ThrowIfMailboxFullAsync(messages).ConfigureAwait(false);
+            var address = await PrepareAsync(commit is null ? recorded : [], cancellationToken).ConfigureAwait(false);
             try
             {
                 await PostgresOutbox.InsertAsync(open, address, messages, cancellationToken).ConfigureAwait(false);
@@ -44,15 +66,18 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
             }
         }
 
-        return new Receipt(external, messages);
+        commit?.OnInserted(messages);
+        return new Receipt(external.Store, commit is null ? messages : []);
     }
 
     private static NpgsqlTransaction Validate(IDbTransaction? transaction)
     {
-        const string Remedy = "Begin a transaction, and pass it before its commit. To send without a transaction, use IMesh.SendAsync.";
+        var remedy = System.Transactions.Transaction.Current is null
+            ? "Begin a transaction, and pass it before its commit. To send without a transaction, use IMesh.SendAsync."
+            : "Replace the TransactionScope with the connection's BeginTransaction, and pass that transaction.";
         if (transaction is null)
         {
-            throw new ArgumentNullException(nameof(transaction), $"Cannot write messages without a transaction. {Remedy}");
+            throw new ArgumentNullException(nameof(transaction), $"Cannot write messages without a transaction. {remedy}");
         }
 
         if (transaction is not NpgsqlTransaction npgsql)
@@ -70,12 +95,12 @@ internal sealed class MeshOutbox(ExternalMessages external, TimeProvider clock) 
         }
         catch (InvalidOperationException exception)
         {
-            throw new InvalidOperationException($"Cannot write messages in a transaction that has ended. {Remedy}", exception);
+            throw new InvalidOperationException($"Cannot write messages in a transaction that has ended. {remedy}", exception);
         }
     }
 
-    private sealed class Receipt(ExternalMessages external, OutgoingMessage[] messages) : IOutboxReceipt
+    private sealed class Receipt(SenderStore store, OutgoingMessage[] messages) : IOutboxReceipt
     {
-        public void Notify() => external.Notify(messages);
+        public void Notify() => store.Notify(messages);
     }
 }

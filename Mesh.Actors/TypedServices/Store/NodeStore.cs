@@ -98,7 +98,11 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
     /// <inheritdoc cref="NodeTopics.Transient"/>
     public TransientPublisher? TransientEvents { get; init; }
 
-    public OutboxSettings Outbox => _outbox ??= new(MaxPayloadBytes, Peers.ValidateReceiver, Json, GetSendFilters, Log);
+    public OutboxSettings Outbox => _outbox ??= new(MaxPayloadBytes, Peers.ValidateReceiver, Json, GetSendFilters, Log)
+    {
+        EventTypes = EventTypes,
+        IsTransient = topic => TransientEvents?.Topics.IsDeclared(topic) == true,
+    };
 
     /// <summary>Notifies the receivers of messages. Null only in tests: then messages wait until a key checks its mailbox.</summary>
     public MailNotices? Notices { get; init; }

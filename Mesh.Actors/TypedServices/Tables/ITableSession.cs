@@ -1,4 +1,5 @@
 using System.Data.Common;
+using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
@@ -16,4 +17,8 @@ internal interface ITableSession
 
     /// <summary>Writes the remaining changes, after the method has returned.</summary>
     ValueTask SaveAsync(CancellationToken cancellationToken) => default;
+
+    /// <summary>Called before the scope is disposed of.</summary>
+    /// <param name="outcome">The outcome of the key's commit; null if there was no commit.</param>
+    ValueTask OnEndedAsync(CommitOutcome? outcome) => default;
 }

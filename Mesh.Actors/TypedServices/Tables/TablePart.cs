@@ -20,6 +20,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private readonly CallScope _scope;
     private readonly NodeStore _store;
     private readonly MeshCallKind _kind;
+    private readonly List<OutgoingMessage> _inserted = []; // the connection allows one insert at a time
     private ITableSession? _session;
     private volatile Task<DbTransaction>? _beginning;
     private volatile IApplicationTransaction? _transaction;
@@ -41,6 +42,18 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
     /// <summary>An activation hook shares its commit with a method, and a commit has only one transaction.</summary>
     public bool CanWrite => !_work.Access.IsReadOnly && _kind != MeshCallKind.Hook;
+
+    public DurableKey Key => new(_work.Contract.Name, _work.Key);
+
+    /// <inheritdoc/>
+    public IReadOnlyList<OutgoingMessage> Messages => _inserted;
+
+    /// <inheritdoc/>
+    public override int SentCount => _inserted.Count;
+
+    /// <summary>Returns the part of the running method if a transaction belongs to it; otherwise null.</summary>
+    public static TablePart? FindOwner(DbTransaction? transaction) =>
+        RunningCall.Own?.Part is TablePart { _hasEnded: false, _transaction: { } own } part && own.Transaction == transaction ? part : null;
 
     /// <summary>Requires <see cref="ServiceNeeds.Tables"/>.</summary>
     public static TablePart Get(in MethodContext call)
@@ -80,6 +93,15 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         return await beginning.ConfigureAwait(false);
     }
 
+    /// <summary>Notes messages that an outbox has inserted in the transaction.</summary>
+    public void OnInserted(IEnumerable<OutgoingMessage> messages) => _inserted.AddRange(messages);
+
+    /// <inheritdoc cref="UnitOfWork.MarkSends"/>
+    public Action MarkSends() => _work.MarkSends();
+
+    /// <inheritdoc/>
+    public override void DiscardSentAfter(int count) => _inserted.RemoveRange(count, _inserted.Count - count);
+
     /// <summary>Returns the exception for a misuse. The call then stores nothing, even if the method catches the exception.</summary>
     public Exception Refuse(string message, Exception? cause = null) => Fail(new InvalidOperationException(message, cause));
 
@@ -98,6 +120,16 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         CheckForCollision(exception);
     }
 
+    /// <summary>Fails the call, because its transaction may still have changes that the method has tried to roll back.</summary>
+    public void OnRollbackFailed(Exception exception)
+    {
+        // If the transaction has ended, the method's own exception tells why.
+        if (_transaction?.State == ApplicationTransactionState.Open)
+        {
+            Fail(exception);
+        }
+    }
+
     /// <summary>Notes that the call's connection could not be opened. An unreachable server or a full pool uses no attempt.</summary>
     public void OnOpenFailed(Exception exception)
     {
@@ -114,9 +146,9 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_beginning is not null && !_hasEnded)
         {
             throw Refuse(
-                $"Cannot call '{service}' after the method has begun to write tables. The called method could wait for this transaction's "
-                + "locks, and PostgreSQL cannot detect that deadlock. Make the call before the first write, or send a message with "
-                + "IMessages.");
+                $"Cannot call '{service}' after the method has begun its transaction. The called method could wait for this transaction's "
+                + "locks, and PostgreSQL cannot detect that deadlock. Make the call before BeginTransaction and the first write, or send "
+                + "a message with IMessages.");
         }
     }
 
@@ -190,7 +222,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
                 .TableChangesRolledBack(rolledBack.InnerException, service, rolledBack.Message);
         }
 
-        return _isEnlisted || !_scope.IsKept ? default : new(ReleaseAsync());
+        return _isEnlisted || !_scope.IsKept ? default : new(ReleaseAsync(outcome: null));
     }
 
     /// <inheritdoc/>
@@ -201,7 +233,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     public ValueTask CompleteAsync(CommitOutcome? outcome)
     {
         // A commit that is in doubt may still wait for a standby. The key must not wait for it.
-        var release = ReleaseAsync();
+        var release = ReleaseAsync(outcome);
         return outcome == CommitOutcome.InDoubt ? default : new(release);
     }
 
@@ -317,7 +349,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private Exception Fail(Exception failure) => Interlocked.CompareExchange(ref _failure, failure, null) ?? failure;
 
     /// <summary>Rolls back unless the transaction is committed, and returns the connection to its pool.</summary>
-    private async Task ReleaseAsync()
+    private async Task ReleaseAsync(CommitOutcome? outcome)
     {
         try
         {
@@ -328,7 +360,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
                 await transaction.DisposeAsync().ConfigureAwait(false);
             }
 
-            await _scope.DisposeAsync().ConfigureAwait(false);
+            await using (_scope.ConfigureAwait(false))
+            {
+                await (_session?.OnEndedAsync(outcome) ?? default).ConfigureAwait(false);
+            }
         }
         catch (Exception exception) // the application's services may throw anything, and the call's outcome is already decided
         {

@@ -91,6 +91,24 @@ internal sealed class UnitOfWork : CallChanges
         }
     }
 
+    /// <summary>Returns an action that discards the messages and events that the call sends from now on.</summary>
+    public Action MarkSends()
+    {
+        var counts = new Dictionary<WorkPart, int>();
+        for (var part = _firstPart; part is not null; part = part.Next)
+        {
+            counts[part] = part.SentCount;
+        }
+
+        return () =>
+        {
+            for (var part = _firstPart; part is not null; part = part.Next)
+            {
+                part.DiscardSentAfter(counts.GetValueOrDefault(part));
+            }
+        };
+    }
+
     /// <summary>Called by the state when the service clears it.</summary>
     public void OnStateCleared()
     {

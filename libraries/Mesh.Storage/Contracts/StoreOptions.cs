@@ -11,6 +11,9 @@ internal sealed record StoreOptions
     /// <summary>The maximum number of waiting commits, and separately of waiting claims. Further operations fail immediately.</summary>
     public int MaxWaiting { get; init; } = 10_000;
 
+    /// <summary>Whether the store deletes old replies, inbox IDs and unused rows. Only nodes may do that.</summary>
+    public bool RunsCleanup { get; init; } = true;
+
     /// <summary>The clock for the pauses between attempts.</summary>
     public TimeProvider Clock { get; init; } = TimeProvider.System;
 

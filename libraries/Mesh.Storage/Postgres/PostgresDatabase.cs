@@ -86,9 +86,9 @@ internal sealed class PostgresDatabase : IStateDatabase
         if (!MustExist)
         {
             await _inspector.PrepareAsync().ConfigureAwait(false);
-            await _inbox.OpenAsync(Id).ConfigureAwait(false);
         }
 
+        await _inbox.OpenAsync(Id).ConfigureAwait(false);
         await FindCollectionTablesAsync().ConfigureAwait(false);
     }
 

@@ -35,7 +35,8 @@ internal static class PostgresMigration
             {
                 throw new StoreRefusedException(
                     $"the database {await NameAsync(connection).ConfigureAwait(false)} does not contain Mesh's tables. Check "
-                    + "mesh.state.postgres.");
+                    + "the connection string (mesh.cluster.postgres or mesh.state.postgres). To create the tables, start a node, or run "
+                    + "the SQL that `Mesh.Node --state-schema` prints.");
             }
 
             if (version is > 0 && version < PostgresSchema.Version)

@@ -1,7 +1,6 @@
 using Mesh.EntityFrameworkCore.Outbox;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.EntityFrameworkCore.Tests.Outbox;
@@ -120,7 +119,7 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     }
 
     [PostgresFact]
-    public async Task Send_AfterATransactionEndedBeforeItsSave_Warns()
+    public async Task Send_AfterATransactionEndedBeforeItsSave_StoresOnlyTheOtherMessages()
     {
         await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
         var db = app.CreateContext();
@@ -130,11 +129,11 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
             Send(db, "first attempt");
         }
 
-        Assert.Equal(0, CountWarnings(app, AfterFailure));
-
         Send(db, "second attempt");
+        await db.SaveChangesAsync();
 
-        Mentions.Any(app.Log, AfterFailure, "journal");
+        await app.ExpectAsync("a", "before the transaction second attempt");
+        Assert.Equal(0, CountWarnings(app, AfterFailure));
     }
 
     [PostgresFact]
@@ -163,16 +162,4 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
     private static void Send(DbContext db, string line) => db.Messages().To<IJournal>("a").Send(journal => journal.Add(line));
 
     private static int CountWarnings(ShopApp app, string text) => app.Log.Count(line => line.Contains(text, StringComparison.Ordinal));
-
-    private sealed class SendingInterceptor : SaveChangesInterceptor
-    {
-        public required Action<DbContext> Send { get; set; }
-
-        public override ValueTask<InterceptionResult<int>> SavingChangesAsync(
-            DbContextEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
-        {
-            Send(eventData.Context!);
-            return new(result);
-        }
-    }
 }

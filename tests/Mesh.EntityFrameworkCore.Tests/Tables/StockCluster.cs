@@ -62,7 +62,7 @@ public sealed class StockCluster : IAsyncDisposable
 
     /// <summary>The pool is small, so that a connection that is not returned fails later tests.</summary>
     public static void AddPooledWithRetries(IServiceCollection services, string connectionString) => services.AddDbContextPool<StockDb>(
-        options => options.UseNpgsql($"{connectionString};Maximum Pool Size=3", npgsql => npgsql.EnableRetryOnFailure()));
+        options => options.UseNpgsql($"{connectionString};Maximum Pool Size=3", npgsql => npgsql.EnableRetryOnFailure()).UseMeshOutbox());
 
     public IStock Get(string key) => Cluster.Get<IStock>(key);
 

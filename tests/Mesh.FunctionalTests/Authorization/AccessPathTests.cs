@@ -54,10 +54,16 @@ public sealed class AccessPathTests(SecuredApp app)
         ["transient publish"] = FilteredOnly(
             "Send.Publish typing from ", user => user.Mesh.PublishAsync(user.Key, new Typing("anna")).AsTask(), "IMesh.PublishAsync"),
         ["subscribe"] = FilteredOnly("Send.Subscribe audited from vault", user => user.TriggerAsync("subscribe"), "IEvents.Subscribe"),
-        ["durable send"] = FilteredOnly(
+        ["durable send"] = Checked(
             "Send.Message vault from ",
             user => user.SendDurablyAsync(messages => messages.To<IVault>(user.Key).Send(vault => vault.Write())),
             "IMesh.SendAsync"),
+        ["durable workflow start"] = Checked(
+            "Send.Message payout from ",
+            user => user.Mesh.SendAsync(messages => messages.To<IPayout>(user.Key).Send(payout => payout.StartAsync("x"))).AsTask()),
+        ["durable workflow signal"] = Checked("Send.Message job from ", user => user.SendToJobAsync(job => job.Approve(new(1)))),
+        ["durable workflow cancel"] = Checked("Send.Message job from ", user => user.SendToJobAsync(job => job.CancelAsync())),
+        ["durable send in a step"] = Checked("Send.Message vault from ", user => user.RunWorkflowAsync("send in a step")),
         ["durable publish"] = FilteredOnly(
             "Send.Publish opened from ", user => user.SendDurablyAsync(messages => messages.Publish(user.Key, new Opened(1)))),
 
@@ -65,6 +71,13 @@ public sealed class AccessPathTests(SecuredApp app)
         ["workflow start with [Authorize] on RunAsync"] = Checked(
             "Request payout/start", user => user.Mesh.Get<IPayout>(user.Key).StartAsync("x").AsTask()),
         ["workflow signal"] = Checked("Request job/approve", user => user.OnStartedJobAsync(job => job.Approve(new(1)))),
+        ["workflow request"] = Checked(
+            "Request counter/ask",
+            async user =>
+            {
+                await (user with { Claims = Admin }).Mesh.Get<ICounter>(user.Key).StartAsync("x");
+                await user.Mesh.Get<ICounter>(user.Key).Ask(new(1));
+            }),
         ["workflow cancel"] = Checked(
             "Request job/cancel", user => user.OnStartedJobAsync(job => job.CancelAsync()), "IWorkflow.CancelAsync"),
         ["workflow status"] = Checked("Request job/status", user => user.Job.GetStatusAsync().AsTask(), "IWorkflow.GetStatusAsync"),
@@ -143,6 +156,13 @@ public sealed class AccessPathTests(SecuredApp app)
 
         Assert.Equal(members.Concat(routes).Concat(kinds).Distinct().Order(), covered.Distinct().Order());
     }
+
+    [Theory]
+    [InlineData(Admin, 200)]
+    [InlineData(Clerk, 403)]
+    [InlineData(null, 401)]
+    public async Task Send_FromAnEndpointWithUser_GetsTheStatusOfTheCall(string? claims, int status) =>
+        Assert.Equal(status, await app.SendAsync("POST /send", claims));
 
     [Fact]
     public async Task WorkflowSend_RefusedByFilter_BlocksTheInstance()
@@ -274,6 +294,9 @@ public sealed class AccessPathTests(SecuredApp app)
             await Mesh.SendAsync(write);
             await WaitForWriteAsync();
         }
+
+        public Task SendToJobAsync(Func<IJob, ValueTask> call) =>
+            OnStartedJobAsync(_ => Mesh.SendAsync(messages => messages.To<IJob>(Key).Send(call)));
 
         public async Task StartWorkflowAsync(string how)
         {

@@ -59,9 +59,13 @@ public sealed class SecuredApp : IAsyncLifetime, IDisposable
             .AddService<IPolicies, PoliciesService>()
             .AddService<IVault, VaultService>()
             .AddWorkflow<IJob, JobWorkflow>()
+            .AddWorkflow<ICounter, CounterWorkflow>()
             .AddWorkflow<IPayout, PayoutWorkflow>()
             .AddWorkflow<IRunner, RunnerWorkflow>());
         _app = builder.Build();
+        _app.UseMeshProblemDetails();
+        _app.MapPost("/send", (IMesh mesh) => mesh.SendAsync(messages => messages.To<IVault>("sent").Send(vault => vault.Write())))
+            .AllowAnonymous().WithUser();
         _app.MapMeshServices("/default").WithUser();
         _app.MapMeshServices("/open").AllowAnonymous().WithUser();
         _app.MapMeshServices("/listed").AllowAnonymous().WithUser().WithTopics(typeof(Opened)).WithTopics(typeof(SalaryChanged));

@@ -33,6 +33,12 @@ public interface IJob : IWorkflow<string, string>
     ValueTask Approve(Opened approval);
 }
 
+[MeshService("counter")]
+public interface ICounter : IWorkflow<string>
+{
+    ValueTask<int> Ask(Opened question);
+}
+
 [MeshService("payout")]
 public interface IPayout : IWorkflow<string>;
 
@@ -116,6 +122,13 @@ internal sealed class JobWorkflow : IWorkflowDefinition<string, string>
         $"{(await context.ReceiveAsync<Opened>("approval", cancellationToken)).Number}";
 }
 
+[Authorize(Roles = "admin")]
+internal sealed class CounterWorkflow : IWorkflowDefinition<string>
+{
+    public async Task RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) =>
+        (await context.ReceiveRequestAsync<Opened, int>("question", cancellationToken)).Reply(1);
+}
+
 internal sealed class PayoutWorkflow : IWorkflowDefinition<string>
 {
     [Authorize(Roles = "admin")]
@@ -132,6 +145,10 @@ internal sealed class RunnerWorkflow(IMesh mesh) : IWorkflowDefinition<string, s
         {
             case "step":
                 await context.StepAsync("write", _ => mesh.Get<IVault>(key).Write(), cancellationToken);
+                break;
+            case "send in a step":
+                await context.StepAsync(
+                    "send", _ => mesh.SendAsync(messages => messages.To<IVault>(key).Send(vault => vault.Write())), cancellationToken);
                 break;
             case "call":
                 await context.To<IVault>(key).CallAsync("write", vault => vault.Write());

@@ -237,7 +237,7 @@ public sealed class DurableSendTests : IAsyncLifetime
         nodes,
         _clock,
         mesh => mesh.AddContext<Tenant>().AddTransientTopic<Typing>()
-            .AddService<IJournal, JournalService>().AddService<IStateless, Stateless>(),
+            .AddService<IJournal, JournalService>().AddService<IStateless, Stateless>().Set("mesh.services.stateless.state", "memory"),
         new() { Hocon = hocon });
 
     private Task AddAsync(string key, string line, string? id) =>

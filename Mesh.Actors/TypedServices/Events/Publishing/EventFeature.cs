@@ -17,16 +17,14 @@ internal sealed class EventFeature : IKeyFeature
 
     private static ParameterFactory Bind(ParameterSite site)
     {
-        var types = site.Services.GetService<EventTypeCheck>();
         var transient = site.Services.GetService<TransientPublisher>();
         return (in call) =>
         {
             var work = call.Work;
             var sent = MessagePart.Get(work);
             var subscriptions = SubscriptionPart.Get(work).Subscriptions;
-            return new RequestEvents(sent.Messages, subscriptions, work.Contract, work.Key, sent.Outbox.Settings.MaxPayloadBytes)
+            return new RequestEvents(sent.Recorder, subscriptions, work.Contract, work.Key)
             {
-                Types = types,
                 Work = work,
                 Transient = transient,
             };

@@ -1,5 +1,3 @@
-using Mesh.Contracts;
-
 namespace Mesh.TypedServices;
 
 /// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
@@ -7,13 +5,9 @@ namespace Mesh.TypedServices;
 /// <param name="subscriptions">The subscriptions of its key.</param>
 /// <param name="contract">The contract of its service.</param>
 /// <param name="key">Its key.</param>
-/// <param name="maxPayloadBytes">The largest payload of a request.</param>
-internal sealed class RequestEvents(
-    RequestMessages messages, RequestSubscriptions subscriptions, ServiceContract contract, string key, int maxPayloadBytes) : IEvents
+internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptions subscriptions, ServiceContract contract, string key)
+    : IEvents
 {
-    /// <summary>Checks events against the types that subscribers take; null for no check.</summary>
-    public EventTypeCheck? Types { get; init; }
-
     /// <summary>The request, which keeps transient events until its commit.</summary>
     public required UnitOfWork Work { get; init; }
 
@@ -28,17 +22,10 @@ internal sealed class RequestEvents(
     public void Publish<T>(string key, T value)
         where T : notnull
     {
-        var (to, json) = EventCheck.Serialize(key, value, contract.Json, maxPayloadBytes);
-        Types?.Validate(Topic.Of<T>(contract.Json), json);
-        messages.Filters.Run(MeshSendKind.Publish, to.Topic, to.Key);
-        if (Transient is { } transient && transient.Topics.IsDeclared(to.Topic))
+        if (messages.PublishUnlessTransient(key, value) is var (to, json))
         {
-            TransientEventPart.Add(Work, transient, to, json);
-            return;
+            TransientEventPart.Add(Work, Transient!, to, json);
         }
-
-        var call = new StoredCall(TopicMessage.Publish, new TopicMessage { Value = json }.ToJson()) { Context = AmbientContext.Current };
-        messages.Add(call.ToMessage(to.ToDurable()), "Events cannot be published or subscribed to");
     }
 
     /// <inheritdoc/>
@@ -56,7 +43,7 @@ internal sealed class RequestEvents(
 
         if (!IsByContract<T>(contract, to, Own))
         {
-            messages.Filters.Run(MeshSendKind.Subscribe, to.Topic, to.Key);
+            messages.RunFilters(MeshSendKind.Subscribe, to.Topic, to.Key);
             subscriptions.Subscribe(to);
         }
     }

@@ -11,6 +11,8 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
     private readonly List<(TopicKey To, byte[] Json)> _events = [];
     private int _bytes;
 
+    public override int SentCount => _events.Count;
+
     /// <exception cref="InvalidOperationException">The call is read-only or has ended, or its events exceed the limit.</exception>
     public static void Add(UnitOfWork work, TransientPublisher publisher, in TopicKey to, byte[] json)
     {
@@ -19,6 +21,15 @@ internal sealed class TransientEventPart(UnitOfWork work, TransientPublisher pub
             work.Access.ThrowIfReadOnly("Events cannot be published or subscribed to");
             var part = work.FindPart<TransientEventPart>() ?? work.GetPart(call => new TransientEventPart(call, publisher));
             part.Add(to, json);
+        }
+    }
+
+    public override void DiscardSentAfter(int count)
+    {
+        lock (work.Access)
+        {
+            _bytes -= _events.Skip(count).Sum(discarded => TransientQueue.GetSize(discarded.Json));
+            _events.RemoveRange(count, _events.Count - count);
         }
     }
 

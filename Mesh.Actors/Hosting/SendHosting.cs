@@ -1,0 +1,39 @@
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Registers the inbox and the outbox.</summary>
+internal static class SendHosting
+{
+    internal static void AddNodeSending(this IServiceCollection services, MeshBuilder mesh)
+    {
+        services.AddSingleton<SenderStore, NodeSenderStore>();
+        services.AddOutbox(
+            mesh, provider => provider.GetRequiredService<NodeStore>().Outbox, provider => provider.GetRequiredService<NodeStore>().Clock);
+        services.AddSingleton(provider => new InboxSender(
+            provider.GetRequiredService<ExternalMessages>(),
+            provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
+            provider.GetRequiredService<NodeStore>().Sends,
+            provider.GetRequiredService<NodeStore>().Clock));
+    }
+
+    /// <summary>Adds what a node and a process without a node share. The container must have a <see cref="SenderStore"/>.</summary>
+    internal static void AddOutbox(
+        this IServiceCollection services, MeshBuilder mesh, Func<IServiceProvider, OutboxSettings> getSettings,
+        Func<IServiceProvider, TimeProvider> getClock)
+    {
+        var (classes, authorization) = (mesh.Typed, mesh.Calls.Authorization);
+        services.AddSingleton(provider =>
+        {
+            var pipeline = provider.GetRequiredService<CallPipeline>();
+            return new ExternalMessages(
+                provider.GetRequiredService<SenderStore>(),
+                getSettings(provider) with { ContextTypes = pipeline.ContextTypes },
+                new(pipeline, authorization, classes),
+                getClock(provider));
+        });
+        services.AddSingleton(provider => new MeshOutbox(provider.GetRequiredService<ExternalMessages>(), getClock(provider)));
+        services.AddSingleton<IMeshOutbox>(provider => provider.GetRequiredService<MeshOutbox>());
+    }
+}

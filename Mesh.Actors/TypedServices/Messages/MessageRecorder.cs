@@ -1,0 +1,120 @@
+using Mesh.Contracts;
+using Mesh.Storage;
+
+namespace Mesh.TypedServices;
+
+/// <summary>Takes recorded messages: a key's commit, a transaction of the application, or the inbox.</summary>
+internal interface IMessageDestination
+{
+    /// <param name="to">The receiver. An event is a message to its topic key.</param>
+    /// <param name="call">The call to store.</param>
+    /// <param name="source">The call as the application has made it; null for an event.</param>
+    void Add(DurableKey to, StoredCall call, RecordedCall? source);
+}
+
+/// <summary>
+/// Turns <c>Send</c> and <c>Publish</c> into stored calls. Every destination gets the same checks of the receiver, the size and the event
+/// type, the send filters, and the request context.
+/// </summary>
+/// <param name="Settings">The checks.</param>
+/// <param name="Destination">Takes the calls.</param>
+internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestination Destination) : IOutgoingMessages
+{
+    /// <summary>The key in whose commit the messages are stored; null for code outside a key.</summary>
+    public DurableKey? Sender { get; init; }
+
+    /// <summary>The values to add to the context of the code that sends; null for none.</summary>
+    public RequestContext? Context { get; init; }
+
+    /// <inheritdoc/>
+    public IMailbox<T> To<T>(string key)
+        where T : class => GetMailbox<T>(service: null, key);
+
+    /// <inheritdoc/>
+    IMailbox<T> IMessages.To<T>(MeshRef<T> reference)
+    {
+        ArgumentNullException.ThrowIfNull(reference);
+        return GetMailbox<T>(reference.Service, reference.Key);
+    }
+
+    /// <inheritdoc/>
+    public void Publish<T>(string key, T value)
+        where T : notnull
+    {
+        if (PublishUnlessTransient(key, value) is { } transient)
+        {
+            throw new InvalidOperationException(
+                $"Cannot store an event of '{transient.To.Topic}', because the topic is transient. Publish the event with "
+                + "IMesh.PublishAsync.");
+        }
+    }
+
+    /// <summary>Checks an event, and adds it to the destination. An event of a transient topic is returned instead.</summary>
+    public (TopicKey To, byte[] Json)? PublishUnlessTransient<T>(string key, T value)
+        where T : notnull
+    {
+        var (to, json) = EventCheck.Serialize(key, value, Settings.Json, Settings.MaxPayloadBytes, Settings.EventTypes);
+        var context = RunFilters(MeshSendKind.Publish, to.Topic, to.Key);
+        if (Settings.IsTransient(to.Topic))
+        {
+            return (to, json);
+        }
+
+        var body = new TopicMessage { Value = json }.ToJson();
+        Destination.Add(to.ToDurable(), new(TopicMessage.Publish, body) { Context = context }, source: null);
+        return null;
+    }
+
+    /// <inheritdoc/>
+    public IOutgoingMessages WithContext<T>(T value)
+        where T : class => this with { Context = Settings.ContextTypes.Get<T>().AddTo(Context, value) };
+
+    /// <summary>Runs the send filters in the context that the message gets, and returns that context.</summary>
+    public RequestContext? RunFilters(MeshSendKind kind, string service, string key, string? method = null)
+    {
+        var context = RequestContext.Merge(AmbientContext.Current, Context);
+        if (Settings.GetSendFilters?.Invoke() is { Length: > 0 } filters)
+        {
+            var check = new SendCheck(filters, Sender?.Service ?? "", Sender?.Key ?? "") { Json = Settings.Json };
+            AmbientContext.Run(context, () => check.Run(kind, service, key, method));
+        }
+
+        return context;
+    }
+
+    /// <summary>Validates a contract and a key. Without a service's name, the receiver is the contract's default service.</summary>
+    private Mailbox<T> GetMailbox<T>(string? service, string key)
+        where T : class
+    {
+        ArgumentNullException.ThrowIfNull(key);
+        var (contract, errors) = ServiceContract.Of(typeof(T), Settings.Json);
+        if (contract is null)
+        {
+            throw new ArgumentException(string.Join(Environment.NewLine, errors), nameof(T));
+        }
+
+        var to = new DurableKey(service ?? contract.Name, key);
+        return (RequestKey.FaultOf(key) ?? to.Fault()) is { } error
+            ? throw new ArgumentException($"Cannot send a message to this key: {error}", nameof(key))
+            : new(this, to);
+    }
+
+    private void Send<T>(DurableKey to, Func<T, ValueTask> call)
+        where T : class
+    {
+        var recorded = RecordedCall.Of(call, Settings.MaxPayloadBytes, Settings.Json);
+        if (Settings.ValidateReceiver(to.Service) is { } error)
+        {
+            throw new InvalidOperationException(error);
+        }
+
+        var context = RunFilters(MeshSendKind.Message, to.Service, to.Key, recorded.Method);
+        Destination.Add(to, new(recorded.Method, recorded.Arguments) { Context = context }, recorded);
+    }
+
+    private sealed class Mailbox<T>(MessageRecorder recorder, DurableKey to) : IMailbox<T>
+        where T : class
+    {
+        public void Send(Func<T, ValueTask> call) => recorder.Send(to, call);
+    }
+}

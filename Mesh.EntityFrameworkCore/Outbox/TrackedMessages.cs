@@ -1,0 +1,184 @@
+using System.Transactions;
+using Mesh.EntityFrameworkCore.Tables;
+using Mesh.Storage;
+using Mesh.TypedServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
+
+namespace Mesh.EntityFrameworkCore.Outbox;
+
+/// <summary>A message that a context tracks as a row.</summary>
+/// <param name="Rows">The context's set of such rows.</param>
+/// <param name="Values">The row.</param>
+/// <param name="Pending">The message.</param>
+/// <param name="SentIn">The transaction that was open at the send; null for none.</param>
+internal sealed record TrackedMessage(
+    DbSet<Dictionary<string, object>> Rows, Dictionary<string, object> Values, PendingMessage Pending, ObservedTransaction? SentIn)
+{
+    /// <summary>Looked up each time, because an entry keeps its state after <see cref="ChangeTracker.Clear"/>.</summary>
+    public EntityEntry Row => Rows.Entry(Values);
+
+    public OutgoingMessage Message => Pending.Message;
+
+    /// <summary>Whether a save has tried to store the message.</summary>
+    public bool WasSeen { get; set; }
+}
+
+/// <summary>What the outbox knows about a transaction of the application.</summary>
+/// <param name="identity">EF Core's ID of the transaction, or the transaction of a <see cref="TransactionScope"/>.</param>
+internal sealed class ObservedTransaction(object identity)
+{
+    public object Identity => identity;
+
+    public bool IsCommitted { get; set; }
+
+    /// <summary>Known only for a <see cref="TransactionScope"/>. EF Core does not report the disposal of a transaction.</summary>
+    public bool HasEnded { get; set; }
+
+    /// <summary>Whether the context has accepted changes in the transaction. A later save would not store those again.</summary>
+    public bool HasAcceptedChanges { get; set; }
+
+    /// <summary>The application's changes in the latest save that had messages.</summary>
+    public List<EntityEntry> Changes { get; set; } = [];
+
+    /// <summary>Whether the next save stores the same changes that this transaction has tried to store.</summary>
+    public bool CanBeRepeated() => !HasAcceptedChanges && Changes.Count > 0
+        && Changes.TrueForAll(entry => entry.State is not (EntityState.Unchanged or EntityState.Detached));
+}
+
+/// <summary>The unsaved messages of one context. A message ends with the transaction in which it was sent.</summary>
+/// <remarks>
+/// There is one exception: a repeated save keeps its messages. An override of <c>SaveChanges</c> takes each domain event only once, so an
+/// execution strategy would otherwise store the rows without their events.
+/// </remarks>
+internal sealed class TrackedMessages
+{
+    private readonly List<TrackedMessage> _messages = [];
+    private ObservedTransaction? _latest;
+    private List<TrackedMessage> _repeatable = [];
+
+    public IReadOnlyList<TrackedMessage> All => _messages;
+
+    /// <summary>The messages that no save has seen. They are at the end of the list.</summary>
+    public List<TrackedMessage> Unseen => _messages[(_messages.FindLastIndex(message => message.WasSeen) + 1)..];
+
+    /// <summary>Called for each message that is discarded because of a rollback.</summary>
+    public Action<OutgoingMessage>? OnDiscarded { get; set; }
+
+    public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
+    {
+        // Code that sends again after a rollback replaces its earlier message.
+        var (to, method) = (pending.Message.To, pending.Message.Method);
+        if (_repeatable.FindIndex(earlier => earlier.Message.To == to && earlier.Message.Method == method) is >= 0 and var index)
+        {
+            _repeatable[index].Row.State = EntityState.Detached;
+            _repeatable.RemoveAt(index);
+        }
+
+        var rows = context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
+        rows.Add(row);
+        _messages.Add(new(rows, row, pending, _latest));
+    }
+
+    /// <summary>Notices the end of a transaction and the start of the next. Call this before a send, a save and a commit.</summary>
+    public void FollowTransaction(DbContext context)
+    {
+        var identity = FindTransaction(context);
+        if (Equals(identity, _latest?.Identity))
+        {
+            return;
+        }
+
+        var observed = _latest = identity is null ? null : new(identity);
+        (identity as Transaction)?.TransactionCompleted += (_, completed) =>
+        {
+            observed!.IsCommitted = completed.Transaction?.TransactionInformation.Status == TransactionStatus.Committed;
+            observed.HasEnded = true;
+        };
+        RemoveDiscarded();
+    }
+
+    /// <summary>Removes the messages of transactions that were rolled back, and the rows that the application has detached.</summary>
+    public void RemoveDiscarded()
+    {
+        _repeatable = [];
+        foreach (var transaction in _messages.Where(WasRolledBack).GroupBy(message => message.SentIn!))
+        {
+            var canBeRepeated = transaction.Key.CanBeRepeated();
+            foreach (var message in transaction)
+            {
+                if (canBeRepeated && message.WasSeen)
+                {
+                    _repeatable.Add(message);
+                    continue;
+                }
+
+                message.Row.State = EntityState.Detached;
+                OnDiscarded?.Invoke(message.Message);
+            }
+        }
+
+        _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
+    }
+
+    /// <summary>Notes that a save includes all messages.</summary>
+    /// <param name="context">The context.</param>
+    /// <param name="hasDetectedChanges">Whether the save has detected the changes, which must not happen again while it runs.</param>
+    public void MarkSeen(DbContext context, bool hasDetectedChanges)
+    {
+        _messages.ForEach(message => message.WasSeen = true);
+        if (_latest is not { HasAcceptedChanges: false } transaction)
+        {
+            return;
+        }
+
+        var tracker = context.ChangeTracker;
+        var detectsChanges = tracker.AutoDetectChangesEnabled;
+        tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
+        try
+        {
+            transaction.Changes =
+                [.. tracker.Entries().Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName)];
+        }
+        finally
+        {
+            tracker.AutoDetectChangesEnabled = detectsChanges;
+        }
+    }
+
+    /// <summary>Returns the messages of a successful save, and stops tracking those whose changes the context has accepted.</summary>
+    public List<OutgoingMessage> TakeSaved(bool hasWritten)
+    {
+        var saved = _messages.ConvertAll(message => message.Message);
+
+        // After SaveChanges(acceptAllChangesOnSuccess: false), a retry saves the rows again.
+        _messages.FindAll(message => message.Row.State != EntityState.Added).ForEach(message => message.Row.State = EntityState.Detached);
+        _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
+        _repeatable.Clear();
+        _latest?.HasAcceptedChanges |= hasWritten && _messages.Count == 0;
+        return saved;
+    }
+
+    public void OnCommitted(Guid transactionId) => _latest?.IsCommitted |= transactionId.Equals(_latest.Identity);
+
+    public void Clear()
+    {
+        _messages.Clear();
+        _repeatable.Clear();
+        _latest = null;
+    }
+
+    /// <summary>A key's own transaction does not count, because the context ends together with it.</summary>
+    private static object? FindTransaction(DbContext context)
+    {
+        if (MeshExecutionStrategy.Find(context)?.Session is { } session)
+        {
+            return session.Transactions.Current?.TransactionId;
+        }
+
+        return (object?)context.Database.CurrentTransaction?.TransactionId ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+    }
+
+    private bool WasRolledBack(TrackedMessage message) => message is { SentIn: { IsCommitted: false } sentIn, Row.State: EntityState.Added }
+        && (sentIn.Identity is Transaction ? sentIn.HasEnded : sentIn != _latest);
+}

@@ -1,0 +1,114 @@
+using System.Data;
+using System.Data.Common;
+using Mesh.Storage;
+using Mesh.TypedServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+
+namespace Mesh.EntityFrameworkCore.Tables;
+
+/// <summary>The transactions that the code of one key's method sees: its own, or the one that its first write has begun.</summary>
+/// <remarks>Interceptors learn of a commit only after the key's commit, because they often act on the outside world.</remarks>
+internal sealed class MethodTransactions(DbContext context, TablePart part)
+{
+    private readonly List<TransactionEvents> _undecided = [];
+    private TransactionEvents? _implicit;
+    private IDbContextTransaction? _readOnly;
+
+    /// <summary>Whether the application has begun a savepoint.</summary>
+    public bool WereUsed { get; private set; }
+
+    /// <summary>The application's open transaction; null if there is none.</summary>
+    public SavepointTransaction? Current { get; private set; }
+
+    public RolledBackChanges RolledBack { get; } = new(context);
+
+    private IRelationalConnection Connection => context.GetService<IRelationalConnection>();
+
+    public async Task<IDbContextTransaction> BeginAsync(IsolationLevel isolationLevel, bool isAsync, CancellationToken cancellationToken)
+    {
+        if (!part.CanWrite)
+        {
+            return await BeginReadOnlyAsync(isolationLevel, isAsync, cancellationToken).ConfigureAwait(false);
+        }
+
+        if (isolationLevel is not (IsolationLevel.Unspecified or IsolationLevel.ReadCommitted or IsolationLevel.ReadUncommitted))
+        {
+            throw part.Refuse(
+                $"Cannot begin a {isolationLevel} transaction in a key's method, which runs in a read-committed transaction. To lock rows, "
+                + "use SELECT ... FOR UPDATE.");
+        }
+
+        if (Current is not null)
+        {
+            throw new InvalidOperationException("Cannot begin a transaction, because the context is already in a transaction.");
+        }
+
+        WereUsed = true;
+        var transaction = await part.GetAsync(cancellationToken).ConfigureAwait(false);
+        var events = new TransactionEvents(context, transaction) { IsAsync = isAsync };
+
+        // This precedes the savepoint, so that an interceptor's SET LOCAL also applies to writes that follow a rollback.
+        await events.OnStartedAsync(cancellationToken).ConfigureAwait(false);
+        await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
+        var (discardSends, earlierChanges) = (part.MarkSends(), RolledBack.FindPending());
+        return Current = new(Connection.CurrentTransaction!, events, part, OnEnded);
+
+        void OnEnded(bool isCommitted)
+        {
+            Current = null;
+            if (isCommitted)
+            {
+                _undecided.Add(events);
+                return;
+            }
+
+            discardSends();
+            RolledBack.Record(except: earlierChanges);
+        }
+    }
+
+    /// <summary>Called when the key's transaction has begun.</summary>
+    public Task OnBegunAsync(DbTransaction transaction, CancellationToken cancellationToken)
+    {
+        if (WereUsed)
+        {
+            return Task.CompletedTask;
+        }
+
+        _implicit = new(context, transaction);
+        _undecided.Add(_implicit);
+        return _implicit.OnStartedAsync(cancellationToken);
+    }
+
+    /// <summary>Rolls back a transaction that the method has left open, as the disposal of a context does.</summary>
+    public ValueTask CloseAsync() => (Current ?? _readOnly)?.DisposeAsync() ?? default;
+
+    /// <summary>Called after the last save.</summary>
+    public Task OnCommittingAsync(CancellationToken cancellationToken) =>
+        _implicit?.OnCommittingAsync(cancellationToken) ?? Task.CompletedTask;
+
+    /// <inheritdoc cref="ITableSession.OnEndedAsync"/>
+    public async ValueTask OnEndedAsync(CommitOutcome? outcome)
+    {
+        Current?.Abandon();
+        Current = null;
+        foreach (var events in outcome == CommitOutcome.InDoubt ? [] : _undecided)
+        {
+            await (outcome == CommitOutcome.Committed ? events.OnCommittedAsync() : events.OnRolledBackAsync()).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A read-only method or a hook has no transaction of its key, so it gets a real transaction that cannot write.</summary>
+    private async Task<IDbContextTransaction> BeginReadOnlyAsync(IsolationLevel level, bool isAsync, CancellationToken cancellationToken)
+    {
+        _readOnly = isAsync
+            ? await Connection.BeginTransactionAsync(level, cancellationToken).ConfigureAwait(false)
+            : Connection.BeginTransaction(level);
+        await using var command = Connection.DbConnection.CreateCommand();
+        command.CommandText = "set transaction read only";
+        await command.ExecuteNonQueryAsync(cancellationToken).ConfigureAwait(false);
+        return _readOnly;
+    }
+}

@@ -1,0 +1,89 @@
+using System.Collections.Concurrent;
+using System.Data.Common;
+using Mesh.EntityFrameworkCore.Tests.Support;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tests.Tables;
+
+[Slow]
+public sealed class TransactionInterceptorTests(SharedPostgres postgres) : IClassFixture<SharedPostgres>
+{
+    [MeshService("plain")]
+    public interface IPlain
+    {
+        ValueTask Write();
+    }
+
+    [PostgresFact]
+    public async Task Interceptor_InAKeysMethod_SeesTheStartAndTheRealOutcome()
+    {
+        var (connection, audit) = (await postgres.CreateDatabaseAsync(), new Audit());
+        await using var stock = await StockCluster.StartAsync(
+            connection, services => services.AddDbContext<StockDb>(options => options.UseNpgsql(connection).AddInterceptors(audit)));
+        await stock.QueryAsync<int>("alter table lines add who text default current_setting('app.who', true)");
+        var withoutOwn = stock.Scripts.Add(run => run.SaveLineAsync());
+        var withOwn = stock.Scripts.Add(async run =>
+        {
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            await run.SaveLineAsync();
+            await transaction.CommitAsync();
+            audit.Events.Enqueue("returning");
+            Assert.Equal(1, run.Attempt);
+        });
+
+        await stock.Get(withoutOwn).Change();
+        await stock.Get(withOwn).Change();
+        await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(withOwn).Change());
+
+        Assert.Equal("started committed started returning committed started returning rolled-back", string.Join(' ', audit.Events));
+        Assert.Equal(2, await stock.QueryAsync<int>("select count(*) from lines where who = 'anna'"));
+    }
+
+    [PostgresFact]
+    public async Task PlainContext_WritesForAMessage_WarnsButNotForAStatelessCall()
+    {
+        await using var stock = await StockCluster.StartAsync(
+            await postgres.CreateDatabaseAsync(), configure: mesh => mesh.AddService<IPlain, PlainService>());
+        await stock.Cluster.Get<IPlain>("a").Write();
+        Assert.DoesNotContain(stock.Log, line => line.Contains("IMeshDb", StringComparison.Ordinal));
+
+        await stock.Cluster.SendAsync(messages => messages.To<IPlain>("a").Send(plain => plain.Write()));
+
+        await Eventually.Async(async () => await stock.CountRowsAsync("plain") == 2, () => "no second row", TimeSpan.FromMinutes(1));
+        Mentions.Any(stock.Log, "Table changes can be repeated", "plain", "IMeshDb<StockDb>");
+    }
+
+    private sealed class PlainService(LineRepository lines) : IPlain
+    {
+        public async ValueTask Write() => await lines.AddAsync("plain");
+    }
+
+    private sealed class Audit : DbTransactionInterceptor
+    {
+        public ConcurrentQueue<string> Events { get; } = new();
+
+        public override async ValueTask<DbTransaction> TransactionStartedAsync(
+            DbConnection connection, TransactionEndEventData eventData, DbTransaction result, CancellationToken cancellationToken = default)
+        {
+            await eventData.Context!.Database.ExecuteSqlRawAsync("set local app.who = 'anna'", cancellationToken);
+            await RecordAsync("started");
+            return result;
+        }
+
+        public override Task TransactionCommittedAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            RecordAsync("committed");
+
+        public override Task TransactionRolledBackAsync(
+            DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
+            RecordAsync("rolled-back");
+
+        private Task RecordAsync(string name)
+        {
+            Events.Enqueue(name);
+            return Task.CompletedTask;
+        }
+    }
+}

@@ -13,6 +13,7 @@ builder.AddMesh(mesh => mesh
     .AddAuthorization(options =>
     {
         options.CheckWorkflowCalls = true;
+        options.CheckSendsWithoutUser = true;
         options.AllowOperators = true; // pbm has its own authentication
     }));
 

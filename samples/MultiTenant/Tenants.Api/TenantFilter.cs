@@ -20,8 +20,10 @@ public sealed class TenantFilter(IMeshContext<Caller> caller) : IMeshSendFilter
 
     public void OnSend(MeshSend send)
     {
-        // Operators and activation hooks have no caller.
-        if (send.Key != send.SenderKey && caller.TryGetValue(out _))
+        // A key can send within its own tenant without a caller, as an activation hook does. All other code needs a caller.
+        var isWithinTenant = send.SenderKey.Split('/') is [var tenant, _, ..]
+            && send.Key.StartsWith($"{tenant}/", StringComparison.Ordinal);
+        if (!send.IsOperator && !isWithinTenant && send.Key != send.SenderKey)
         {
             ThrowIfForeign(send.Key);
         }

@@ -10,7 +10,7 @@ builder.Services.AddSingleton<IPaymentProvider, FakePaymentProvider>();
 builder.AddMesh(mesh => mesh
     .AddService<IStock, StockService>()
     .AddWorkflow<IOrder, OrderWorkflow>()
-    .AddAuthorization(options => options.CheckWorkflowCalls = true)); // enforces any [Authorize], also for the workflow's calls
+    .AddAuthorization(options => options.CheckWorkflowCalls = options.CheckSendsWithoutUser = true)); // enforces any [Authorize]
 
 var app = builder.Build();
 app.MapMesh("/mesh"); // the HTTP API and the dashboard

@@ -4,7 +4,7 @@ using Template._1;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddMesh(mesh => mesh
     .AddService<ICounter, CounterService>()
-    .AddAuthorization(options => options.CheckWorkflowCalls = true)); // enforces any [Authorize], also for the calls of workflows
+    .AddAuthorization(options => options.CheckWorkflowCalls = options.CheckSendsWithoutUser = true)); // enforces any [Authorize]
 builder.Services.AddHealthChecks().AddMesh();
 
 var app = builder.Build();

@@ -8,6 +8,8 @@
   href: queries.md
 - name: Messages
   href: messages.md
+- name: Send from any code
+  href: sending.md
 - name: EF Core and your own tables
   href: ef-core.md
 - name: Reminders and scheduling

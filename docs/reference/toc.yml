@@ -16,5 +16,7 @@
   href: log-events.md
 - name: Metrics
   href: metrics.md
+- name: EF Core in a key's commit
+  href: ef-core.md
 - name: Supported platforms and versions
   href: support.md

@@ -19,7 +19,7 @@ internal static partial class SendLog
         + "call SaveChanges again")]
     public static partial void KeyNotGenerated(this ILogger log, string method, string service, string entity);
 
-    [LoggerMessage(2762, LogLevel.Warning, "Sending after a failed save or a rollback: the DbContext still holds the earlier messages, and "
+    [LoggerMessage(2762, LogLevel.Warning, "Sending after a failed save: the DbContext still holds the earlier messages, and "
         + "the next SaveChanges stores them together with '{Method}' to '{Service}'. To discard them, call ChangeTracker.Clear() or use a "
         + "new context")]
     public static partial void SentAfterFailedSave(this ILogger log, string method, string service);

@@ -1,0 +1,58 @@
+using System.ComponentModel.DataAnnotations.Schema;
+using Microsoft.EntityFrameworkCore;
+
+namespace Mesh.EntityFrameworkCore.Tests.Sending;
+
+// recipe: docs/guides/sending.md
+public sealed record Deposited(long Cents);
+
+public sealed class Deposit
+{
+    public Guid Id { get; init; }
+
+    public required string Account { get; init; }
+
+    [NotMapped]
+    public Queue<object> Events { get; } = [];
+}
+
+public sealed class BankDb(DbContextOptions<BankDb> options) : DbContext(options)
+{
+    public DbSet<Deposit> Deposits => Set<Deposit>();
+
+    public override Task<int> SaveChangesAsync(bool acceptAllChangesOnSuccess, CancellationToken cancellationToken = default)
+    {
+        foreach (var deposit in Deposits.Local.ToList())
+        {
+            while (deposit.Events.TryDequeue(out var domainEvent))
+            {
+                this.Messages().Publish(deposit.Account, domainEvent);
+            }
+        }
+
+        return base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
+    }
+}
+
+public static class DepositHandler
+{
+    public static async Task HandleAsync(BankDb db, string account, long cents)
+    {
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        db.Add(new Deposit { Account = account }).Entity.Events.Enqueue(new Deposited(cents));
+        await db.SaveChangesAsync();
+        await transaction.CommitAsync();
+    }
+}
+
+[MeshService("account")]
+public interface IAccount
+{
+    ValueTask Deposit(long cents);
+}
+
+public sealed class AccountService(IMeshDb<BankDb> db, MeshKey account) : IAccount
+{
+    public async ValueTask Deposit(long cents) => await DepositHandler.HandleAsync(db.Context, account.Value, cents);
+}
+// end recipe

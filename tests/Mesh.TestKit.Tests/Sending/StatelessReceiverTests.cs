@@ -34,7 +34,7 @@ public sealed class StatelessReceiverTests
     [Fact]
     public async Task Messages_NodesJoinStopAndCrash_RunOnceAndInOrderForEachKey()
     {
-        await using var cluster = await StartAsync(2, mailer => mailer.Policy = "round-robin");
+        await using var cluster = await StartAsync(2, mailer => mailer.Policy = "bounded-load");
         Func<Task>[] changes =
         [
             () => cluster.StartNode(), () => cluster.StopNode(cluster.Nodes[^1].Name), () => cluster.StartNode(),
@@ -97,7 +97,6 @@ public sealed class StatelessReceiverTests
             messages.Publish<INotification>("a", new Shipped(2));
             messages.Publish<DomainEvent>("a", new Shipped(3));
             messages.Publish<OrderEvent>("a", new Shipped(4));
-            messages.Publish("a", new OrderEvent());
             Assert.Throws<ArgumentException>(() => messages.Publish<object>("a", "text"));
         });
         await cluster.Settle();

@@ -376,6 +376,10 @@ internal sealed class StateStore : IAsyncDisposable
             () => _database.FindServicesWithDueWorkAsync(services, DuePlace.First.Due, KeyWake.BeforeEarliest),
             cancellationToken);
 
+    /// <inheritdoc cref="IStateDatabase.ResetAsync"/>
+    public Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) =>
+        _database.ResetAsync(resetDatabase, cancellationToken);
+
     /// <summary>Waits for what is under way, and closes the database.</summary>
     public async ValueTask DisposeAsync()
     {

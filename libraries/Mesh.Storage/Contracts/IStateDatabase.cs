@@ -50,6 +50,12 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <exception cref="StoreRefusedException">The database cannot be used.</exception>
     Task OpenAsync(CancellationToken cancellation);
 
+    /// <summary>Deletes all data of a test's store. The database keeps its ID, its registered indexes and its node table.</summary>
+    /// <param name="resetDatabase">Runs first. In PostgreSQL, it may empty or drop Mesh's tables, and all other statements wait.</param>
+    /// <param name="cancellationToken">Cancels the wait for running statements.</param>
+    Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) =>
+        throw new NotSupportedException("This kind of state store cannot be reset.");
+
     /// <summary>Writes new claims, and creates the missing rows. Returns the contents of the rows, in the order of the list.</summary>
     Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys);
 

@@ -48,6 +48,12 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
     /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
+    public async Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)
+    {
+        await resetDatabase().ConfigureAwait(false);
+        await RunAsync(tables => (tables.WithoutData(), true)).ConfigureAwait(false);
+    }
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => RunAsync<IReadOnlyList<StoredState>>(tables =>
     {

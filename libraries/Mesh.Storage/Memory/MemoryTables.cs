@@ -38,6 +38,15 @@ internal sealed partial record MemoryTables
     /// <inheritdoc cref="IStateDatabase.ReadAsync"/>
     public StoredRow? Read(DurableKey key) => Rows.GetValueOrDefault(key);
 
+    /// <summary>Returns empty tables that continue the numbering, and have the same indexes.</summary>
+    public MemoryTables WithoutData() => new()
+    {
+        LastSeq = LastSeq,
+        LastIndexId = LastIndexId,
+        Period = Period,
+        Indexes = Indexes.ConvertAll(index => new MemoryIndex(index.Id, index.Service, index.Definition, index.UsedAt)),
+    };
+
     /// <summary>Writes a claim, and makes the row if it is missing.</summary>
     public MemoryTables Claim(KeyClaim claim) =>
         this with { Rows = Rows.SetItem(claim.Key, new StoredRow(claim.Claim, Read(claim.Key)?.Stored ?? StoredState.None)) };

@@ -2,7 +2,7 @@ using Npgsql;
 
 namespace Mesh.Storage.Postgres;
 
-/// <summary>What an application supplies in code in order to connect. At most one member is set.</summary>
+/// <summary>What an application supplies in code in order to connect. A data source excludes a password provider.</summary>
 internal sealed record PostgresAccess
 {
     private const int MaxSharedConnections = 11;
@@ -15,6 +15,9 @@ internal sealed record PostgresAccess
 
     /// <summary>Returns the password for each new connection.</summary>
     public Func<CancellationToken, ValueTask<string>>? PasswordProvider { get; init; }
+
+    /// <summary>Whether the node belongs to a test, so that emptied tables are no sign of lost data or of a restore in progress.</summary>
+    public bool IsForTest { get; init; }
 
     /// <summary>Returns the number of connections for requests. With the reserved connection, Mesh takes half of a shared pool.</summary>
     public int GetPoolSize(NpgsqlConnectionStringBuilder settings) => DataSource is null

@@ -130,7 +130,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         {
             throw new StoreRefusedException(
                 $"the connection leads to the database {connection.Database} at {connection.Host}:{connection.Port}, but Mesh stores its "
-                + $"state in {database.Id?.Name}. Use one database for both, or write to the other database in the method of a message.");
+                + $"state in {database.Id?.Name}. Use one database for both, or write to the other database in the method of a message."
+                + (id is null ? $" {PostgresFaults.ResetAdvice}." : ""));
         }
     }
 

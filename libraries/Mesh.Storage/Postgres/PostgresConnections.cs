@@ -23,6 +23,7 @@ internal sealed class PostgresConnections : IAsyncDisposable
     public PostgresConnections(string connectionString, PostgresAccess? access = null)
     {
         access ??= PostgresAccess.None;
+        IsForTest = access.IsForTest;
         try
         {
             var (settings, target) = PostgresConnectionString.Complete(access.GetConnectionString(connectionString), Gssapi.KeepsDefault);
@@ -47,6 +48,9 @@ internal sealed class PostgresConnections : IAsyncDisposable
 
     /// <summary>The maximum number of connections for requests.</summary>
     public int PoolSize { get; }
+
+    /// <inheritdoc cref="PostgresAccess.IsForTest"/>
+    public bool IsForTest { get; }
 
     /// <summary>How often the server answered again after a connection was lost, or could not be made.</summary>
     public long Lost => Volatile.Read(ref _lost);
@@ -168,6 +172,19 @@ internal sealed class PostgresConnections : IAsyncDisposable
         }
     }
 
+    /// <summary>Closes all connections of requests: they lead to a database that another one has replaced.</summary>
+    public async Task ClearAsync()
+    {
+        OnCut();
+        await _sessions.ClearAsync().ConfigureAwait(false);
+        _source.Clear();
+        _reserve.Clear(); // they may have taken one of these
+    }
+
+    /// <summary>Runs an action while all statements and health checks wait, so that the action cannot deadlock with them.</summary>
+    public Task RunExclusivelyAsync(Func<Task> action, CancellationToken cancellationToken) =>
+        _sessions.RunExclusivelyAsync(() => _reserved.RunExclusivelyAsync(action, cancellationToken), cancellationToken);
+
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
@@ -258,15 +275,6 @@ internal sealed class PostgresConnections : IAsyncDisposable
         {
             return failure.InnerException is PostgresException; // the server is reachable, but returned an error
         }
-    }
-
-    /// <summary>Closes all connections of requests: they lead to a database that another one has replaced.</summary>
-    private async Task ClearAsync()
-    {
-        OnCut();
-        await _sessions.ClearAsync().ConfigureAwait(false);
-        _source.Clear();
-        _reserve.Clear(); // they may have taken one of these
     }
 
     private async Task<NpgsqlConnection> ConnectForRequestsAsync(CancellationToken cancellation)

@@ -92,6 +92,14 @@ internal sealed class PostgresDatabase : IStateDatabase
         await FindCollectionTablesAsync().ConfigureAwait(false);
     }
 
+    public Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken) => _connections.RunExclusivelyAsync(
+        async () =>
+        {
+            await resetDatabase().ConfigureAwait(false);
+            await PostgresReset.RunAsync(_connections, Id, cancellationToken).ConfigureAwait(false);
+        },
+        cancellationToken);
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => _connections.RunAsync<IReadOnlyList<StoredState>>(
         PostgresStatements.Claim,

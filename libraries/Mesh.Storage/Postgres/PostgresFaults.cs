@@ -11,6 +11,12 @@ internal static class PostgresFaults
 
     public const string NoCollectionTables = $"the tables for collections and indexes are missing, or the role has no access to them. {ScriptAdvice}";
 
+    public const string ResetAdvice = "If a test has emptied or dropped the table mesh_schema, call ResetMeshAsync";
+
+    public const string EmptySchemaAdvice =
+        "The table mesh_schema is empty, for example after a reset by Respawn. In a test, call ResetMeshAsync, or exclude that table from "
+        + "the reset. Otherwise, restore the database from a backup";
+
     private const string RecoveryAdvice =
         "Restore the database from a backup. To start with an empty database instead, stop all nodes, and then start them again";
 
@@ -34,7 +40,7 @@ internal static class PostgresFaults
 
         // Npgsql closes the connection after "disk full". Only the server sends that error, and it has rolled the transaction back.
         var fault = isConnectionOpen || error.SqlState == PostgresErrorCodes.DiskFull ? Judge(error.SqlState) : DatabaseFault.InDoubt;
-        return new(fault, $"PostgreSQL returned an error: {Words(error)}{Advice(error.SqlState)}", error);
+        return new(fault, $"PostgreSQL returned an error: {Words(error)}{Advice(error)}", error);
     }
 
     /// <summary>The server took too long, and has rolled back the statement after its cancellation.</summary>
@@ -52,6 +58,10 @@ internal static class PostgresFaults
         var summary = failure is PostgresException ? "PostgreSQL refused the connection" : "PostgreSQL is unreachable";
         return new(DatabaseFault.NotReached, $"{summary}: {Words(failure)}", failure);
     }
+
+    /// <summary>Whether the cause of an exception is that the server has no such database.</summary>
+    public static bool IsDatabaseMissing(Exception exception) =>
+        exception.GetBaseException() is PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName };
 
     /// <summary>Whether a connection was refused because the server allows no more.</summary>
     public static bool IsFull(DatabaseException fault) =>
@@ -98,12 +108,16 @@ internal static class PostgresFaults
 
     /// <summary>The database has another id than when it was opened, or none.</summary>
     public static DatabaseException Recreated(DatabaseId known) => new(
-        DatabaseFault.NotReached, $"the database {known.Name} was re-created, and no longer contains the stored data. {RecoveryAdvice}");
+        DatabaseFault.NotReached,
+        $"the database {known.Name} was re-created, and no longer contains the stored data. {RecoveryAdvice}. {ResetAdvice}");
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
-    private static string Advice(string state) => state switch
+    private static string Advice(PostgresException error) => error.SqlState switch
     {
-        PostgresErrorCodes.UndefinedTable => $". Mesh's tables are missing. {RecoveryAdvice}",
+        // The row of mesh_schema selects the partition of a reply.
+        PostgresErrorCodes.CheckViolation when error.MessageText.Contains("mesh_reply", StringComparison.Ordinal) =>
+            $". {EmptySchemaAdvice}",
+        PostgresErrorCodes.UndefinedTable => $". Mesh's tables are missing. {RecoveryAdvice}. {ResetAdvice}",
         PostgresErrorCodes.InsufficientPrivilege or PostgresErrorCodes.ObjectNotInPrerequisiteState
             or PostgresErrorCodes.UndefinedFunction => $". {ScriptAdvice}",
         PostgresErrorCodes.DiskFull => ". Free disk space on the database server, or enlarge its disk",

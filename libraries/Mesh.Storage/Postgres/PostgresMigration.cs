@@ -30,7 +30,7 @@ internal static class PostgresMigration
                 throw new StoreRefusedException(fault);
             }
 
-            var version = await ReadVersionAsync(connection).ConfigureAwait(false);
+            var version = await ReadVersionAsync(connection, restoresRow: connections.IsForTest).ConfigureAwait(false);
             if (version == 0 && mustExist)
             {
                 throw new StoreRefusedException(
@@ -120,14 +120,26 @@ internal static class PostgresMigration
     private static async Task<string> NameAsync(NpgsqlConnection connection) =>
         $"{await ExecuteAsync(connection, Place).ConfigureAwait(false)} at {connection.Host}:{connection.Port}";
 
-    private static async Task<int> ReadVersionAsync(NpgsqlConnection connection)
+    private static async Task<int> ReadVersionAsync(NpgsqlConnection connection, bool restoresRow = false)
     {
         if (await ExecuteAsync(connection, "select to_regclass('mesh_schema') is not null").ConfigureAwait(false) is false)
         {
             return 0;
         }
 
-        var version = (int)(await ExecuteAsync(connection, "select version from mesh_schema").ConfigureAwait(false))!;
+        if (await ExecuteAsync(connection, "select version from mesh_schema").ConfigureAwait(false) is not int version)
+        {
+            if (!restoresRow)
+            {
+                throw new StoreRefusedException(
+                    $"Cannot open the database {connection.Database}. {PostgresFaults.EmptySchemaAdvice}. "
+                    + $"To start without the deleted data, run: {PostgresReset.RestoreSchemaRow};");
+            }
+
+            await ExecuteAsync(connection, $"select pg_advisory_xact_lock({Lock}); {PostgresReset.RestoreSchemaRow}").ConfigureAwait(false);
+            return await ReadVersionAsync(connection).ConfigureAwait(false);
+        }
+
         if (version > PostgresSchema.Version
             && (int)(await ExecuteAsync(connection, "select oldest from mesh_schema").ConfigureAwait(false))! is var oldest
             && oldest > PostgresSchema.Version)

@@ -41,7 +41,7 @@ internal static class PostgresOutbox
                 "The messages are already stored: an earlier attempt of this transaction was committed with all of its changes, probably "
                 + "before its connection was lost. This attempt has stored nothing. Do not make the changes again.",
             PostgresErrorCodes.NotNullViolation when error.TableName == PostgresInboxSchema.Table =>
-                $"{Failed}: {view} belongs to the store of another Mesh cluster. {SameDatabase}.",
+                $"{Failed}: {view} belongs to the store of another Mesh cluster. {SameDatabase}. {PostgresFaults.ResetAdvice}.",
             PostgresErrorCodes.UndefinedTable when namesView =>
                 $"{Failed}: the connection's database has no view {view}. {SameDatabase}. If it is that database, the view was not "
                 + $"created. {PostgresFaults.ScriptAdvice}.",

@@ -22,6 +22,7 @@ internal sealed class PostgresSessions(
 
     // One for each session that is idle.
     private readonly FifoSemaphore _idlePlaces = new(0, TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly int _capacity = most;
     private readonly Lock _lock = new();
     private readonly List<PostgresSession> _idle = []; // a stack: the server process of the last one used has warm caches
     private int _clearings;
@@ -54,6 +55,30 @@ internal sealed class PostgresSessions(
         while (_idlePlaces.TryTake())
         {
             await CloseAsync(TakeLast()).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Runs an action while no session is in use, and all connections are in Npgsql's pool.</summary>
+    public async Task RunExclusivelyAsync(Func<Task> action, CancellationToken cancellationToken)
+    {
+        var taken = 0;
+        try
+        {
+            while (taken < _capacity && await _places.TakeAsync(cancellationToken).ConfigureAwait(false))
+            {
+                taken++;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+            await ClearAsync().ConfigureAwait(false);
+            await action().ConfigureAwait(false);
+        }
+        finally
+        {
+            for (; taken > 0; taken--)
+            {
+                _places.Release();
+            }
         }
     }
 

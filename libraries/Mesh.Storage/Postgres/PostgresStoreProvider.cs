@@ -1,28 +1,32 @@
 namespace Mesh.Storage.Postgres;
 
 /// <summary>A store in PostgreSQL.</summary>
-/// <param name="connectionString">The connection string of Npgsql.</param>
-/// <param name="access">The application's data source or password provider; null for none.</param>
-internal sealed class PostgresStoreProvider(string connectionString, PostgresAccess? access = null) : IStoreProvider
+/// <param name="chooseTarget">Called once, when the store is opened. The host's configuration and container are complete by then.</param>
+internal sealed class PostgresStoreProvider(Func<PostgresTarget> chooseTarget) : IStoreProvider
 {
-    /// <summary>May contain a password.</summary>
-    public string ConnectionString => connectionString;
+    private readonly Lazy<PostgresTarget> _target = new(chooseTarget);
 
-    /// <inheritdoc/>
+    public PostgresStoreProvider(string connectionString, PostgresAccess? access = null)
+        : this(() => new(connectionString, access ?? PostgresAccess.None))
+    {
+    }
+
+    /// <summary>May contain a password.</summary>
+    public string ConnectionString => _target.Value.ConnectionString;
+
     public string DisplayName => "PostgreSQL";
 
-    /// <inheritdoc/>
-    public object SharingKey => (connectionString, access);
+    public object SharingKey => _target.Value;
 
-    /// <inheritdoc/>
     public bool SupportsApplicationTables => true;
 
-    /// <inheritdoc/>
     public TimeSpan? HealthCheckInterval => TimeSpan.FromSeconds(1);
 
-    /// <inheritdoc/>
     public StoreIdentity Identify() => new(StoreIdentity.ServerId);
 
-    /// <inheritdoc/>
-    public IStateDatabase CreateDatabase(bool mustExist) => new PostgresDatabase(connectionString, access) { MustExist = mustExist };
+    public IStateDatabase CreateDatabase(bool mustExist) =>
+        new PostgresDatabase(ConnectionString, _target.Value.Access) { MustExist = mustExist };
 }
+
+/// <summary>A database, and the way to connect to it.</summary>
+internal sealed record PostgresTarget(string ConnectionString, PostgresAccess Access);

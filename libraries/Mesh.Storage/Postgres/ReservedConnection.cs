@@ -51,6 +51,21 @@ internal sealed class ReservedConnection(Func<CancellationToken, Task<NpgsqlConn
         }
     }
 
+    /// <summary>Runs an action while this connection runs no statement.</summary>
+    public async Task RunExclusivelyAsync(Func<Task> action, CancellationToken cancellationToken)
+    {
+        await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await action().ConfigureAwait(false);
+        }
+        finally
+        {
+            _turn.Release();
+            await CloseIfDisposedAsync().ConfigureAwait(false);
+        }
+    }
+
     /// <summary>Gives it away if it is open. The next question opens another one.</summary>
     public async Task<NpgsqlConnection?> TakeAsync()
     {

@@ -52,6 +52,13 @@ internal sealed class SqliteDatabase : IStateDatabase
     /// <inheritdoc/>
     public Task OpenAsync(CancellationToken cancellation) => Task.Run(Open, cancellation);
 
+    public async Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)
+    {
+        await resetDatabase().ConfigureAwait(false);
+        await _writer!.WriteAsync(isDurable: false, session => DataTables.All.Sum(table => session.Execute($"delete from {table}")))
+            .ConfigureAwait(false);
+    }
+
     /// <inheritdoc/>
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => _writer!.WriteAsync<IReadOnlyList<StoredState>>(
         isDurable: false,

@@ -17,10 +17,9 @@ public sealed partial class MeshBuilder
     /// </summary>
     /// <param name="connectionString">
     /// An Npgsql connection string, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. <c>mesh.state.postgres</c> in the
-    /// deployment's configuration overrides this value.
+    /// deployment's configuration overrides this value. A null value fails only when the node starts, so build tools need none.
     /// </param>
     /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
-    /// <exception cref="ArgumentNullException">The connection string is null.</exception>
     public MeshBuilder UsePostgres(string connectionString) => SetPostgres(StateKey, connectionString, registration: null);
 
     /// <summary>Stores the state of typed services in PostgreSQL, with a password that changes, such as a token of RDS IAM or Entra ID.</summary>
@@ -66,11 +65,10 @@ public sealed partial class MeshBuilder
     /// </summary>
     /// <param name="connectionString">
     /// An Npgsql connection string, such as <c>Host=db;Database=shop;Username=shop;Password=…</c>. <c>mesh.cluster.postgres</c> in the
-    /// deployment's configuration overrides this value.
+    /// deployment's configuration overrides this value. A null value fails only when the node starts, so build tools need none.
     /// </param>
     /// <remarks>In replica mode, reads of stored state need the database, and every service with strict affinity must store its state.</remarks>
     /// <exception cref="InvalidOperationException">The node was given its complete configuration, so code cannot change it.</exception>
-    /// <exception cref="ArgumentNullException">The connection string is null.</exception>
     public MeshBuilder UsePostgresCluster(string connectionString) =>
         SetPostgres(ClusterOptionsReader.Postgres, connectionString, registration: null);
 
@@ -93,11 +91,9 @@ public sealed partial class MeshBuilder
         return SetPostgres(ClusterOptionsReader.Postgres, PostgresRegistration.DataSourcePlaceholder, new() { GetDataSource = getDataSource });
     }
 
-    private MeshBuilder SetPostgres(string key, string connectionString, PostgresRegistration? registration)
+    private MeshBuilder SetPostgres(string key, string? connectionString, PostgresRegistration? registration)
     {
-        Set(key, connectionString ?? throw new ArgumentNullException(
-            nameof(connectionString),
-            "The connection string is null. Pass a connection string such as \"Host=db;Database=shop;Username=shop\"."));
+        Set(key, connectionString ?? PostgresRegistration.MissingPlaceholder);
         Postgres = registration;
         return this;
     }

@@ -55,6 +55,7 @@ public static class MeshHostBuilderExtensions
         var program = RunningProgram.Current;
         if (program.IsBuildTool || ProgramUnderTest.IsRunning())
         {
+            builder.Services.AddSingleton(new TestDatabase(builder.Configuration, builder.Services));
             ProgramUnderTest.AddMesh(builder.Services, deployment, mesh, program);
         }
         else

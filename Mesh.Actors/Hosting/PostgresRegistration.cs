@@ -1,5 +1,7 @@
+using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
 namespace Mesh.Hosting;
@@ -11,6 +13,9 @@ internal sealed record PostgresRegistration
     /// The value of <c>mesh.state.postgres</c> that stands for the data source. The deployment's configuration can override it like any other.
     /// </summary>
     public const string DataSourcePlaceholder = "Host=NpgsqlDataSource";
+
+    /// <summary>The value that stands for a connection string of null. No node connects to this host.</summary>
+    public const string MissingPlaceholder = "Host=MissingConnectionString";
 
     public Func<IServiceProvider, NpgsqlDataSource>? GetDataSource { get; init; }
 
@@ -25,16 +30,30 @@ internal sealed record PostgresRegistration
             return state;
         }
 
-        var access = new PostgresAccess { PasswordProvider = PasswordProvider };
+        var isTest = services.GetService<NodeSubstitutes>() is not null;
+        var access = new PostgresAccess { PasswordProvider = PasswordProvider, IsForTest = isTest };
         if (GetDataSource is not null && postgres.ConnectionString == DataSourcePlaceholder)
         {
             access = new PostgresAccess
             {
+                IsForTest = isTest,
                 DataSource = GetDataSource(services) ?? throw new MeshConfigurationException(
                     ["The function that was passed to UsePostgres returned null. It must return an NpgsqlDataSource."]),
             };
         }
 
-        return new(new PostgresStoreProvider(postgres.ConnectionString, access));
+        var testDatabase = services.GetService<TestDatabase>();
+        return new(new PostgresStoreProvider(ChooseTarget));
+
+        PostgresTarget ChooseTarget()
+        {
+            var configured = new PostgresTarget(postgres.ConnectionString, access);
+            var target = testDatabase?.Choose(configured, services) ?? configured;
+            return target.ConnectionString != MissingPlaceholder
+                ? target
+                : throw new StoreRefusedException(
+                    "The connection string that was passed to UsePostgres or UsePostgresCluster is null. Configure a connection string "
+                    + "such as \"Host=db;Database=shop;Username=shop\".");
+        }
     }
 }

@@ -38,6 +38,9 @@ internal static class ProgramUnderTest
         }
         """;
 
+    /// <summary>Joining and leaving take several actions of the cluster's leader, which has no other node to wait for.</summary>
+    private const string QuickLeader = "akka.cluster { leader-actions-interval = 20ms, periodic-tasks-initial-delay = 20ms }";
+
     /// <summary>Settings that name a store.</summary>
     private static readonly string[] Stores =
         ["mesh.state.directory", "mesh.state.postgres", "mesh.state.local-directory", ClusterOptionsReader.Postgres];
@@ -49,7 +52,7 @@ internal static class ProgramUnderTest
     public static bool IsRunning()
     {
         using var hosts = new DiagnosticListener("Microsoft.Extensions.Hosting");
-        return hosts.IsEnabled("HostBuilding") && RunningProgram.Current.IsTest;
+        return hosts.IsEnabled("HostBuilding") && (RunningProgram.Current.IsTest || IsFactoryLoaded());
     }
 
     /// <summary>Adds the node.</summary>
@@ -75,11 +78,15 @@ internal static class ProgramUnderTest
         }
 
         mesh.State ??= NamesStore(hocon) ? null : StateOptions.ForTest(new MemoryDatabase());
+        var clock = TimeProvider.System; // the test's clock may stand still
         return services.AddMesh(new Deployment(hocon) { Unread = deployment.Unread }, mesh, Safeguards.All)
             .AddSingleton(_ => ports) // by a factory, so that the container disposes of it
-            .AddSingleton(new NodeSubstitutes(TimeProvider.System, TimeProvider.System, Connect: null, Hocon: "")) // the test's clock may stand still
+            .AddSingleton(new NodeSubstitutes(clock, clock, Connect: null, QuickLeader))
             .AddHostedService<ReadyStart>();
     }
+
+    private static bool IsFactoryLoaded() =>
+        AppDomain.CurrentDomain.GetAssemblies().Any(assembly => assembly.GetName().Name == "Microsoft.AspNetCore.Mvc.Testing");
 
     private static bool NamesStore(Config hocon) =>
         hocon.GetString("mesh.state.store") != "auto" || Stores.Any(setting => hocon.GetString(setting) is { Length: > 0 });

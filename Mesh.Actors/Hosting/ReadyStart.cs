@@ -1,23 +1,44 @@
+using Mesh.Storage;
+using Mesh.TypedServices;
 using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
-/// <summary>Lets the start of a host end when its node accepts requests, so that a test can begin at once.</summary>
-internal sealed class ReadyStart(IMeshState state, IHostApplicationLifetime lifetime) : IHostedService
+/// <summary>Lets the start of a host end when its node runs requests and messages, so that a test can begin at once.</summary>
+internal sealed class ReadyStart(IMeshState state, NodeStore store, IHostApplicationLifetime lifetime) : IHostedService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+
+    /// <summary>Completes when neither the first message nor the first read has to wait for a periodic task.</summary>
+    public static async Task WaitAsync(IMeshState state, NodeStore store, CancellationToken cancellationToken)
+    {
+        await state.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
+
+        // Until the node has read the node table, keys ignore notifications of messages, and leave those messages to the sweep.
+        await store.Connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
+        if (store.Connection.Provider?.HealthCheckInterval is not null)
+        {
+            await store.Health.CheckAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.ApplicationStopping);
         timeout.CancelAfter(MaxWait);
+        var ready = WaitAsync(state, store, timeout.Token);
+
+        // A test that creates its database through the host's services can do so only after the start.
+        await Task.WhenAny(ready, store.Connection.DatabaseFoundMissing).ConfigureAwait(false);
+        await timeout.CancelAsync().ConfigureAwait(false);
         try
         {
-            await state.WaitUntilReadyAsync(timeout.Token).ConfigureAwait(false);
+            await ready.ConfigureAwait(false);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        catch (Exception exception) when (exception is OperationCanceledException or StoreUnavailableException)
         {
-            // Tests that need no service go on. The others learn from their requests what the node lacks.
+            // Tests that need no service continue. Other tests learn from their requests what the node lacks.
+            cancellationToken.ThrowIfCancellationRequested();
         }
     }
 

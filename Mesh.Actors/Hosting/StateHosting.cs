@@ -76,7 +76,7 @@ internal static class StateHosting
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();
             var options = runtime.Options;
-            var state = postgres?.ApplyTo(options.State, provider) ?? options.State;
+            var state = (postgres ?? new()).ApplyTo(options.State, provider);
             var connection = new StoreConnection(state, runtime.Node, () => runtime.State.View)
             {
                 Membership = new(() => runtime.View, runtime.DescribeRow, runtime.Directory),

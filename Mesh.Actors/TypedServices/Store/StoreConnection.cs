@@ -1,6 +1,7 @@
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
+using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
 namespace Mesh.TypedServices;
@@ -15,6 +16,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
 
     private readonly Lock _lock = new();
+    private readonly TaskCompletionSource _databaseFoundMissing = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private StoreIdentity? _identity;
     private SharedStore? _shared;
     private NodeTableWatcher? _nodeTable;
@@ -39,6 +41,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
 
     /// <summary>Why the last attempt to open the store failed; null if the node is not waiting for its store.</summary>
     public string? WaitReason => _waitReason;
+
+    /// <summary>Completes when an attempt to open the store has found that its database does not exist.</summary>
+    public Task DatabaseFoundMissing => _databaseFoundMissing.Task;
 
     /// <summary>Whether other clusters use the store.</summary>
     public StoreSharing Sharing { get; } = new();
@@ -161,6 +166,11 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         catch (Exception exception) when (exception is StoreUnavailableException or OperationCanceledException)
         {
             cancellationToken.ThrowIfCancellationRequested();
+            if (PostgresFaults.IsDatabaseMissing(exception))
+            {
+                _databaseFoundMissing.TrySetResult();
+            }
+
             return exception is StoreUnavailableException ? exception.Message.TrimEnd('.') : "another node in this process is still "
                 + "opening the store";
         }

@@ -51,4 +51,11 @@ internal static partial class StoreLog
         + "reachable, but this node starts operations faster than they finish. Reduce the load or background-limit, or add capacity. "
         + "Cause: {Why}")]
     public static partial void StoreQueueFull(this ILogger log, string service, string why);
+
+    [LoggerMessage(2353, LogLevel.Information, "The test has overridden the application's database, so the node uses {Database}")]
+    public static partial void TestDatabaseChosen(this ILogger log, string database);
+
+    [LoggerMessage(2354, LogLevel.Warning, "The test's node may be using a development database: {Database}, because {Why}. The node "
+        + "runs the messages and jobs that wait there. {Remedy}")]
+    public static partial void TestDatabaseNotOverridden(this ILogger log, string database, string why, string remedy);
 }

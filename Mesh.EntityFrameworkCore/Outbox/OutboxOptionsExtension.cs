@@ -1,3 +1,4 @@
+using Mesh.EntityFrameworkCore.Creation;
 using Mesh.EntityFrameworkCore.Tables;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -14,6 +15,7 @@ internal sealed class OutboxOptionsExtension : IDbContextOptionsExtension
     public void ApplyServices(IServiceCollection services)
     {
         services.AddSingleton<IConventionSetPlugin, OutboxModel>();
+        services.AddSingleton<IInterceptor>(EnsureCreatedInterceptor.Instance);
         services.AddScoped<OutboxInterceptor>();
         services.AddScoped<IInterceptor>(provider => provider.GetRequiredService<OutboxInterceptor>());
         services.AddScoped<IResettableService>(provider => provider.GetRequiredService<OutboxInterceptor>());

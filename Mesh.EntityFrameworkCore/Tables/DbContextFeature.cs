@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.EntityFrameworkCore.Creation;
 using Mesh.Hosting;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
@@ -20,7 +21,7 @@ internal sealed class DbContextFeature : IKeyFeature, IMeshExtension
         .AddScoped<DbContextSession<TContext>>()
         .ConfigureDbContext<TContext>(TransactionOptionsExtension.AddTo)
         .ConfigureDbContext<TContext>(options => options
-            .AddInterceptors(TableInterceptor.Instance, RawSqlTagger.Instance)
+            .AddInterceptors(TableInterceptor.Instance, RawSqlTagger.Instance, EnsureCreatedInterceptor.Instance)
             .ReplaceService<IExecutionStrategy, MeshExecutionStrategy>());
 
     public void AddTo(IServiceCollection services, Deployment deployment, MeshOptions options)

@@ -5,6 +5,7 @@ using System.Runtime.CompilerServices;
 using Mesh.Membership;
 using Mesh.Storage.Memory;
 using Mesh.TestKit;
+using Mesh.TestKit.Fixtures;
 using Mesh.TestKit.Network;
 using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
@@ -330,6 +331,20 @@ public sealed class MeshTestCluster : IAsyncDisposable
             throw CreateTimeout("Settle was waiting for all work to finish, but a service still runs. It may block its thread.");
         }
     }
+
+    /// <inheritdoc cref="MeshTestExtensions.WaitForMeshIdleAsync" path="/summary"/>
+    /// <remarks>Unlike <see cref="Settle"/>, this method also waits for methods and steps that await I/O or the test's clock.</remarks>
+    /// <exception cref="TimeoutException">Work is still running after <see cref="MeshTestOptions.Timeout"/>.</exception>
+    public Task WaitUntilIdleAsync() => IdleWait.RunAsync([.. Running.Select(node => node.Services)], _options.Timeout);
+
+    /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/summary"/>
+    /// <param name="resetDatabase">Resets the application's tables while no work of Mesh runs. The function must not use Mesh.</param>
+    /// <remarks>The reset does not restart nodes, repair the network or change the test's clock.</remarks>
+    /// <exception cref="InvalidOperationException">No node is running, or another cluster uses the same database.</exception>
+    /// <exception cref="TimeoutException">A method or a step has ignored its cancellation. The message names the service.</exception>
+    public Task ResetAsync(Func<Task>? resetDatabase = null) => Nodes.Count > 0
+        ? ClusterReset.RunAsync(Running.Select(node => node.Services), resetDatabase, _options.Timeout)
+        : throw new InvalidOperationException("Cannot reset Mesh, because no node is running. Call StartNode first.");
 
     /// <summary>
     /// Advances the cluster clock, which drives heartbeats, leases and elections. The test's clock does not change. You need this method

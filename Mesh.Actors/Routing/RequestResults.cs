@@ -143,6 +143,13 @@ internal static class RequestResults
         RetryAfter = RetryAfter,
     };
 
+    public static RequestResult Resetting { get; } = new()
+    {
+        Outcome = Outcome.Rejected,
+        Reason = Reason.Draining,
+        Detail = "a test is resetting this node. Await the reset, and do not run tests that share a node in parallel.",
+    };
+
     /// <summary>A node that is starting or stopping knows no services, which says nothing about those of the cluster.</summary>
     public static RequestResult NotInCluster { get; } = new()
     {

@@ -68,6 +68,13 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
     /// <summary>The prefix of the request ids that this node creates; unique to this incarnation of it.</summary>
     public string Origin { get; set; }
 
+    /// <summary>While a test resets the node, returns whether the requests of a service are rejected. Otherwise null.</summary>
+    public Func<string, bool>? IsSuspended
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Open when this node can send requests, or has stopped.</summary>
     public StartGate Start { get; }
 
@@ -132,6 +139,11 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
                 : !table.IsInCluster ? NotSent(RequestResults.NotInCluster, MayRepeat(options))
                 : table.MaySoonOffer(service) ? NotSent(RequestResults.NotOfferedNow(service), MayRepeat(options))
                 : refused);
+        }
+
+        if (IsSuspended?.Invoke(service) == true)
+        {
+            return Refused(routes, RequestResults.Resetting);
         }
 
         if (options.RequestId is { } id && _delivery.Losses.IsPoisonous(service, id))
@@ -226,6 +238,9 @@ internal sealed class RequestRouter : IReplySink, IRequestSender
 
     /// <inheritdoc cref="RequestSweeps.EndOverdue"/>
     public void EndOverdue() => _sweeps.EndOverdue();
+
+    /// <inheritdoc cref="RequestSweeps.CancelWaiting"/>
+    public IReadOnlyList<string> CancelWaiting(Func<string, bool> includesService) => _sweeps.CancelWaiting(includesService);
 
     /// <inheritdoc cref="RequestSweeps.GiveUpWaiting"/>
     public void GiveUpWaiting() => _sweeps.GiveUpWaiting();

@@ -76,6 +76,29 @@ internal sealed class RequestSweeps(
     /// </summary>
     public void GiveUpWaiting() => _isWaitingInVain = true;
 
+    /// <summary>Cancels the requests that wait for an owner or a retry. Returns the services of the requests that are at a node.</summary>
+    public IReadOnlyList<string> CancelWaiting(Func<string, bool> includesService)
+    {
+        var remaining = new List<string>();
+        requests.ForEachInFlight(remaining, (request, generation, services) =>
+        {
+            if (!includesService(request.Service))
+            {
+                return;
+            }
+
+            if (IsWaiting(request) && request.TryClaim(generation))
+            {
+                EndCancelled(request);
+            }
+            else
+            {
+                services.Add(request.Service);
+            }
+        });
+        return remaining;
+    }
+
     /// <summary>Ends all of them, because this node stops.</summary>
     public void EndAll() =>
         requests.ForEachInFlight(this, static (request, generation, _) =>

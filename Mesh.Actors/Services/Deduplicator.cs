@@ -127,6 +127,20 @@ internal sealed class Deduplicator(TimeProvider clock, DedupOptions options, Run
         }
     }
 
+    /// <summary>Forgets the answers of all finished runs.</summary>
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            while (_finished.TryDequeue(out var run))
+            {
+                _runs.Remove(run.Key);
+            }
+
+            _bytes = 0;
+        }
+    }
+
     /// <summary>Removes expired answers; called periodically, so that an idle node releases their memory.</summary>
     public void Sweep()
     {

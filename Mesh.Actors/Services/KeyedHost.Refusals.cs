@@ -32,6 +32,13 @@ internal sealed partial class KeyedHost
     /// <summary>Why all requests are rejected: other nodes store the service's state, and this node lacks their store. Usually null.</summary>
     public string? MissingStore { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
+    /// <summary>Whether a test is resetting the node, so that no key may become active.</summary>
+    public bool IsSuspended
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     private AttemptReply NoLease => new(
         Outcome.Unreachable,
         Reason.NoLease,
@@ -45,7 +52,7 @@ internal sealed partial class KeyedHost
     public AttemptReply? RefusalOf(ulong position, out bool isGaining)
     {
         isGaining = false;
-        if (_isDraining)
+        if (_isDraining || IsSuspended)
         {
             return Unavailable;
         }

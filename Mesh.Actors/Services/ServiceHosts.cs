@@ -124,6 +124,12 @@ internal sealed class ServiceHosts(
         }
     }
 
+    /// <inheritdoc cref="RunningRequests.CancelAll"/>
+    public void CancelAll(string service) => running?.CancelAll(service);
+
+    /// <inheritdoc cref="Deduplicator.Clear"/>
+    public void ForgetReplies() => dedup?.Clear();
+
     /// <summary>Cancels all running requests, and every later one when it starts.</summary>
     public void Stop() => running?.Stop();
 

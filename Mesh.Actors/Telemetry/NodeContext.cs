@@ -35,5 +35,12 @@ internal sealed class NodeContext(string name, TimeProvider clock, ILogger log, 
     /// <summary>Whether the node has requests in progress.</summary>
     public BusyState Busy { get; } = new();
 
+    /// <summary>Whether a test is resetting the node. Background work is then dropped instead of retried.</summary>
+    public bool IsResetting
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     public Safeguards Safeguards { get; } = safeguards ?? Safeguards.All;
 }

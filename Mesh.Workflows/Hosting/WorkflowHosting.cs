@@ -2,6 +2,7 @@ using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -63,6 +64,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         services.AddSingleton<IWorkflowBacklogs>(
             provider => new WorkflowBacklogs(provider.GetServices<WorkflowEngine>(), provider.GetRequiredService<IWorkflowOperations>));
         services.AddSingleton(provider => new StepFilters([.. StepFilters.Select(create => create(provider))]));
+        services.AddSingleton<IBackgroundWork, StepWork>();
         services.AddSingleton<WorkflowOperations>();
         services.AddSingleton<IWorkflowOperations>(provider => provider.GetRequiredService<WorkflowOperations>());
         services.AddSingleton(WorkflowPalette.Create());

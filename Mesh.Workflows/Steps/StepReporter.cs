@@ -177,7 +177,7 @@ internal sealed class StepReporter : IDisposable
             var sentAt = _node.RequestClock.Monotonic();
             var result = await TrySendAsync(instance.Key, batch).ConfigureAwait(false);
             refusals = result.Outcome is Outcome.Refused or Outcome.HandlerFailed ? refusals + 1 : 0;
-            if (result.IsReplied || refusals == MaxRefusals)
+            if (result.IsReplied || refusals == MaxRefusals || _node.IsResetting)
             {
                 (failures, refusals) = (0, 0);
                 OnAnswer(instance, batch, result, sentAt);

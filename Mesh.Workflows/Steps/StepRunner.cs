@@ -32,7 +32,8 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         (_definition, _node, _send, _host, _onEnded) = (definition, node, send, host, onEnded);
         _reporter = new(definition, node, send, Stop) { OnReported = OnReported };
         _releases = new(host.Calls);
-        Workers = new(definition, node, host, () => !_isDraining && Active < definition.Settings.Steps + MaxUnreported);
+        Workers = new(
+            definition, node, host, () => !_isDraining && !node.IsResetting && Active < definition.Settings.Steps + MaxUnreported);
     }
 
     public WorkerPool Workers { get; }
@@ -94,6 +95,9 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         }
     }
 
+    /// <summary>Cancels all attempts on this node.</summary>
+    public void StopAll() => Array.ForEach(GetSteps(), step => step.Stop());
+
     /// <summary>Gives running steps a grace period, and then hands them back without counting an attempt.</summary>
     public async Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)
     {
@@ -106,7 +110,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         var began = _node.Clock.Monotonic();
         var grace = _definition.Settings.StopGrace < timeLeft / 2 ? _definition.Settings.StopGrace : timeLeft / 2;
         await WaitAsync(grace).ConfigureAwait(false);
-        Array.ForEach(GetSteps(), step => step.Stop());
+        StopAll();
         await WaitAsync(RunningStep.ReactionTime).ConfigureAwait(false);
         Array.ForEach(GetSteps(), step => step.Abandon());
         await WaitAsync(timeLeft - (_node.Clock.Monotonic() - began)).ConfigureAwait(false);
@@ -120,7 +124,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     {
         _isDraining = true;
         _reporter.Dispose();
-        Array.ForEach(GetSteps(), step => step.Stop());
+        StopAll();
     }
 
     /// <summary>Returns false if the commit outlasted a lease, or a later message of that commit has dropped the execution.</summary>

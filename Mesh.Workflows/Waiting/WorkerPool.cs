@@ -150,6 +150,19 @@ internal sealed class WorkerPool
         }
     }
 
+    /// <summary>Drops the waiters in memory, and cancels all reservations.</summary>
+    public void Clear()
+    {
+        Worker[] reserved;
+        lock (_lock)
+        {
+            _queue.Clear();
+            reserved = [.. _reserved];
+        }
+
+        Array.ForEach(reserved, Cancel);
+    }
+
     /// <summary>Cancels the reservations whose leases are over, such as those of a commit that has failed.</summary>
     public void OnTick()
     {

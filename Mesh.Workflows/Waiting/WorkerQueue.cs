@@ -69,6 +69,14 @@ internal sealed class WorkerQueue
         return waiter;
     }
 
+    public void Clear()
+    {
+        _byKey.Clear();
+        _ordinary.Clear();
+        _suspects.Clear();
+        (_unread, IsLong) = (null, false);
+    }
+
     /// <summary>Makes the next read begin no later than at a position.</summary>
     public void Rewind(QueryPosition position) =>
         _unread = _unread is { } unread && QueryPosition.Order.Compare(unread, position) < 0 ? unread : position;

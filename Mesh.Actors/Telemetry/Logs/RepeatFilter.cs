@@ -30,6 +30,15 @@ internal sealed class RepeatFilter(TimeProvider clock, TimeSpan pause, int mostS
         }
     }
 
+    /// <summary>Forgets all events, so that the next one of each kind is logged.</summary>
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _kinds.Clear();
+        }
+    }
+
     /// <summary>Returns whether an event would be logged. Counts nothing.</summary>
     public bool IsDue(int kind, string subject)
     {

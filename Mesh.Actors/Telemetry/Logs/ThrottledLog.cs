@@ -33,6 +33,9 @@ internal sealed class ThrottledLog(ILogger log, TimeProvider clock)
     /// </summary>
     public bool IsDue(int eventId, string subject) => _repeats.IsDue(eventId, subject);
 
+    /// <inheritdoc cref="RepeatFilter.Clear"/>
+    public void Clear() => _repeats.Clear();
+
     private sealed class Subject(ILogger log, RepeatFilter repeats, string subject) : ILogger
     {
         public IDisposable? BeginScope<TState>(TState state)

@@ -79,6 +79,15 @@ internal sealed class FailingReminders(NodeContext node)
         }
     }
 
+    /// <summary>Forgets all keys, and clears their alarms.</summary>
+    public void Clear()
+    {
+        lock (_lock)
+        {
+            Array.ForEach([.. _services.Keys], service => Publish(service, []));
+        }
+    }
+
     private void Publish(string service, SortedDictionary<string, Failure> keys)
     {
         if (keys.Count == 0)

@@ -76,6 +76,9 @@ internal sealed class OpenStreams(string node, TimeProvider clock)
         return await ReadAsync(stream, maxWait, cancellation).ConfigureAwait(false);
     }
 
+    /// <summary>Closes the streams that wait for their callers.</summary>
+    public Task CloseAllAsync() => Task.WhenAll(_streams.Where(_streams.TryRemove).Select(waiting => waiting.Value.Stream.CloseAsync()));
+
     /// <summary>Takes a stream that waits for this request; null if there is none.</summary>
     private OpenStream? Take(in Request request, StreamRequest next)
     {

@@ -13,6 +13,9 @@ internal sealed class StreamRunner(
 {
     private readonly OpenStreams _openStreams = new(node, clock);
 
+    /// <inheritdoc cref="OpenStreams.CloseAllAsync"/>
+    public Task CloseAllAsync() => _openStreams.CloseAllAsync();
+
     /// <summary>Starts a stream, and returns its first page.</summary>
     public async ValueTask<Reply> OpenAsync(
         Request request, PreparedMethod method, MethodCall call, CallTarget target, CancellationToken cancellationToken)

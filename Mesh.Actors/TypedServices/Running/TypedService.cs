@@ -59,6 +59,9 @@ internal sealed class TypedService(
             ? RequestKind.ReadOnlyCall
             : RequestKind.Call;
 
+    /// <inheritdoc cref="OpenStreams.CloseAllAsync"/>
+    public Task CloseStreamsAsync() => _streams.CloseAllAsync();
+
     /// <summary>Whether a payload calls a method that HTTP callers cannot use.</summary>
     public bool IsInternalCall(ReadOnlyMemory<byte> payload) =>
         TypedCall.TryRead(payload.Span, out var name, out _, out _)

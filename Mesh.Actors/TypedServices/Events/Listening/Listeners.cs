@@ -151,6 +151,24 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
         }
     }
 
+    /// <summary>Lets the listeners of stored topics continue with the first event, after a test has emptied the store.</summary>
+    public void Rewind()
+    {
+        var start = new EventPage(Since: 0, From: 0, []);
+        lock (_gate)
+        {
+            foreach (var (key, before) in _keys.Where(entry => !IsTransient(entry.Key.Topic)).ToArray())
+            {
+                var followed = _keys[key] = new() { Position = before.Position };
+                followed.Listeners.UnionWith(before.Listeners);
+                before.Listeners.Clear();
+                WorkPool.Cancel(before.End);
+                Pass(followed, start);
+                WorkPool.Queue(self => _ = self.FollowAsync(key, followed, start), this, preferLocal: false);
+            }
+        }
+    }
+
     /// <summary>Ends all listeners.</summary>
     public void Dispose()
     {
@@ -167,11 +185,11 @@ internal sealed class Listeners(SendRequest send, TimeSpan maxDeadline, NodeCont
     private MeshException Stopped(TopicKey key) =>
         new(StoppedCode, $"Stopped listening to {key}, because the node {node.Name} has stopped.", Outcome.Rejected, Reason.Draining);
 
-    private async Task FollowAsync(TopicKey key, Followed followed)
+    private async Task FollowAsync(TopicKey key, Followed followed, EventPage? start = null)
     {
         try
         {
-            var page = await AskAsync(key, TopicMessage.Replay, default, followed.End.Token).ConfigureAwait(false);
+            var page = start ?? await AskAsync(key, TopicMessage.Replay, default, followed.End.Token).ConfigureAwait(false);
             while (true)
             {
                 Pass(followed, page);

@@ -29,6 +29,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private readonly Dictionary<DurableKey, Mailbox> _mailboxes = [];
     private readonly long[] _bytes = new long[Subscribers + 1]; // by the stage of their receivers
     private readonly FifoSemaphore _underWay = new(MaxUnderWay, TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource _retryNow = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long _failingBytes;
     private long _requests;
 
@@ -100,6 +101,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
+    /// <summary>Ends the pauses between attempts, so that a reset drops those events at once.</summary>
+    public void RetryNow() => Interlocked.Exchange(ref _retryNow, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+
     private static int SizeOf(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
 
     private async Task DeliverAllAsync(OutgoingMessage first)
@@ -158,7 +162,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 id = result.Outcome == Outcome.Unknown ? id : MemoryEventId.CreateForRetry(id, tries);
             }
 
-            await Task.Delay(pause, node.RequestClock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Volatile.Read(ref _retryNow).Task.WaitAsync(pause, node.RequestClock, stop)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -193,10 +198,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         node.ThrottledLog.Of($"{message.To.Service} {message.Method} dropped")
             .EventDropped(message.To.Service, StoredCall.GetMethod(message.Method), message.To.Key, tries, why);
 
-    /// <summary>Returns null when the node stops.</summary>
+    /// <summary>Returns null when the node stops or is reset.</summary>
     private async ValueTask<RequestResult?> TrySendAsync(DurableKey to, byte[] payload, string id, RequestContext? context)
     {
-        if (!await _underWay.TakeAsync(stop).ConfigureAwait(false))
+        if (node.IsResetting || !await _underWay.TakeAsync(stop).ConfigureAwait(false))
         {
             return null;
         }

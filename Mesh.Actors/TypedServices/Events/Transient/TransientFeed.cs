@@ -103,6 +103,8 @@ internal sealed class TransientFeed(RecentEvents.Feed events, long start)
         }
     }
 
+    public void DropEvents() => events.DropAfter(0);
+
     /// <summary>Tells the listeners that they may have missed events.</summary>
     public void AddGap()
     {

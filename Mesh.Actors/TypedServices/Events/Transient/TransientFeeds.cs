@@ -82,6 +82,18 @@ internal sealed class TransientFeeds : IDisposable
         }
     }
 
+    /// <summary>Drops the recent events of all keys. The numbering continues, so that publishers and listeners see no gap.</summary>
+    public void DropEvents()
+    {
+        lock (_gate)
+        {
+            foreach (var feed in _feeds.Values)
+            {
+                feed.DropEvents();
+            }
+        }
+    }
+
     public void Dispose() => _timer.Dispose();
 
     private TransientFeed? GetFeed(string key)

@@ -56,6 +56,9 @@ internal sealed class MailboxLimits(TimeProvider clock)
         return null;
     }
 
+    /// <summary>Forgets all counts, after the mailboxes were emptied.</summary>
+    public void Clear() => _crowded.Clear();
+
     private static string DescribeFull(DurableKey receiver, int limit) =>
         $"the mailbox of {receiver} is full: {limit} messages are waiting, which is the maximum. Retry later, or spread "
         + "the messages over more keys. Parked messages count too: see \"pbm state parked\".";

@@ -1,0 +1,115 @@
+using Mesh.Membership;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.TestKit.Fixtures;
+
+/// <summary>Resets the nodes of one test cluster: suspends them, ends their work, empties their store, and resumes them.</summary>
+internal static class ClusterReset
+{
+    private static readonly Lock SuspensionLock = new();
+    private static readonly TimeSpan NodeTableInterval = TimeSpan.FromMilliseconds(100);
+
+    /// <summary>A running node renews its row within this time.</summary>
+    private static readonly TimeSpan MaxRowAge = NodeListing.QuietWriteInterval + SharingMonitor.NoticeTime;
+
+    public static Task RunAsync(IEnumerable<IServiceProvider> nodes, Func<Task>? resetDatabase, TimeSpan timeout) => TestDeadline.RunAsync(
+        timeout,
+        deadline => RunAsync([.. nodes.Select(services => new NodeReset(services))], resetDatabase, deadline),
+        awaited => $"Failed to reset Mesh within {timeout}: still waiting for {awaited}. A reset cancels running methods and steps, "
+            + "and waits for their end. Pass their cancellation tokens on, or let them end before the reset.");
+
+    private static async Task RunAsync(NodeReset[] nodes, Func<Task>? resetDatabase, TestDeadline deadline)
+    {
+        var storing = Array.Find(nodes, node => node.Store.Connection.IsOpen); // the nodes of a test share one store
+        var store = storing?.Store.Store;
+        if (store?.Nodes is { } table)
+        {
+            await ThrowIfSharedAsync(table, storing!.Runtime.ClusterId?.ToString(), deadline).ConfigureAwait(false);
+        }
+
+        Suspend(nodes);
+        try
+        {
+            // If the test has already dropped or emptied the tables, work that needs them cannot end before they are restored.
+            if (storing?.Store is { Connection.Provider.SupportsApplicationTables: true, Health: var health }
+                && !await health.CheckAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                await store!.ResetAsync(ResetDatabaseAsync, deadline.Token).ConfigureAwait(false);
+                await health.CheckAsync(deadline.Token).ConfigureAwait(false);
+                resetDatabase = null;
+            }
+
+            // The last commit of a key may start a step after the first pass has checked the steps.
+            await deadline.WaitUntilNoneAsync(StopWorkAsync).ConfigureAwait(false);
+            deadline.Awaited = "the method of a stream";
+            await Task.WhenAll(nodes.Select(node => node.CloseStreamsAsync())).WaitAsync(deadline.Token).ConfigureAwait(false);
+            await deadline.WaitUntilNoneAsync(StopWorkAsync).ConfigureAwait(false);
+
+            deadline.Awaited = "the store";
+            await (store?.ResetAsync(ResetDatabaseAsync, deadline.Token) ?? ResetDatabaseAsync()).ConfigureAwait(false);
+            await Task.WhenAll(nodes.Select(node => node.ForgetAsync())).WaitAsync(deadline.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            Array.ForEach(nodes, node => node.SetSuspended(false));
+        }
+
+        Array.ForEach(nodes, node => node.RewindListeners());
+
+        Task<string[]> StopWorkAsync() => Task.FromResult(nodes.SelectMany(node => node.StopWork()).ToArray());
+
+        async Task ResetDatabaseAsync()
+        {
+            deadline.Awaited = "the function resetDatabase, which must not use Mesh";
+            await (resetDatabase?.Invoke() ?? Task.CompletedTask).WaitAsync(deadline.Token).ConfigureAwait(false);
+            deadline.Awaited = "the store";
+        }
+    }
+
+    private static void Suspend(NodeReset[] nodes)
+    {
+        lock (SuspensionLock)
+        {
+            if (nodes.Any(node => node.Runtime.Node.IsResetting))
+            {
+                throw new InvalidOperationException(
+                    "Cannot reset Mesh, because another reset is running. Tests that share a node must not run in parallel.");
+            }
+
+            Array.ForEach(nodes, node => node.SetSuspended(true));
+        }
+    }
+
+    /// <summary>Watches the rows of other clusters until one is renewed or all have aged. An aborted test run leaves its row.</summary>
+    private static async Task ThrowIfSharedAsync(INodeTable table, string? cluster, TestDeadline deadline)
+    {
+        var ages = new Dictionary<string, TimeSpan>();
+        while (await ListOthersAsync(table, cluster).ConfigureAwait(false) is { Length: > 0 } others)
+        {
+            if (Array.Find(others, row => row.Age < ages.GetValueOrDefault(row.Id)) is { } running)
+            {
+                throw new InvalidOperationException(
+                    $"Cannot reset Mesh, because the node {running.Id} at {running.Address} uses the same database. Give each factory "
+                    + "and each test cluster its own database.");
+            }
+
+            ages = others.ToDictionary(row => row.Id, row => row.Age);
+            deadline.Awaited = $"the node {others[0].Id}, which has used the same database";
+            await Task.Delay(NodeTableInterval, deadline.Token).ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<NodeRow[]> ListOthersAsync(INodeTable table, string? cluster)
+    {
+        try
+        {
+            var rows = await table.ListAsync().ConfigureAwait(false);
+            return [.. rows.Where(row => row.Cluster != cluster && row.Age < MaxRowAge)];
+        }
+        catch (DatabaseException)
+        {
+            return []; // the test has already dropped or emptied the tables, or the reset will report the failure
+        }
+    }
+}

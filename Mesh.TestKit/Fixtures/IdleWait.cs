@@ -1,0 +1,82 @@
+using Mesh.Hosting;
+using Mesh.Services;
+using Mesh.Storage;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.TestKit.Fixtures;
+
+/// <summary>Waits until the nodes of a test have no background work that is running or due.</summary>
+internal static class IdleWait
+{
+    public static Task RunAsync(IServiceProvider[] nodes, TimeSpan timeout) => TestDeadline.RunAsync(
+        timeout,
+        deadline => deadline.WaitUntilNoneAsync(() => FindWorkAsync(nodes, deadline.Token)),
+        awaited => $"Mesh did not become idle within {timeout}: still waiting for {awaited}. Check for work that never ends, or that "
+            + "waits for the test or for its clock.");
+
+    private static async Task<string[]> FindWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
+    {
+        var commits = nodes.Sum(CountCommits);
+        string[] found = [.. nodes.SelectMany(DescribeRunning)];
+        if (found.Length > 0)
+        {
+            return found;
+        }
+
+        found = [.. await WakeStoredWorkAsync(nodes, cancellationToken).ConfigureAwait(false), .. nodes.SelectMany(DescribeRunning)];
+
+        // Work moves between the store and memory only through a commit. Without a commit, the searches cannot have missed any.
+        return found.Length > 0 || nodes.Sum(CountCommits) == commits ? found : ["keys that keep committing"];
+    }
+
+    private static long CountCommits(IServiceProvider node) =>
+        node.GetRequiredService<NodeStore>().Health.Commits.All.Sum(commits => commits.Count);
+
+    private static IEnumerable<KeyedHost> GetHosts(IServiceProvider node) =>
+        node.GetRequiredService<MeshRuntime>().Services.All.OfType<KeyedHost>();
+
+    /// <summary>Leaves out read-only calls, because listeners and callers that await a workflow always have one running.</summary>
+    private static IEnumerable<string> DescribeRunning(IServiceProvider node)
+    {
+        var running = GetHosts(node)
+            .Where(host => host.Background.Count.Running > 0 || host.Activations.Any(key => key.Value.GetRunning() is not null))
+            .Select(host => $"a method of '{host.Definition.Name}'")
+            .Concat(node.GetServices<IBackgroundWork>().SelectMany(work => work.DescribeRunning()));
+        return node.GetRequiredService<NodeStore>().Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true }
+            ? running.Append("events in memory")
+            : running;
+    }
+
+    /// <summary>Wakes the keys that have due work, so that the test does not wait for the sweep. Returns their descriptions.</summary>
+    private static async Task<IEnumerable<string>> WakeStoredWorkAsync(IServiceProvider[] nodes, CancellationToken cancellationToken)
+    {
+        var hosts = nodes.SelectMany(GetHosts).Where(host => host.Definition.IsDurable);
+        string[] services = [.. hosts.Select(host => host.Definition.Name).Distinct()];
+        if (services.Length == 0)
+        {
+            return [];
+        }
+
+        if (nodes.Select(node => node.GetRequiredService<NodeStore>()).FirstOrDefault(node => node.Connection.IsOpen) is not { } storing)
+        {
+            return ["the store to open"];
+        }
+
+        var (store, keys) = (storing.Store, new List<DurableKey>());
+        foreach (var service in await store.FindServicesWithMailAsync(services, cancellationToken).ConfigureAwait(false))
+        {
+            var found = await store.FindMailAsync(service, from: null, cancellationToken).ConfigureAwait(false);
+            keys.AddRange(found.Keys.Select(mail => mail.Key));
+        }
+
+        var due = storing.HoldsReminders ? [] : await store.FindServicesWithDueWorkAsync(services, cancellationToken).ConfigureAwait(false);
+        foreach (var service in due)
+        {
+            keys.AddRange((await store.FindDueAsync(service, from: null, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Keys);
+        }
+
+        keys.ForEach(key => storing.Notices?.TryAdd(key, isNewMessage: false));
+        return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
+    }
+}

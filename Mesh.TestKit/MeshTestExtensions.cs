@@ -1,0 +1,74 @@
+using Mesh.Hosting;
+using Mesh.TestKit.Fixtures;
+using Mesh.TypedServices;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh;
+
+/// <summary>Lets tests share the node of a <c>WebApplicationFactory</c>, and wait for its background work.</summary>
+public static class MeshTestExtensions
+{
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// Cancels all running work, and deletes all state, messages, reminders, timers, workflow instances, slots of limits, subscriptions
+    /// of keys, inbox IDs and stored replies, in the store and in memory.
+    /// </summary>
+    /// <param name="services">The factory's <c>Services</c>.</param>
+    /// <param name="resetDatabase">
+    /// Resets the application's tables while no work of Mesh runs. In PostgreSQL, the function may also empty Mesh's tables, or drop and
+    /// create the database. The function must not use Mesh.
+    /// </param>
+    /// <param name="timeout">The maximum real time. The default is 30 seconds.</param>
+    /// <exception cref="InvalidOperationException">The node or its database does not belong to the test alone.</exception>
+    /// <exception cref="TimeoutException">A method or a step has ignored its cancellation. The message names the service.</exception>
+    public static async Task ResetMeshAsync(this IServiceProvider services, Func<Task>? resetDatabase = null, TimeSpan? timeout = null)
+    {
+        if (GetTestDatabase(services, "reset Mesh").Doubt is { } doubt)
+        {
+            throw new InvalidOperationException(
+                $"Cannot reset Mesh in what may be a development database: {doubt}. {TestDatabase.Remedy}.");
+        }
+
+        var (state, store) = (services.GetRequiredService<IMeshState>(), services.GetRequiredService<NodeStore>());
+        var limit = timeout ?? DefaultTimeout;
+        if (resetDatabase is not null && store.Connection is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
+        {
+            await resetDatabase().ConfigureAwait(false); // creates the database that the node is waiting for
+            resetDatabase = null;
+        }
+
+        if (!state.Readiness.IsReady || store.Connection.Sharing.Status.MustWait)
+        {
+            await TestDeadline.RunAsync(
+                limit,
+                deadline => ReadyStart.WaitAsync(state, store, deadline.Token),
+                _ => $"Failed to reset Mesh within {limit}: {store.Connection.WaitReason ?? "the node is not ready"}.")
+                .ConfigureAwait(false);
+        }
+
+        await ClusterReset.RunAsync([services], resetDatabase, limit).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Waits until no message, event, reminder or workflow step is running or due, including the work that such work causes. The method
+    /// does not wait for work that is due later, such as a sleeping workflow or the retry of a failed message.
+    /// </summary>
+    /// <param name="services">The factory's <c>Services</c>.</param>
+    /// <param name="timeout">The maximum real time. The default is 30 seconds.</param>
+    /// <exception cref="InvalidOperationException">The node does not belong to a <c>WebApplicationFactory</c>.</exception>
+    /// <exception cref="TimeoutException">Work is still running. The message names the service.</exception>
+    public static Task WaitForMeshIdleAsync(this IServiceProvider services, TimeSpan? timeout = null)
+    {
+        GetTestDatabase(services, "wait until Mesh is idle");
+        return IdleWait.RunAsync([services], timeout ?? DefaultTimeout);
+    }
+
+    private static TestDatabase GetTestDatabase(IServiceProvider services, string operation)
+    {
+        ArgumentNullException.ThrowIfNull(services);
+        return services.GetService<TestDatabase>() ?? throw new InvalidOperationException(
+            $"Cannot {operation}, because these services have no node of a WebApplicationFactory. The application must call AddMesh on "
+            + "its host builder. With a MeshTestCluster, use the methods of the cluster.");
+    }
+}

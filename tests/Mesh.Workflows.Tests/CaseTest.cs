@@ -45,8 +45,8 @@ public abstract class CaseTest : WorkflowTest
 
     private bool _isDeployed;
 
-    protected CaseTest(ITestOutputHelper output)
-        : base(output) => Configure = mesh =>
+    protected CaseTest(ITestOutputHelper output, SharedWorkflowClusters? shared = null)
+        : base(output, shared) => Configure = mesh =>
         {
             _ = _isDeployed ? mesh.AddWorkflow<ICase, SecondBuild>(Options) : mesh.AddWorkflow<ICase, FirstBuild>(Options);
             ConfigureMore(mesh.AddLimit(Limit, LimitSettings));

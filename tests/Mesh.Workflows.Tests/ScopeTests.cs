@@ -6,9 +6,9 @@ using Microsoft.Extensions.Time.Testing;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>Each attempt has its own scope, however the step reaches its services. The nodes do not replay, as in production.</summary>
-public sealed class ScopeTests
+public sealed class ScopeTests(SharedClusters clusters) : IClassFixture<SharedClusters>
 {
-    private readonly ConcurrentQueue<UnitOfWork> _units = new();
+    private ConcurrentQueue<UnitOfWork> _units = new();
 
     [MeshService("booking")]
     internal interface IBooking : IWorkflow<string, string>;
@@ -65,7 +65,7 @@ public sealed class ScopeTests
     private async Task<string?> RunAsync<TWorkflow>(string path)
         where TWorkflow : class
     {
-        await using var cluster = await MeshTestCluster.StartAsync(
+        var cluster = await clusters.GetAsync(typeof(TWorkflow), () => MeshTestCluster.StartAsync(
             1, new FakeTimeProvider(), mesh => mesh.AddWorkflow<IBooking, TWorkflow>(), new()
             {
                 Hocon = "mesh.workflows.always-replay = off",
@@ -77,7 +77,8 @@ public sealed class ScopeTests
                     .AddScoped<Audit>()
                     .AddScoped<Rows>()
                     .AddKeyedScoped<UnitOfWork>("archive"),
-            });
+            }));
+        _units = cluster.Nodes[0].Services.GetRequiredService<ConcurrentQueue<UnitOfWork>>();
         var booking = cluster.Get<IBooking>("1");
         await booking.StartAsync(path);
         return (await cluster.RunToEnd(booking)).Result;

@@ -6,12 +6,12 @@ namespace Mesh.Workflows.Tests;
 /// <summary>
 /// The samples that "Coming from Temporal" lists for views, requests, restarts, checkpoints and filters. Each test has a sample's name.
 /// </summary>
-public sealed class TemporalSampleTests : CaseTest
+public sealed class TemporalSampleTests : CaseTest, IClassFixture<SharedWorkflowClusters>
 {
     private static readonly TimeSpan Hour = TimeSpan.FromHours(1);
 
-    public TemporalSampleTests(ITestOutputHelper output)
-        : base(output) => ConfigureMore = mesh => mesh
+    public TemporalSampleTests(ITestOutputHelper output, SharedWorkflowClusters shared)
+        : base(output, shared) => ConfigureMore = mesh => mesh
             .AddWorkflow<ILoyalty, LoyaltyWorkflow>()
             .AddWorkflow<IAlarm, AlarmWorkflow>()
             .AddWorkflow<ICharge, ChargeWorkflow>()

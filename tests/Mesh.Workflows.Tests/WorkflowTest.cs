@@ -8,14 +8,14 @@ using Xunit.Abstractions;
 namespace Mesh.Workflows.Tests;
 
 /// <summary>A cluster that runs a script as the workflow <c>job</c>, and can be deployed again with another script.</summary>
-public abstract class WorkflowTest(ITestOutputHelper output) : IAsyncLifetime
+public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClusters? shared = null) : IAsyncLifetime
 {
     protected const string Key = "42";
 
     protected static readonly TimeSpan Day = TimeSpan.FromDays(1);
     protected static readonly TimeSpan Timeout = TimeSpan.FromMinutes(1);
 
-    private readonly Scripts _scripts = new();
+    private readonly Scripts _scripts = shared?.Scripts ?? new();
     private Action<MeshBuilder> _addWorkflow = _ => { };
     private MeshTestCluster? _cluster;
 
@@ -24,7 +24,7 @@ public abstract class WorkflowTest(ITestOutputHelper output) : IAsyncLifetime
 
     internal IWorkflowOperations Operations => Cluster.Nodes[0].Services.GetRequiredService<IWorkflowOperations>();
 
-    protected FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
+    protected FakeTimeProvider Clock { get; } = shared?.Clock ?? new(new DateTimeOffset(2030, 1, 1, 0, 0, 0, TimeSpan.Zero));
 
     protected ConcurrentQueue<string> Log { get; } = new();
 
@@ -37,9 +37,15 @@ public abstract class WorkflowTest(ITestOutputHelper output) : IAsyncLifetime
     /// <summary>Further settings of the nodes that start afterward.</summary>
     protected Action<MeshBuilder> Configure { get; set; } = _ => { };
 
+    private WorkflowTest? CurrentTest => shared is null ? this : shared.CurrentTest;
+
     public Task InitializeAsync() => Task.CompletedTask;
 
-    public Task DisposeAsync() => _cluster?.DisposeAsync().AsTask() ?? Task.CompletedTask;
+    public Task DisposeAsync()
+    {
+        shared?.CurrentTest = null;
+        return shared is null && _cluster is not null ? _cluster.DisposeAsync().AsTask() : Task.CompletedTask;
+    }
 
     protected static void AssertBlocked<T>(WorkflowStatus<T> status, string code, params string[] parts)
     {
@@ -60,16 +66,16 @@ public abstract class WorkflowTest(ITestOutputHelper output) : IAsyncLifetime
     protected async Task StartClusterAsync(Script script, int nodes = 1, string hocon = "")
     {
         Use<FirstBuild>(script);
-        _cluster = await MeshTestCluster.StartAsync(nodes, Clock, ConfigureNode, new()
+        shared?.CurrentTest = this;
+        _cluster = await (shared?.GetAsync((nodes, hocon), StartNewAsync) ?? StartNewAsync());
+        shared?.Scripts.Effects.Clear();
+
+        Task<MeshTestCluster> StartNewAsync() => MeshTestCluster.StartAsync(nodes, Clock, mesh => CurrentTest!.ConfigureNode(mesh), new()
         {
             Hocon = hocon,
             Timeout = Timeout,
             Services = services => services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(typeof(WorkflowRule), DisabledRules),
-            Log = line =>
-            {
-                Log.Enqueue(line);
-                output.WriteLine(line);
-            },
+            Log = line => CurrentTest?.WriteLog(line),
         });
     }
 
@@ -127,6 +133,12 @@ public abstract class WorkflowTest(ITestOutputHelper output) : IAsyncLifetime
     {
         _scripts.ByClass[typeof(TBuild)] = script;
         _addWorkflow = mesh => mesh.AddWorkflow<IJob, TBuild>();
+    }
+
+    private void WriteLog(string line)
+    {
+        Log.Enqueue(line);
+        output.WriteLine(line);
     }
 
     private void ConfigureNode(MeshBuilder mesh)

@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
-public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
+public sealed class QueryTests(ITestOutputHelper output, SharedShelf shelf) : ClusterTest(output), IClassFixture<SharedShelf>
 {
     public static TheoryData<Expression<Func<Item, bool>>> Unanswerable =>
     [
@@ -33,7 +33,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task AQueryClaimsNoKey()
     {
-        await using var cluster = await StartAsync();
+        var cluster = await shelf.GetAsync();
         await WriteAsAnotherBuildAsync(cluster, "a", """{"stock":1}""");
 
         Assert.Equal(["a"], await KeysAsync(cluster.Query<IShelf, Item>().Where(item => item.Stock == 1)));
@@ -45,7 +45,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task InvalidQueriesAreRefusedWithTheirRemedy()
     {
-        await using var cluster = await StartAsync();
+        var cluster = await shelf.GetAsync();
         var query = cluster.Query<IShelf, Item>();
         await cluster.Get<IShelf>("a").Put(new());
         await cluster.Get<IShelf>("b").Put(new());
@@ -62,7 +62,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task AnIndexOnManyExistingKeysIsRefusedUntilItIsBuilt()
     {
-        await using var cluster = await StartAsync();
+        var cluster = await shelf.GetAsync();
         var query = cluster.Query<IShelf, Item>().Where(item => item.Stock >= 0);
         Assert.Equal(0, await query.CountAsync());
         await Task.WhenAll(Enumerable.Range(0, 6_000).Select(number => WriteAsAnotherBuildAsync(cluster, $"k{number}", """{"stock":1}""")));
@@ -91,7 +91,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task LongStringsAreFoundByEqualityAndByPrefix()
     {
-        await using var cluster = await StartAsync();
+        var cluster = await shelf.GetAsync();
         var (query, start) = (cluster.Query<IShelf, Item>(), new string('ä', 5_000));
         await cluster.Get<IShelf>("a").Put(new() { Name = start + "a" });
         await cluster.Get<IShelf>("b").Put(new() { Name = start + "b" });
@@ -104,7 +104,7 @@ public sealed class QueryTests(ITestOutputHelper output) : ClusterTest(output)
     [Fact]
     public async Task APageOfLargeStatesEndsEarlyAndContinues()
     {
-        await using var cluster = await StartAsync();
+        var cluster = await shelf.GetAsync();
         foreach (var key in "abcde")
         {
             await cluster.Get<IShelf>($"{key}").Put(new() { Note = new('x', 200_000) });

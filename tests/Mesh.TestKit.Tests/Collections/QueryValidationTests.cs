@@ -8,7 +8,7 @@ using Xunit.Abstractions;
 
 namespace Mesh.TestKit.Tests.Collections;
 
-public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest(output)
+public sealed class QueryValidationTests(ITestOutputHelper output, SharedShelf shelf) : ClusterTest(output), IClassFixture<SharedShelf>
 {
     [Theory]
     [InlineData("acme/", "b", "")]
@@ -17,7 +17,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [InlineData("acme/", "acme/b", "acme/b1")]
     public async Task WithKeyPrefix_CalledTwice_AppliesBothPrefixes(string first, string second, string expected)
     {
-        await using var cluster = await StartWithKeysAsync("acme/a1", "acme/b1", "another/1", "beta/1");
+        var cluster = await GetWithKeysAsync("acme/a1", "acme/b1", "another/1", "beta/1");
 
         var query = cluster.Query<IShelf, Item>().WithKeyPrefix(first).WithKeyPrefix(second).Where(item => item.Stock > 0).OrderByKey();
 
@@ -29,7 +29,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [Fact]
     public async Task GetPage_TokenOfOtherConditions_IsRefused()
     {
-        await using var cluster = await StartWithKeysAsync("a", "b");
+        var cluster = await GetWithKeysAsync("a", "b");
         var all = cluster.Query<IShelf, Item>().OrderByKey();
         var token = (await all.Where(item => item.Stock > 0 && item.Color == Color.Red).GetPageAsync(1)).ContinuationToken;
 
@@ -54,7 +54,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [Fact]
     public async Task GetPage_TimeBoundMovesBetweenPages_Continues()
     {
-        await using var cluster = await StartWithKeysAsync("a", "b");
+        var cluster = await GetWithKeysAsync("a", "b");
         var all = cluster.Query<IShelf, Item>();
         var token = (await all.Where(item => item.Added < Clock.GetUtcNow()).GetPageAsync(1)).ContinuationToken;
 
@@ -66,7 +66,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [Fact]
     public async Task GetPage_TokenOfRelease13_Continues()
     {
-        await using var cluster = await StartWithKeysAsync("a", "b");
+        var cluster = await GetWithKeysAsync("a", "b");
 
         var page = await cluster.Query<IShelf, Item>().Where(item => item.Stock > 0).GetPageAsync(1, "NA7RzgADAYEBYQ");
 
@@ -76,7 +76,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [Fact]
     public async Task GetPage_UnrelatedType_IsRefused()
     {
-        await using var cluster = await StartWithKeysAsync("a");
+        var cluster = await GetWithKeysAsync("a");
 
         var error = await Assert.ThrowsAsync<MeshException>(() => cluster.Query<IShelf, Customer>().GetPageAsync().AsTask());
 
@@ -87,7 +87,7 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
     [Fact]
     public async Task GetPage_TypeWithSomeMembers_ReadsThemEvenIfNoKeyHasStoredThem()
     {
-        await using var cluster = await StartWithKeysAsync("a");
+        var cluster = await GetWithKeysAsync("a");
         await cluster.Database.ClaimAsync([new(new("shelf", "old"), 1)]);
         await cluster.Database.CommitAsync([new() { Before = new(new("shelf", "old"), 1, 0), State = """{"note":"x"}"""u8.ToArray() }]);
         var query = cluster.Query<IShelf, StockView>();
@@ -112,9 +112,9 @@ public sealed class QueryValidationTests(ITestOutputHelper output) : ClusterTest
             node.Queries);
     }
 
-    private async Task<MeshTestCluster> StartWithKeysAsync(params string[] keys)
+    private async Task<MeshTestCluster> GetWithKeysAsync(params string[] keys)
     {
-        var cluster = await StartAsync(mesh => mesh.AddService<IShelf, ShelfService>());
+        var cluster = await shelf.GetAsync();
         foreach (var key in keys)
         {
             await cluster.Get<IShelf>(key).Put(new() { Stock = 1 });

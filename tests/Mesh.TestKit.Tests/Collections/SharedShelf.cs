@@ -1,0 +1,13 @@
+using Mesh.Tests.Support;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Mesh.TestKit.Tests.Collections;
+
+/// <summary>One cluster with the shelf service for the tests of a class.</summary>
+public sealed class SharedShelf : SharedClusters
+{
+    public Task<MeshTestCluster> GetAsync() => GetAsync(
+        typeof(IShelf),
+        () => MeshTestCluster.StartAsync(
+            1, new FakeTimeProvider(), mesh => mesh.AddService<IShelf, ShelfService>(), new() { Timeout = TimeSpan.FromMinutes(1) }));
+}

@@ -67,7 +67,8 @@ public static class MeshTestExtensions
     private static TestDatabase GetTestDatabase(IServiceProvider services, string operation)
     {
         ArgumentNullException.ThrowIfNull(services);
-        return services.GetService<TestDatabase>() ?? throw new InvalidOperationException(
+        var database = services.GetService<MeshRuntime>() is null ? null : services.GetService<TestDatabase>();
+        return database ?? throw new InvalidOperationException(
             $"Cannot {operation}, because these services have no node of a WebApplicationFactory. The application must call AddMesh on "
             + "its host builder. With a MeshTestCluster, use the methods of the cluster.");
     }

@@ -40,6 +40,11 @@ public static class MeshOutboxHosting
             throw new MeshConfigurationException([.. mesh.Faults]);
         }
 
+        if (ProgramUnderTest.IsRunning())
+        {
+            services.AddSingleton(new TestDatabase(builder.Configuration, services));
+        }
+
         var hocon = ProgramConfig.Load(mesh, builder).Hocon;
         services.AddSingleton(new ServiceRegistrations(services)).AddSingleton(mesh.Features).AddSingleton(new TypedServiceSet([]));
         mesh.Calls.AddTo(services, mesh.Json);
@@ -64,7 +69,7 @@ public static class MeshOutboxHosting
             ?? throw new InvalidOperationException(
                 "Cannot send messages, because AddMeshOutbox has no database. Call UsePostgresCluster with the nodes' connection string.");
         var state = new StateOptions(new PostgresStoreProvider(connectionString));
-        return (mesh.Postgres?.ApplyTo(state, provider) ?? state).Provider!;
+        return (mesh.Postgres ?? new()).ApplyTo(state, provider).Provider!;
     }
 
     private static OutboxSettings CreateSettings(MeshBuilder mesh, Config hocon, IServiceProvider provider)

@@ -34,7 +34,7 @@ internal static class IdleWait
         node.GetRequiredService<NodeStore>().Health.Commits.All.Sum(commits => commits.Count);
 
     private static IEnumerable<KeyedHost> GetHosts(IServiceProvider node) =>
-        node.GetRequiredService<MeshRuntime>().Services.All.OfType<KeyedHost>();
+        node.GetRequiredService<MeshRuntime>().Services.Keyed;
 
     /// <summary>Leaves out read-only calls, because listeners and callers that await a workflow always have one running.</summary>
     private static IEnumerable<string> DescribeRunning(IServiceProvider node)

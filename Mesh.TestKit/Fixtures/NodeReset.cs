@@ -24,7 +24,7 @@ internal sealed class NodeReset(IServiceProvider services)
     {
         Runtime.Node.IsResetting = isSuspended;
         Runtime.Router.IsSuspended = isSuspended ? IsSuspended : null;
-        foreach (var host in Runtime.Services.All.OfType<KeyedHost>())
+        foreach (var host in Runtime.Services.Keyed)
         {
             host.IsSuspended = isSuspended;
         }
@@ -37,7 +37,7 @@ internal sealed class NodeReset(IServiceProvider services)
         Array.ForEach(_background, work => work.Discard());
         foreach (var host in Runtime.Services.All.Where(host => IsSuspended(host.Definition.Name)))
         {
-            var isUnloaded = host is not KeyedHost keyed || TryUnload(keyed);
+            var isUnloaded = host.Keyed is not { } keyed || TryUnload(keyed);
             if (host.Pending > 0)
             {
                 Runtime.Services.CancelAll(host.Definition.Name);

@@ -55,7 +55,8 @@ internal sealed class SqliteDatabase : IStateDatabase
     public async Task ResetAsync(Func<Task> resetDatabase, CancellationToken cancellationToken)
     {
         await resetDatabase().ConfigureAwait(false);
-        await _writer!.WriteAsync(isDurable: false, session => DataTables.All.Sum(table => session.Execute($"delete from {table}")))
+        await _writer!.WriteAsync(
+            isDurable: false, session => DataTables.All.Sum(table => session.Execute($"delete from {table}")), cancellationToken)
             .ConfigureAwait(false);
     }
 

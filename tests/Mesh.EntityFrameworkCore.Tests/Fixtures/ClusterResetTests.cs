@@ -97,7 +97,7 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
 
             _effects.All.Clear();
             await Assert.AllAsync(calls, call => Assert.ThrowsAnyAsync<Exception>(() => call));
-            Assert.Equal(0, cluster.Nodes.Sum(node => node.Runtime.Services.All.Sum(host => host.Keys)));
+            Assert.Equal(0, cluster.Nodes.Sum(node => node.Runtime.Services.Keyed.Sum(host => host.Keys)));
             await cluster.Get<IDesk>("a").Announce("for a former subscriber");
             await cluster.WaitUntilIdleAsync();
             _clock.Advance(TimeSpan.FromMinutes(61));
@@ -128,6 +128,8 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
             await cluster.Get<ILetter>($"{job}").StartAsync("endless");
         }
 
+        await cluster.SendAsync(messages => messages.To<IPorter>("a").Send(porter => porter.Carry("heavy")));
+        await _effects.WaitForAsync("heavy");
         var running = cluster.Get<IDesk>("held").Hold(observesToken: true).AsTask();
         await _effects.WaitForAsync("holding");
         await _effects.WaitForAsync("endless");

@@ -46,6 +46,24 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
         (services, options) => options.UseNpgsql(services.GetRequiredService<NpgsqlDataSource>())));
 
     [PostgresFact]
+    public async Task Override_ApplicationOnlySends_MovesTheOutbox()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var worker = new OfficeFactory(database);
+        await using var sender = new OfficeFactory(development: null, web => Override(web.UseSetting("OnlySends", "true"), database));
+        await worker.Services.ResetMeshAsync();
+
+        await sender.UseDbAsync(db =>
+        {
+            db.Messages().To<IPorter>("a").Send(porter => porter.Carry("parcel"));
+            return db.SaveChangesAsync();
+        });
+        await worker.Services.WaitForMeshIdleAsync();
+
+        Assert.Equal(["parcel"], worker.Effects.All);
+    }
+
+    [PostgresFact]
     public async Task Override_NotPostgres_FailsBeforeTouchingTheDatabase()
     {
         var development = await postgres.CreateDatabaseAsync();

@@ -20,12 +20,15 @@ internal static class OfficeApp
         var builder = WebApplication.CreateBuilder(args);
         builder.Services.AddSingleton<Effects>();
         builder.Services.AddDbContext<OfficeDb>(options => options.UseNpgsql(builder.Configuration[Setting]).UseMeshOutbox());
-        builder.AddMesh(mesh => AddServices(mesh.UsePostgresCluster(builder.Configuration.GetConnectionString("office")!)));
+        _ = builder.Configuration["OnlySends"] is null ? builder.AddMesh(Configure) : builder.AddMeshOutbox(Configure);
         builder.Build().Run();
+
+        void Configure(MeshBuilder mesh) => AddServices(mesh.UsePostgresCluster(builder.Configuration.GetConnectionString("office")!));
     }
 
     public static void AddServices(MeshBuilder mesh) => mesh
         .AddService<IDesk, DeskService>()
+        .AddService<IPorter, PorterService>()
         .AddWorkflow<ILetter, LetterJob>(letter => letter.MaxConcurrentSteps = 1)
         .AddLimit("post", limit => limit.Concurrency = 2);
 }

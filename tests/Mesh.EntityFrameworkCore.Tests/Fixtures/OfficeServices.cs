@@ -43,6 +43,13 @@ public interface IBell
     IAsyncEnumerable<int> Watch(CancellationToken cancellationToken = default);
 }
 
+/// <summary>A stateless receiver of messages.</summary>
+[MeshService("porter")]
+public interface IPorter
+{
+    ValueTask Carry(string text, CancellationToken cancellationToken = default);
+}
+
 [MeshService("letter")]
 public interface ILetter : IWorkflow<string>;
 
@@ -152,6 +159,18 @@ public sealed class BellService(IState<Tally> state, IEvents events, Effects eff
         yield return 1;
         await effects.Released.Task.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         effects.All.Enqueue("stream ended");
+    }
+}
+
+public sealed class PorterService(Effects effects) : IPorter
+{
+    public async ValueTask Carry(string text, CancellationToken cancellationToken)
+    {
+        effects.All.Enqueue(text);
+        if (text == "heavy")
+        {
+            await effects.Released.Task.WaitAsync(cancellationToken);
+        }
     }
 }
 

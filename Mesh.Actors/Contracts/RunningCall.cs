@@ -37,7 +37,7 @@ internal sealed class RunningCall(string service, string key, CallChain? caller)
     /// <summary>What code without access to the method's parameters must find, such as the method's transaction; usually null.</summary>
     public IAmbientPart? Part { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions, as an endpoint does.</summary>
+    /// <summary>Whether the service adds nothing to the key's commit, so that its code owns its transactions.</summary>
     public bool IsStateless { get; set; }
 
     /// <summary>Passes a chain on to the requests of the current code, which is not a key's method.</summary>

@@ -137,8 +137,8 @@ internal sealed class TrackedMessages
         tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
         try
         {
-            transaction.Changes =
-                [.. tracker.Entries().Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName)];
+            transaction.Changes = [.. tracker.Entries()
+                .Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName)];
         }
         finally
         {
@@ -176,7 +176,8 @@ internal sealed class TrackedMessages
             return session.Transactions.Current?.TransactionId;
         }
 
-        return (object?)context.Database.CurrentTransaction?.TransactionId ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+        return (object?)context.Database.CurrentTransaction?.TransactionId
+            ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
     }
 
     private bool WasRolledBack(TrackedMessage message) => message is { SentIn: { IsCommitted: false } sentIn, Row.State: EntityState.Added }

@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore.ChangeTracking;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>The unsaved changes that a context had when its transaction was rolled back.</summary>
-/// <remarks>EF Core keeps them, so that the application can save again. Mesh's own save at the end of a method must not store them.</remarks>
+/// <remarks>EF Core keeps them, so that the application can save again. Mesh's final save must not store them.</remarks>
 internal sealed class RolledBackChanges(DbContext context)
 {
     private readonly Dictionary<object, (EntityState State, PropertyValues Values)> _changes = new(ReferenceEqualityComparer.Instance);

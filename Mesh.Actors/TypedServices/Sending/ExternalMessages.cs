@@ -26,7 +26,7 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
 
     public SenderStore Store => store;
 
-    /// <summary>Refuses a send beside a stateful method's commit. That send would look atomic with the key's state, and would not be.</summary>
+    /// <summary>Refuses a send beside a stateful method's commit. That send would only look atomic with the key's state.</summary>
     /// <param name="operation">The API that the application has used.</param>
     /// <param name="remedy">What to do, besides using <see cref="IMessages"/>.</param>
     public static void ThrowIfInStatefulMethod(string operation, string remedy = "")
@@ -80,7 +80,10 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
     {
         foreach (var (_, check) in messages)
         {
-            await (check?.AuthorizeAsync() ?? default).ConfigureAwait(false);
+            if (check is not null)
+            {
+                await check.AuthorizeAsync().ConfigureAwait(false);
+            }
         }
 
         var timeout = _deadlines.At(clock.Monotonic() + CountTimeout);

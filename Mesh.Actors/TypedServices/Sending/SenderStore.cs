@@ -3,7 +3,7 @@ using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
-/// <summary>The store of code that sends from outside a key. The first send opens it, so a send needs no running node. Thread-safe.</summary>
+/// <summary>The store of code that sends from outside a key. The first send opens it, so no node needs to run. Thread-safe.</summary>
 internal abstract class SenderStore : IAsyncDisposable, IDisposable
 {
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(15);

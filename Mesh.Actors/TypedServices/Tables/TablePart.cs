@@ -362,7 +362,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
 
             await using (_scope.ConfigureAwait(false))
             {
-                await (_session?.OnEndedAsync(outcome) ?? default).ConfigureAwait(false);
+                if (_session is not null)
+                {
+                    await _session.OnEndedAsync(outcome).ConfigureAwait(false);
+                }
             }
         }
         catch (Exception exception) // the application's services may throw anything, and the call's outcome is already decided

@@ -52,12 +52,14 @@ public sealed class AccessPathTests(SharedPostgres postgres) : IClassFixture<Sha
         (string Tenant, string Role)[] users = [("globex", "admin"), ("acme", "guest"), ("acme", "clerk"), ("acme", "admin")];
         await Task.WhenAll(places.SelectMany(place => ((string[])["context", "interceptor", "outbox"]).Select(async how =>
         {
-            var results = await Task.WhenAll(users.Select(user => RunAsync(connection, user.Tenant, key => place.Send(how, key, user.Role))));
+            var results = await Task.WhenAll(
+                users.Select(user => RunAsync(connection, user.Tenant, key => place.Send(how, key, user.Role))));
             Assert.Equal($"{how}: {place.Expected}", $"{how}: {string.Join(' ', results)}");
         })));
 
         void Register(IServiceCollection services) => services.AddSingleton(_reached).AddScoped<SendingInterceptor>().AddDbContext<ShopDb>(
-            (scope, options) => options.UseNpgsql(connection).UseMeshOutbox().AddInterceptors(scope.GetRequiredService<SendingInterceptor>()));
+            (scope, options) => options.UseNpgsql(connection).UseMeshOutbox()
+                .AddInterceptors(scope.GetRequiredService<SendingInterceptor>()));
     }
 
     private static MeshBuilder Secure(MeshBuilder mesh) => mesh.AddAuthorization().AddContext<Tenant>().AddFilter<TenantFilter>();

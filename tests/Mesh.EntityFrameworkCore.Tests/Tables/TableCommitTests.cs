@@ -202,7 +202,8 @@ public sealed class TableCommitTests(StockFixture fixture)
         var key = AddWriter();
         await Stock.Get(key).Change();
         await Assert.ThrowsAsync<MeshException>(async () =>
-            await Stock.Get(Stock.Scripts.Add(run => run.Db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable))).Change());
+            await Stock.Get(Stock.Scripts.Add(run => run.Db.Database.BeginTransactionAsync(System.Data.IsolationLevel.Serializable)))
+                .Change());
 
         await UseContextsAsync(Contexts);
 

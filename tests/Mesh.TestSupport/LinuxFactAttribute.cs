@@ -34,4 +34,8 @@ internal static class Requires
 
     public static string? GetSkipReason(string requirement) =>
         OperatingSystem.IsLinux() ? null : $"This test runs only on Linux, because it needs {requirement}.";
+
+    /// <summary>Returns why a test that needs a Linux program is skipped, or null. In CI on Linux, such a test fails instead.</summary>
+    public static string? GetSkipReason(bool isInstalled, string advice) =>
+        GetSkipReason(Programs) ?? (isInstalled || Environment.GetEnvironmentVariable("CI") == "true" ? null : advice);
 }

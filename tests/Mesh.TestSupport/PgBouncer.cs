@@ -9,12 +9,13 @@ public sealed class PgBouncer : IAsyncLifetime
     public const int PoolSize = 4;
 
     private const string Program = "/usr/sbin/pgbouncer";
+    private const string NotInstalled = "PgBouncer is not installed: apt-get install pgbouncer";
 
     private readonly PostgresServer _server = new();
     private Process? _pooler;
 
     /// <summary>Why its tests are skipped, or null.</summary>
-    public static string? Missing { get; } = PostgresServer.Missing ?? (File.Exists(Program) ? null : "PgBouncer is not installed: apt-get install pgbouncer");
+    public static string? Missing { get; } = PostgresServer.Missing ?? Requires.GetSkipReason(File.Exists(Program), NotInstalled);
 
     public string ConnectionTo(string database) => $"Host={_server.SocketDirectory};Port=6432;Database={database};Username=mesh";
 
@@ -27,6 +28,7 @@ public sealed class PgBouncer : IAsyncLifetime
             return;
         }
 
+        Assert.True(File.Exists(Program), NotInstalled);
         await _server.InitializeAsync();
         var settings = Path.Combine(_server.SocketDirectory, "pgbouncer.ini");
         await File.WriteAllTextAsync(settings, $"""

@@ -5,10 +5,12 @@ namespace Mesh.Tests.Support;
 /// <summary>A PostgreSQL of the tests' own, in a temporary directory and on a Unix socket. It ends with this process, however that ends.</summary>
 public sealed class PostgresServer : IAsyncLifetime
 {
+    private const string NotInstalled = "PostgreSQL is not installed: apt-get install postgresql";
+
     /// <summary>The folder with <c>initdb</c>: <c>POSTGRES_BIN</c>, to test another version, or else Debian's newest.</summary>
     private static readonly string? Binaries = Environment.GetEnvironmentVariable("POSTGRES_BIN") is { Length: > 0 } given ? given
         : Directory.Exists("/usr/lib/postgresql")
-        ? Directory.GetDirectories("/usr/lib/postgresql").Select(version => Path.Combine(version, "bin")).Where(Directory.Exists).Max()
+        ? Directory.GetDirectories("/usr/lib/postgresql").Select(version => Path.Combine(version, "bin")).Where(HasServer).Max()
         : null;
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-pg-").FullName;
@@ -23,8 +25,7 @@ public sealed class PostgresServer : IAsyncLifetime
     internal PostgresServer(PostgresServer primary) => _primary = primary;
 
     /// <summary>Why the tests of PostgreSQL are skipped, or null.</summary>
-    public static string? Missing { get; } =
-        Requires.GetSkipReason(Requires.Programs) ?? (Binaries is null ? "PostgreSQL is not installed: apt-get install postgresql" : null);
+    public static string? Missing { get; } = Requires.GetSkipReason(HasServer(Binaries), NotInstalled);
 
     /// <summary>The directory of its socket.</summary>
     public string SocketDirectory => _directory;
@@ -39,6 +40,7 @@ public sealed class PostgresServer : IAsyncLifetime
             return;
         }
 
+        Assert.True(HasServer(Binaries), NotInstalled);
         var data = Path.Combine(_directory, "data");
         if (Environment.IsPrivilegedProcess)
         {
@@ -82,6 +84,9 @@ public sealed class PostgresServer : IAsyncLifetime
         await StopAsync();
         Directory.Delete(_directory, recursive: true);
     }
+
+    /// <summary>Returns whether a folder has the server's programs. The package with only the client creates the same folder.</summary>
+    private static bool HasServer(string? folder) => folder is not null && File.Exists(Path.Combine(folder, "initdb"));
 
     private static string Program(string name) => Path.Combine(Binaries!, name);
 

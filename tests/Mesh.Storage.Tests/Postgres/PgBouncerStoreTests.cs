@@ -19,6 +19,27 @@ public sealed class PgBouncerStoreTests(PgBouncer pooler) : StoreContract(new Po
             Assert.Equal("on00", await command.ExecuteScalarAsync()); // a prepared one might run in the place of theirs
         }
     }
+
+    /// <summary>Each test has its own pool in PgBouncer. Pools that stayed open would use up the server's 100 connections.</summary>
+    [StoreFact]
+    public async Task TestDatabase_Disposed_LeavesNoConnectionInThePooler()
+    {
+        string countConnections;
+        await using (var other = new PooledTestDatabase(pooler))
+        {
+            await other.PrepareAsync();
+            await using (var connection = new Npgsql.NpgsqlConnection($"{other.ConnectionString};Pooling=false"))
+            {
+                await connection.OpenAsync();
+                countConnections = $"select count(*) from pg_stat_activity where datname = '{connection.Database}'";
+            }
+
+            Assert.NotEqual(0L, await Beside.QueryAsync(countConnections));
+        }
+
+        await Eventually.Async(
+            async () => await Beside.QueryAsync(countConnections) is 0L, () => "a connection is still open", TimeSpan.FromMinutes(1));
+    }
 }
 
 [Collection(PgBouncerTests.Name)]

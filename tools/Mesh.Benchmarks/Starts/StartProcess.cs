@@ -34,7 +34,7 @@ internal static class StartProcess
             var output = await process.StandardOutput.ReadToEndAsync(cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
             return process.ExitCode == 0
-                ? JsonSerializer.Deserialize<StartSample[]>(output.TrimEnd().Split('\n')[^1])!
+                ? JsonSerializer.Deserialize<StartSample[]>(output.Split('\n').Single(HasSamples))!
                 : throw new NodeFailedException(contender.Name, $"exited with code {process.ExitCode}: {output}");
         }
         finally
@@ -58,6 +58,9 @@ internal static class StartProcess
 
         Console.WriteLine(JsonSerializer.Serialize(samples));
     }
+
+    /// <summary>Returns whether a line has the samples. A contender may write log lines to the same output.</summary>
+    private static bool HasSamples(string line) => line.StartsWith("[{", StringComparison.Ordinal);
 
     private static double GetCpuSeconds() => Environment.CpuUsage.TotalTime.TotalSeconds;
 }

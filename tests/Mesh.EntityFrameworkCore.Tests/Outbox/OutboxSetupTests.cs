@@ -45,6 +45,7 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
         await SaveAndExpectAsync(app, db);
     }
 
+#if !LOWEST_DEPENDENCIES
     [PostgresFact]
     public async Task Aspire_PooledContextWithRetries_Delivers()
     {
@@ -72,6 +73,7 @@ public sealed class OutboxSetupTests(SharedPostgres postgres) : IClassFixture<Sh
 
         await SaveAndExpectAsync(app, app.CreateContext());
     }
+#endif
 
     [PostgresFact]
     public async Task LazyLoadingProxiesAndNoTracking_Save_Delivers()

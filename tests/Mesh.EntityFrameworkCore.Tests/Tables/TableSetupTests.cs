@@ -22,6 +22,7 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
         services.AddPooledDbContextFactory<StockDb>(options =>
             options.UseNpgsql($"{database};Max Auto Prepare=20;Auto Prepare Min Usages=1")));
 
+#if !LOWEST_DEPENDENCIES
     [PostgresFact]
     public Task AspireRegistration_WritesInTheCommit() => AssertWorksAsync((services, database) =>
     {
@@ -34,6 +35,7 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
             services.Add(registration);
         }
     });
+#endif
 
     [PostgresFact]
     public async Task Filter_TurnsADeadlockIntoARefusalOrHidesIt_TheMethodRunsAgain()

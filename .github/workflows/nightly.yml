@@ -20,7 +20,7 @@ jobs:
         steps:
           - simulations handovers
           - banks
-          - topics workflows features properties unoptimized
+          - topics workflows features properties lowest unoptimized bare
           - format fuzzing prometheus benchmarks http shop wine
           - faults safeguards backlogs
           - bank replicas events alerts

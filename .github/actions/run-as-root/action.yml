@@ -10,13 +10,12 @@ runs:
     - shell: bash
       env:
         COMMAND: ${{ inputs.command }}
+        CI_FORBID_SKIPS: 'true' # a runner has every tool, so a skipped suite is a failure
       run: |
         # Root uses the runner's home folder, and with it the cache of NuGet packages. The runner gets its files back afterward.
         trap 'sudo chown -R "$USER" "$GITHUB_WORKSPACE" "$HOME/.nuget"' EXIT
         mkdir -p "$HOME/.nuget"
         sudo git config --system --add safe.directory '*'
-        # Ubuntu restricts the user namespaces in which the examples of the manual run.
-        sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
         sudo chown -R root "$GITHUB_WORKSPACE" "$HOME/.nuget"
         read -ra words <<<"$COMMAND"
         sudo --preserve-env env "PATH=$PATH" "${words[@]}"

@@ -18,9 +18,9 @@ public interface IWorkflowControl<TInput>
     [MeshMethod("startWith")]
     ValueTask StartAsync(TInput input, WorkflowStartOptions options);
 
-    /// <summary>Continues a failed instance by running its failed steps, calls and children again.</summary>
+    /// <summary>Continues an instance that has failed or timed out. Its failed or interrupted operations run again.</summary>
     /// <exception cref="MeshException">
-    /// The instance has not failed, no operation has failed it, or it has already compensated (<c>not-retryable</c>).
+    /// The instance has neither failed nor timed out, no operation has failed it, or it has compensated (<c>not-retryable</c>).
     /// </exception>
     ValueTask RetryAsync();
 

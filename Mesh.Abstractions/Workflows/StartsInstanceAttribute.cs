@@ -4,7 +4,8 @@ namespace Mesh.Workflows;
 
 /// <summary>
 /// Makes a signal or a request start its instance if that does not exist, in the same commit. The method takes the workflow's input, and
-/// then its own value. The input is ignored if the instance is running.
+/// then its own value. A running instance ignores the input. If that run ends without receiving the value, <see cref="Restart"/> decides
+/// whether the value starts the next run.
 /// </summary>
 [AttributeUsage(AttributeTargets.Method)]
 public sealed class StartsInstanceAttribute : Attribute, IInternalUnless

@@ -114,7 +114,10 @@ public interface IWorkflowContext
     Task SleepUntilAsync(string name, DateTimeOffset time, CancellationToken cancellationToken = default);
 
     /// <summary>Returns the oldest signal of a type that has not been received, and waits for one if there is none.</summary>
-    /// <remarks>If several receives wait for one type, they get its signals in the order in which they began.</remarks>
+    /// <remarks>
+    /// If several receives wait for one type, they get its signals in the order in which they began. A receive that has lost
+    /// <see cref="Task.WhenAny(Task[])"/> takes no signal unless the method uses its task again.
+    /// </remarks>
     /// <typeparam name="T">The parameter type of a signal method of the contract.</typeparam>
     /// <param name="name">The name of the operation.</param>
     /// <param name="cancellationToken">Ends the wait.</param>

@@ -3,6 +3,9 @@ namespace Mesh.Workflows;
 /// <summary>The retries, the timeouts and the limit of a step.</summary>
 public sealed record StepOptions
 {
+    /// <summary>The value of <see cref="MaxAttempts"/> with which a step is retried until it succeeds or refuses.</summary>
+    public const int UnlimitedAttempts = ServiceSettings.UnlimitedAttempts;
+
     private const int MaxPartitionLength = 200;
 
     private static readonly TimeSpan Longest = TimeSpan.FromDays(30);

@@ -40,7 +40,8 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public void CheckWaitingSignals(Instance instance)
     {
         var requests = instance.Requests ?? [];
-        var bytes = instance.Signals.Sum(signal => signal.Value?.Bytes ?? 0) + requests.Sum(request => request.ReplyTo?.Key.Length ?? 0);
+        var bytes = instance.Signals.Sum(signal => signal.Value?.Bytes ?? 0) + requests.Sum(request => request.ReplyTo?.Key.Length ?? 0)
+            + (instance.Starts?.Sum(start => start.Bytes) ?? 0);
         if (Math.Max(instance.Signals.Count, requests.Count) > WorkflowLimits.MaxWaitingSignals || bytes > WorkflowLimits.MaxWaitingBytes)
         {
             throw MeshException.Refused(
@@ -101,15 +102,16 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     public Instance Terminate(Instance instance, string who, string? reason)
     {
         var message = $"{who} terminated the workflow{(string.IsNullOrWhiteSpace(reason) ? "." : $": {reason}")}";
-        return instance.End(WorkflowPhase.Terminated, now, result: null, StoredError.Create("workflow-terminated", message));
+        return StartingSignals.Disarm(instance)
+            .End(WorkflowPhase.Terminated, now, result: null, StoredError.Create("workflow-terminated", message));
     }
 
-    public Instance TimeOut(Instance instance) => instance.End(
+    public Instance TimeOut(Instance instance) => (instance with { OpenAtTimeout = instance.Open }).End(
         WorkflowPhase.Terminated, now, result: null, new(StoredError.TimedOutCode, $"The workflow did not end within {instance.Timeout}."));
 
     public Instance Cancel(Instance instance)
     {
-        instance = Stamp(instance);
+        instance = Stamp(StartingSignals.Disarm(instance));
         return instance with { CancelledAt = instance.LastEventAt };
     }
 
@@ -156,6 +158,11 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: true } && error?.Code == ChildWatch.DuplicateCode)
         {
             return instance.Replace(operation, operation.Suspend(definition.Build, error));
+        }
+
+        if (operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: true })
+        {
+            error = error?.WithChild(operation.Target!);
         }
 
         var answered = operation is { Kind: WorkflowOperationKind.Child, IsChildStarted: false } && error is null

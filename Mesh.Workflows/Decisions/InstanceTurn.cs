@@ -142,7 +142,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
             if (signal is not null)
             {
-                TakeSignal(execution, entry.Name, signal);
+                _instance = _instance with { Signals = _instance.Signals.Remove(signal, ReferenceEqualityComparer.Instance) };
             }
 
             execution.Record(entry);
@@ -166,16 +166,6 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             _instance = _instance with { View = view };
         }
-    }
-
-    private void TakeSignal(Execution execution, string receive, WaitingSignal signal)
-    {
-        if (definition.Applies(WorkflowRule.NoForgottenReceives))
-        {
-            ForgottenReceives.ThrowIfForgotten(execution, receive);
-        }
-
-        _instance = _instance with { Signals = _instance.Signals.Remove(signal, ReferenceEqualityComparer.Instance) };
     }
 
     /// <summary>
@@ -208,7 +198,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         {
             if (!_open.ContainsKey(operation.Name))
             {
-                _open[operation.Name] = CreateOpen(operation);
+                _open[operation.Name] = execution.Recorded.FindRetried(operation)?.Reopen(Now) ?? CreateOpen(operation);
             }
         }
     }
@@ -352,6 +342,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         if (hasEnded)
         {
             instance = MethodEnd.Apply(instance, execution, Now);
+            execution.CloseFailures(prefix: "");
             execution.Dispose();
         }
         else
@@ -373,6 +364,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             LeftLimit = _leftLimit,
             Late = _late,
             Dropped = hasEnded ? [.. execution.Open.Keys] : [],
+            Unobserved = execution.TakeUnobserved(),
             Thrown = execution.Scheduler.Thrown.TakeUnhandled(),
         };
     }

@@ -15,35 +15,32 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
     public static NextEvent? Find(Instance instance, IEnumerable<OpenOperation> open, Execution execution, DateTimeOffset now)
     {
         var definition = execution.Definition;
-        (DateTimeOffset At, int Rank, int Arrival, OpenOperation? Operation)? first = null;
-        foreach (var operation in open)
+        Candidate? first = null;
+        ReceiveHolds? holds = null;
+        Stack<(Candidate Signal, ReceiveHold Hold)>? held = null;
+        foreach (var (position, operation) in open.Index())
         {
             if (operation.Outcome is { } outcome)
             {
-                Consider(outcome.At, rank: 0, operation);
+                Consider(new(outcome.At, Rank: 0, operation));
             }
             else if (operation.Kind is WorkflowOperationKind.Sleep or WorkflowOperationKind.Receive)
             {
-                if (FindSignal(operation) is var arrival and >= 0)
-                {
-                    Consider(
-                        definition.Applies(WorkflowRule.EventOrder) ? instance.Signals[arrival].At : default, rank: 1, operation, arrival);
-                }
-
+                ConsiderSignal(operation, position);
                 if (operation.Due is { } due && due <= now)
                 {
-                    Consider(due, rank: 2, operation);
+                    Consider(new(due, Rank: 2, operation));
                 }
             }
             else if (IsCancelledWork(operation, execution))
             {
-                Consider(now, rank: 4, operation);
+                Consider(new(now, Rank: 4, operation));
             }
         }
 
         if (instance is { CancelledAt: { } cancelledAt, IsCancelRecorded: false })
         {
-            Consider(cancelledAt, rank: 3, operation: null);
+            Consider(new(cancelledAt, Rank: 3, Operation: null));
         }
 
         if (first is not { } next)
@@ -51,19 +48,36 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             return null;
         }
 
+        foreach (var (signal, hold) in held ?? [])
+        {
+            if (signal.IsBefore(next) && hold.EndsBefore(execution.Open.GetValueOrDefault(next.Operation?.Name ?? "")))
+            {
+                next = signal;
+            }
+        }
+
         var received = next.Arrival < 0 ? null : instance.Signals[next.Arrival];
         return new(CreateEntry(next.Operation, received, next.At), received);
 
-        int FindSignal(OpenOperation receive) => receive.Target is not null && execution.Open.TryGetValue(receive.Name, out var asked)
-            ? instance.Signals.FindIndex(signal => definition.IsSignal(signal.Method, asked.Target))
-            : -1;
+        void Consider(Candidate candidate) => first = candidate.IsBefore(first) ? candidate : first;
 
-        // Signals of one millisecond keep the order of their arrival. Of several receives for one signal, the oldest comes first and wins.
-        void Consider(DateTimeOffset at, int rank, OpenOperation? operation, int arrival = -1)
+        void ConsiderSignal(OpenOperation wait, int position)
         {
-            if (first is not { } best || (at, rank, arrival).CompareTo((best.At, best.Rank, best.Arrival)) < 0)
+            if (wait.Target is null || !execution.Open.TryGetValue(wait.Name, out var receive)
+                || instance.Signals.FindIndex(signal => definition.IsSignal(signal.Method, receive.Target)) is not (>= 0 and var arrival))
             {
-                first = (at, rank, arrival, operation);
+                return;
+            }
+
+            var at = definition.Applies(WorkflowRule.EventOrder) ? instance.Signals[arrival].At : default;
+            var candidate = new Candidate(at, Rank: 1, wait, arrival, position);
+            if (candidate.IsBefore(first) && (holds ??= new(execution)).Find(receive) is { } hold)
+            {
+                (held ??= new()).Push((candidate, hold));
+            }
+            else
+            {
+                Consider(candidate);
             }
         }
     }
@@ -85,4 +99,11 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             operation.ToEntry(new(at > operation.StartedAt ? at : operation.StartedAt, signal?.Value)) with { Request = signal?.Request },
         _ => operation.ToEntry(new(at, Error: new("cancelled", "The operation was cancelled."))) with { IsCancelled = true },
     };
+
+    /// <summary>Signals of one millisecond keep the order of their arrival. Of several receives for one signal, the oldest wins.</summary>
+    private readonly record struct Candidate(DateTimeOffset At, int Rank, OpenOperation? Operation, int Arrival = -1, int Position = 0)
+    {
+        public bool IsBefore(Candidate? other) =>
+            other is not { } best || (At, Rank, Arrival, Position).CompareTo((best.At, best.Rank, best.Arrival, best.Position)) < 0;
+    }
 }

@@ -36,6 +36,9 @@ internal sealed record TurnResult(Instance Instance)
     /// <summary>The steps, calls and children that do not run, because the method has thrown.</summary>
     public IReadOnlyList<string> Dropped { get; init; } = [];
 
+    /// <summary>The failures that no code had awaited when their round or the method ended.</summary>
+    public IReadOnlyList<HistoryEntry> Unobserved { get; init; } = [];
+
     /// <summary>The exceptions that may have ended a branch of the method.</summary>
     public IReadOnlyList<Exception> Thrown { get; init; } = [];
 }

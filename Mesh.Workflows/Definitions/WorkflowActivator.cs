@@ -92,6 +92,12 @@ internal sealed class WorkflowActivator
         {
             new WorkflowObject(this, new(this, IsDisposable: false, scope), []).Release();
             var message = $"Cannot create {TypeNames.Of(_definition.Shape.Class)}: a constructor threw {exception.GetType().Name}.";
+            if (_dependencies.Length > 0)
+            {
+                message += " Mesh also creates the class and its dependencies outside of steps, where no step filter runs. If a "
+                    + "dependency needs what a filter sets, such as a tenant, get it from step.Services instead of the constructor.";
+            }
+
             throw new WorkflowFaultException("workflow-threw", message, exception);
         }
         finally

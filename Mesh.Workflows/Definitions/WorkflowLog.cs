@@ -13,7 +13,7 @@ internal static partial class WorkflowLog
 
     [LoggerMessage(2542, LogLevel.Warning, "Step failed: attempt {Attempt} of {MaxAttempts} of '{Step}' in key '{Key}' of '{Service}'")]
     public static partial void StepFailed(
-        this ILogger log, Exception? exception, int attempt, int maxAttempts, string step, string key, string service);
+        this ILogger log, Exception? exception, int attempt, object maxAttempts, string step, string key, string service);
 
     [LoggerMessage(
         2543,
@@ -22,7 +22,9 @@ internal static partial class WorkflowLog
     public static partial void StepLost(this ILogger log, string step, string key, string service);
 
     [LoggerMessage(
-        2544, LogLevel.Warning, "Key '{Key}' of '{Service}' has ended without receiving {Count} signals, the first of which is '{Signal}'")]
+        2544,
+        LogLevel.Warning,
+        "Key '{Key}' of '{Service}' has ended without receiving {Count} of its signals, the first of which is '{Signal}'")]
     public static partial void SignalsNotReceived(this ILogger log, string key, string service, int count, string signal);
 
     [LoggerMessage(
@@ -96,4 +98,11 @@ internal static partial class WorkflowLog
 
     [LoggerMessage(2559, LogLevel.Warning, "Failed to wake waiting instances of '{Service}'. They are woken later. Cause: {Why}")]
     public static partial void WaitersNotWoken(this ILogger log, string service, string why);
+
+    [LoggerMessage(
+        2560,
+        LogLevel.Warning,
+        "Failure not awaited: '{Operation}' in key '{Key}' of '{Service}' has failed, and the method has never seen that. Await the "
+        + "operation. It failed with {Code}: {Why}")]
+    public static partial void FailureNotAwaited(this ILogger log, string operation, string key, string service, string code, string why);
 }

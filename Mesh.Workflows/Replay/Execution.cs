@@ -14,6 +14,7 @@ internal sealed class Execution : IDisposable
     private readonly CancellationTokenSource _cancellation = new();
     private readonly HistoryEntry _start;
     private readonly List<OutgoingMessage> _messages = [];
+    private readonly List<HistoryEntry> _unobserved = [];
     private WorkflowObject? _workflow;
     private HashSet<string>? _skipped;
     private SendCheck _sendFilters;
@@ -53,7 +54,7 @@ internal sealed class Execution : IDisposable
             current.Add(History.Append(late.ToEntry(late.Outcome!)));
         }
 
-        Recorded = new(current, definition);
+        Recorded = new(current, definition, _start.Retry);
         Output = new(instance);
     }
 
@@ -86,6 +87,9 @@ internal sealed class Execution : IDisposable
 
     /// <summary>The names of the messages and events that a replay has sent, because they were added to the code.</summary>
     public List<string> LateMessages { get; } = [];
+
+    /// <summary>The failures that the method has been given, except those of finished rounds.</summary>
+    public List<FailedOperation> Failures { get; } = [];
 
     /// <inheritdoc cref="IWorkflowContext.Now"/>
     public DateTimeOffset Now { get; private set; }
@@ -205,6 +209,7 @@ internal sealed class Execution : IDisposable
             }
             else if (entry.Error is { } error)
             {
+                Failures.Add(new(entry, TaskInternals.GetWithWaiters(completion.Task)));
                 completion.SetException(error.ToException(Definition.Values.Json));
             }
             else if (entry.IsVoid && !operation.CanCatchUp)
@@ -294,6 +299,25 @@ internal sealed class Execution : IDisposable
         }
     }
 
+    /// <summary>Returns the async methods of the workflow that have not ended.</summary>
+    public IEnumerable<SuspendedMethod> FindMethods() => SuspendedMethod.FindAll(Result, Open.Values.Select(open => open.Task));
+
+    /// <summary>Forgets the failures of a round or a method that has ended, and notes those that no code has seen.</summary>
+    public void CloseFailures(string prefix)
+    {
+        _unobserved.AddRange(Failures.Where(failure => IsClosed(failure) && failure.IsUnobserved).Select(failure => failure.Entry));
+        Failures.RemoveAll(IsClosed);
+
+        bool IsClosed(FailedOperation failure) => failure.Entry.Name.StartsWith(prefix, StringComparison.Ordinal);
+    }
+
+    public HistoryEntry[] TakeUnobserved()
+    {
+        HistoryEntry[] entries = [.. _unobserved];
+        _unobserved.Clear();
+        return entries;
+    }
+
     public void Dispose()
     {
         _isDisposed = true;
@@ -360,6 +384,14 @@ internal sealed class Execution : IDisposable
         if (Result.IsCompleted)
         {
             DropWaits(prefix: "");
+        }
+
+        foreach (var operation in Open.Values)
+        {
+            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false })
+            {
+                operation.WasAwaited = TaskInterest.IsAwaited(operation.Task);
+            }
         }
     }
 

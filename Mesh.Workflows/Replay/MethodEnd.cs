@@ -16,10 +16,19 @@ internal static class MethodEnd
     public static Instance Apply(Instance instance, Execution execution, DateTimeOffset now) => FindException(execution.Result) switch
     {
         null => instance.End(WorkflowPhase.Completed, now, execution.Result.Result, error: null),
-        MeshException refusal => instance.End(WorkflowPhase.Failed, now, result: null, StoredError.FromRefusal(refusal, execution.Definition.Values.Json)),
+        MeshException refusal => instance.End(WorkflowPhase.Failed, now, result: null, CreateError(refusal, execution)),
         OperationCanceledException => instance.End(WorkflowPhase.Cancelled, now, result: null, new(StoredError.CancelledCode, "The workflow was cancelled.")),
         _ => instance.End(WorkflowPhase.Failed, now, result: null, FindFault(execution)!.ToError()),
     };
+
+    /// <summary>Keeps the cause of a child's refusal, which names the child.</summary>
+    private static StoredError CreateError(MeshException refusal, Execution execution)
+    {
+        var error = StoredError.FromRefusal(refusal, execution.Definition.Values.Json);
+        var child = execution.Failures.Select(failure => failure.Entry)
+            .LastOrDefault(entry => entry.Kind == WorkflowOperationKind.Child && entry.Error!.IsSameAs(error));
+        return error with { Cause = error.Cause ?? child?.Error!.Cause };
+    }
 
     private static Exception? FindException(Task result) => result.IsCanceled ? new OperationCanceledException() : result.Exception?.InnerException;
 }

@@ -38,6 +38,9 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     /// <summary>The <see cref="OpenRequest.Id"/> of the request that a receive has got.</summary>
     public string? Request { get; set; }
 
+    /// <summary>Whether code has awaited a receive. If no code awaits it any longer, the receive has lost a race.</summary>
+    public bool WasAwaited { get; set; }
+
     /// <summary>Ends a wait when its token is cancelled.</summary>
     public CancellationTokenRegistration Withdrawal { get; set; }
 

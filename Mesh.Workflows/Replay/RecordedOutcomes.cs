@@ -6,20 +6,28 @@ internal sealed class RecordedOutcomes
     private readonly Dictionary<string, HistoryRow> _unused = [];
     private readonly Queue<string> _required = new(); // in the order of a replay; may contain IDs that have been used
     private readonly PriorityQueue<string, (long, long)> _askedFor = new();
+    private readonly Dictionary<string, HistoryEntry> _retried = [];
     private readonly int _direction;
 
-    public RecordedOutcomes(IEnumerable<HistoryRow> rows, WorkflowDefinition definition)
+    public RecordedOutcomes(IEnumerable<HistoryRow> rows, WorkflowDefinition definition, GatedRetry? retry)
     {
         _direction = definition.Applies(WorkflowRule.RecordedOrder) ? 1 : -1;
         foreach (var row in rows.Where(row => row.Entry.Kind != WorkflowOperationKind.Start).OrderBy(GetPosition))
         {
+            if (retry?.Failed.Contains(row.Number) == true)
+            {
+                _retried[row.Entry.Id] = row.Entry;
+                continue;
+            }
+
             _unused[row.Entry.Id] = row;
             if (row.Entry.Kind == WorkflowOperationKind.Cancel)
             {
                 MarkAskedFor(row.Entry.Id); // the method always has its token
             }
 
-            if (row.Entry.Kind != WorkflowOperationKind.Change && !definition.IsRetired(row.Entry.Name))
+            if (row.Entry.Kind != WorkflowOperationKind.Change && !definition.IsRetired(row.Entry.Name)
+                && retry?.Covers(row.Number) != true)
             {
                 _required.Enqueue(row.Entry.Id);
             }
@@ -50,6 +58,10 @@ internal sealed class RecordedOutcomes
     public long Position { get; private set; } = 1;
 
     public HistoryEntry? Find(string id) => _unused.TryGetValue(id, out var row) ? row.Entry : null;
+
+    /// <summary>Returns the earlier failure of an operation that a <see cref="GatedRetry"/> runs again; otherwise null.</summary>
+    public HistoryEntry? FindRetried(Operation operation) =>
+        _retried.TryGetValue(operation.Name, out var entry) && entry.Kind == operation.Kind ? entry : null;
 
     /// <summary>Keeps the outcome of a retired operation, which the method may ask for later.</summary>
     public void Add(HistoryRow row) => _unused[row.Entry.Id] = row;

@@ -82,6 +82,47 @@ internal sealed class Replayer(
         Execution CreateExecution() => new(definition, key, instance, rows, CreateListener(key, instance.Id)) { IsSilent = isSilent };
     }
 
+    /// <summary>Whether the method asks for all recorded and some further operations if its semaphores admit every branch.</summary>
+    public bool ReachesWithOpenGates(string key, Instance instance, IReadOnlyList<HistoryRow> rows, IEnumerable<string> operations)
+    {
+        using var execution = new Execution(definition, key, instance, rows, static _ => { }) { IsSilent = true };
+        try
+        {
+            execution.Begin(activator);
+            SemaphoreSlim? gate = null;
+            for (var releases = 0; releases < definition.Settings.MaxEntries; releases++)
+            {
+                while (execution.TryDeliverRecorded())
+                {
+                    // A branch that ends releases its semaphore by itself.
+                }
+
+                gate = gate is not null && HoldsBranch(gate) ? gate : FindGate();
+                if (gate is null)
+                {
+                    break;
+                }
+
+                execution.Scheduler.Run(() => gate.Release());
+            }
+
+            return execution.Recorded.FirstRequired is null && operations.All(execution.Open.ContainsKey);
+        }
+        catch (WorkflowFaultException)
+        {
+            return false;
+        }
+
+        // The semaphore of an injected service must not be released.
+        bool HoldsBranch(SemaphoreSlim semaphore) => TaskInternals.HasWaiterOn(semaphore, execution.Scheduler);
+
+        SemaphoreSlim? FindGate() => execution.FindMethods()
+            .SelectMany(method => method.GetVariables())
+            .Select(variable => variable.Value)
+            .OfType<SemaphoreSlim>()
+            .FirstOrDefault(HoldsBranch);
+    }
+
     private Action<WorkflowFaultException> CreateListener(string key, string instanceId) =>
         fault => onOtherThread?.Invoke(key, instanceId, fault);
 

@@ -30,7 +30,7 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
             var next = await body(context, state).ConfigureAwait(true);
             while (FindOpenWork(prefix) is { } work)
             {
-                await work.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+                await new TaskEnd(work.Task);
             }
 
             try
@@ -73,6 +73,7 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
         }
 
         var value = Values.WriteChecked(state, "The state of", name);
+        execution.CloseFailures(prefix);
         var ids = context.End().Concat(execution.Recorded.TakeRound(prefix));
         foreach (var id in execution.Definition.Applies(WorkflowRule.LoopsDiscardRounds) ? ids : [])
         {

@@ -60,7 +60,7 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         var input = InstanceEvents.MayStart(instance, delivery.Restart) ? delivery.Input : null;
         if (input is not null)
         {
-            instance = life.CreateRun(input);
+            instance = store.CreateRun(input);
         }
         else if (instance.EndedAt is not null && !HasWaitingSender(method, request))
         {
@@ -81,6 +81,12 @@ internal readonly struct InstanceInbox(WorkflowEngine engine, string key, Instan
         }
 
         instance = Events.Signal(instance, method, delivery.Value, request);
+        if (input is null && delivery is { Input: { } nextInput, Restart: not WorkflowRestart.Never }
+            && engine.Definition.Applies(WorkflowRule.UnreceivedSignalsRestart))
+        {
+            instance = StartingSignals.MarkLatest(instance, nextInput, delivery.Restart, InstanceLife.CurrentContext);
+        }
+
         instance = input is null
             ? await store.AdvanceAsync(instance).ConfigureAwait(false)
             : await life.BeginAsync(instance, input).ConfigureAwait(false);

@@ -7,6 +7,9 @@ namespace Mesh.Workflows;
 /// <summary>Handles the requests that begin, end or remove a run.</summary>
 internal readonly struct InstanceLife(WorkflowEngine engine, string key, InstanceStore store)
 {
+    /// <summary>The request context of the caller, as a run stores it.</summary>
+    public static RawJson? CurrentContext => AmbientContext.Current is { } context ? new(Encoding.UTF8.GetString(context.Json)) : null;
+
     private WorkflowDefinition Definition => engine.Definition;
 
     private InstanceEvents Events => new(Definition, key, store.Now);
@@ -29,7 +32,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
         if (InstanceEvents.MayStart(existing, options?.Restart ?? default))
         {
-            await BeginAsync(CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
+            await BeginAsync(store.CreateRun(json, options?.Timeout), json).ConfigureAwait(false);
         }
         else if (existing.InputHash != InstanceEvents.HashInput(json) && !await HasEquivalentInputAsync<T>(json).ConfigureAwait(false))
         {
@@ -54,16 +57,13 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     public Instance EndIfTimedOut() =>
         store.Instance.TimeoutAt <= store.Now && store.Instance.IsActive ? store.End(Events.TimeOut(store.Instance)) : store.Instance;
 
-    public Instance CreateRun(RawJson input, TimeSpan? timeout = null) =>
-        Events.Start(store.Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Definition.Settings.Timeout);
-
-    /// <summary>Stores a run from <see cref="CreateRun"/>, in the context and the trace of the current request.</summary>
+    /// <summary>Stores a run from <see cref="InstanceStore.CreateRun"/>, in the context and the trace of the current request.</summary>
     public ValueTask<Instance> BeginAsync(Instance run, RawJson input) => store.StartAsync(
         run,
         new("start", WorkflowOperationKind.Start, store.Now)
         {
             Value = input,
-            Context = AmbientContext.Current is { } context ? new(Encoding.UTF8.GetString(context.Json)) : null,
+            Context = CurrentContext,
             Trace = Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C } span ? span.Id : null,
         });
 
@@ -125,7 +125,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     {
         var instance = store.Instance;
         Events.ThrowIfNotStarted(instance);
-        if (instance.Phase != WorkflowPhase.Failed)
+        if (instance.Phase != WorkflowPhase.Failed && !instance.HasTimedOut)
         {
             throw MeshException.Refused(
                 "not-retryable", $"The workflow instance {Name} cannot be retried, because it is {instance.Phase}.");
@@ -143,6 +143,11 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
         foreach (var number in plan.Removed)
         {
             store.History.Remove(number);
+        }
+
+        if (plan.Start is { } start)
+        {
+            store.History.Set(start.Number, RawJson.FromRecord(start.Entry));
         }
 
         var ends = engine.Ends;
@@ -171,7 +176,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
     private async ValueTask<(RetryPlan? Plan, string? Why)> PlanRetryAsync(Instance instance)
     {
         var rows = await store.ReadHistoryAsync().ConfigureAwait(false);
-        var (replayer, definition, instanceKey, now) = (engine.Replayer, Definition, key, store.Now);
+        var planner = new RetryPlanner(Definition, engine.Replayer, key, instance, rows, store.Now);
         (RetryPlan?, string?) planned = default;
         try
         {
@@ -185,8 +190,7 @@ internal readonly struct InstanceLife(WorkflowEngine engine, string key, Instanc
 
         TurnResult Plan()
         {
-            planned = RetryPlan.Create(
-                instance, rows, (trial, kept) => replayer.Replay(instanceKey, trial, kept, isSilent: true), definition, now);
+            planned = planner.Plan();
             return new(instance);
         }
     }

@@ -43,17 +43,13 @@ internal sealed class InstanceStore(
 
     private DateTimeOffset? WakeAt => commit.Reminders.Current.All.TryGetValue(Reminder, out var reminder) ? reminder.Due : null;
 
+    public Instance CreateRun(RawJson input, TimeSpan? timeout = null) => new InstanceEvents(engine.Definition, key, Now)
+        .Start(Instance, engine.CreateId() + engine.CreateId(), input, timeout ?? Settings.Timeout);
+
     /// <summary>Stores a new run with the first entry of its history, and runs its method.</summary>
     public async ValueTask<Instance> StartAsync(Instance instance, HistoryEntry start)
     {
-        if (instance.Restarts > 0)
-        {
-            history.Clear();
-        }
-
-        var json = RawJson.FromRecord(start);
-        history.Set(instance.LastNumber, json);
-        HistoryRow[] rows = [new(instance.LastNumber, start, json.Bytes)];
+        HistoryRow[] rows = [BeginHistory(instance, start)];
         return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
     }
 
@@ -71,32 +67,10 @@ internal sealed class InstanceStore(
     /// <summary>Gives the method the events of an instance, and stores what follows.</summary>
     public async ValueTask<Instance> AdvanceAsync(Instance instance)
     {
-        if (instance.TimeoutAt <= Now)
-        {
-            return End(new InstanceEvents(engine.Definition, key, Now).TimeOut(instance));
-        }
+        var after = await AdvanceRunAsync(instance).ConfigureAwait(false);
 
-        if (engine.Faults.Find(instance.Id) is { } fault)
-        {
-            return Apply(CreateTurn(instance).Block(fault));
-        }
-
-        if (instance is { Error: { } reason } && instance.BlockedIn == engine.Definition.Build)
-        {
-            return Apply(new(instance) { Fault = new(reason.Code, reason.Message) });
-        }
-
-        // Mesh drops a live object whenever the stored state may differ from what the object has seen.
-        if (cache.IsCreated && cache.Value is { IsReplaying: false } execution && Settings.AlwaysReplay != true)
-        {
-            var live = await RunTurnAsync(instance, () => new(execution, [])).ConfigureAwait(false);
-            var compares = Settings.ComparesReplays && live.Fault is null;
-            return Apply(compares ? await CompareWithReplayAsync(instance, live).ConfigureAwait(false) : live);
-        }
-
-        cache.Reset();
-        var rows = await ReadHistoryAsync().ConfigureAwait(false);
-        return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+        // A waiting signal may have started the next run. Any further run begins with the reminder, which bounds the size of the commit.
+        return after.Id == instance.Id ? after : await AdvanceRunAsync(after).ConfigureAwait(false);
     }
 
     /// <inheritdoc cref="IWorkflowSystem.PrepareAsync"/>
@@ -157,6 +131,48 @@ internal sealed class InstanceStore(
         return rows;
     }
 
+    private async ValueTask<Instance> AdvanceRunAsync(Instance instance)
+    {
+        if (instance.TimeoutAt <= Now)
+        {
+            return End(new InstanceEvents(engine.Definition, key, Now).TimeOut(instance));
+        }
+
+        if (engine.Faults.Find(instance.Id) is { } fault)
+        {
+            return Apply(CreateTurn(instance).Block(fault));
+        }
+
+        if (instance is { Error: { } reason } && instance.BlockedIn == engine.Definition.Build)
+        {
+            return Apply(new(instance) { Fault = new(reason.Code, reason.Message) });
+        }
+
+        // Mesh drops a live object whenever the stored state may differ from what the object has seen.
+        if (cache.IsCreated && cache.Value is { IsReplaying: false } execution && Settings.AlwaysReplay != true)
+        {
+            var live = await RunTurnAsync(instance, () => new(execution, [])).ConfigureAwait(false);
+            var compares = Settings.ComparesReplays && live.Fault is null;
+            return Apply(compares ? await CompareWithReplayAsync(instance, live).ConfigureAwait(false) : live);
+        }
+
+        cache.Reset();
+        var rows = await ReadHistoryAsync().ConfigureAwait(false);
+        return Apply(await RunTurnAsync(instance, () => engine.Replayer.Replay(key, instance, rows)).ConfigureAwait(false));
+    }
+
+    private HistoryRow BeginHistory(Instance run, HistoryEntry start)
+    {
+        if (run.Restarts > 0)
+        {
+            history.Clear();
+        }
+
+        var json = RawJson.FromRecord(start);
+        history.Set(run.LastNumber, json);
+        return new(run.LastNumber, start, json.Bytes);
+    }
+
     private InstanceTurn CreateTurn(Instance instance)
     {
         var steps = engine.Steps;
@@ -199,7 +215,27 @@ internal sealed class InstanceStore(
         return ReplayComparison.FindFault(live, replayed) is { } fault ? CreateTurn(instance).Block(fault) : live;
     }
 
+    /// <summary>Stores the result of a turn. Returns the instance, which is a new run if a waiting signal has started one.</summary>
     private Instance Apply(TurnResult result)
+    {
+        if (result.Instance.Starts is null)
+        {
+            return Store(result);
+        }
+
+        var (instance, next) = StartingSignals.Settle(result.Instance);
+        instance = Store(result with { Instance = instance });
+        if (next is null)
+        {
+            return instance;
+        }
+
+        var run = next.AddTo(CreateRun(next.Start.Input));
+        BeginHistory(run, new("start", WorkflowOperationKind.Start, Now) { Value = next.Start.Input, Context = next.Start.Context });
+        return Apply(new(run) { HasMore = true });
+    }
+
+    private Instance Store(TurnResult result)
     {
         result = result.Fault is null ? result : result with { Instance = InstanceEvents.Dequeue(result.Instance) };
         result = result.Instance.NeedsExtendedFormat ? Settle(result) : result;
@@ -256,6 +292,11 @@ internal sealed class InstanceStore(
         foreach (var (request, outcome) in answered)
         {
             answers.Add(request, outcome);
+            if (request is { IsCall: false, ReplyTo: null }
+                && result.Instance.Signals.Find(signal => signal.Request == request.Id) is { } lost)
+            {
+                AfterCommit(() => engine.Monitor.OnSignalDropped(key, lost.Method)); // no sender sees the refusal
+            }
         }
 
         if (Settings.Applies(WorkflowRule.UnusedGrantsAreReleased))

@@ -42,7 +42,7 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         {
             Interlocked.Increment(ref _started);
         }
-        else if (before.Phase == WorkflowPhase.Failed)
+        else if (before.Phase == WorkflowPhase.Failed || before.HasTimedOut)
         {
             node.ThrottledLog.Of(service).WorkflowRetried(key, service, before.Error?.Code);
         }
@@ -61,6 +61,12 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
         foreach (var operation in result.Dropped)
         {
             node.ThrottledLog.Of(service).OperationDropped(operation, key, service);
+        }
+
+        foreach (var failure in result.Unobserved)
+        {
+            var error = failure.Error!;
+            node.ThrottledLog.Of($"{service} {error.Code}").FailureNotAwaited(failure.Name, key, service, error.Code, error.Message);
         }
 
         foreach (var exception in result.Thrown)
@@ -109,7 +115,7 @@ internal sealed class WorkflowMonitor(string service, NodeContext node) : IDispo
             node.ThrottledLog.Of($"{service} {error.Code}").WorkflowFailed(key, service, error.Code, error.Message);
         }
 
-        if (instance is { Phase: WorkflowPhase.Terminated, Error.Code: StoredError.TimedOutCode })
+        if (instance.HasTimedOut)
         {
             node.ThrottledLog.Of(service).WorkflowTimedOut(key, service, instance.Timeout);
         }

@@ -24,6 +24,7 @@ internal sealed class RunningStep(
     private int _hasBegun; // also set if the attempt is stopped before it begins
     private int _hasEnded;
     private volatile bool _isStopped;
+    private volatile bool _isInterrupted;
     private string? _timeoutCause;
     private ITimer? _timer;
     private ITimer? _checkpointTimer;
@@ -35,6 +36,10 @@ internal sealed class RunningStep(
     public IStepCheckpoints Checkpoints => field ??= new AttemptCheckpoints(this, definition, node, send);
 
     public bool IsStopped => _isStopped;
+
+    public bool IsInterrupted => _isInterrupted;
+
+    public bool IsNodeStopping => reporter.IsDraining;
 
     public string? TimeoutCause => Volatile.Read(ref _timeoutCause);
 
@@ -66,6 +71,17 @@ internal sealed class RunningStep(
         {
             WorkPool.Cancel(_stop);
         }
+    }
+
+    /// <summary>Stops the attempt because its node stops. An attempt that has timed out or was cancelled keeps its outcome.</summary>
+    public void Interrupt()
+    {
+        if (!_isStopped)
+        {
+            _isInterrupted = true;
+        }
+
+        Stop();
     }
 
     public void CancelToken() => WorkPool.Cancel(_stop);

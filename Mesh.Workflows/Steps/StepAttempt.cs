@@ -42,7 +42,13 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
         StepReport report;
         try
         {
-            report = new(Id, StepEnding.Succeeded) { Value = await RunInScopeAsync(definition.Service, control).ConfigureAwait(false) };
+            // A step may return early, with a partial result, when its token is cancelled.
+            var value = await RunInScopeAsync(definition.Service, control).ConfigureAwait(false);
+            report = control.IsInterrupted ? new(Id, StepEnding.Interrupted) : new(Id, StepEnding.Succeeded) { Value = value };
+        }
+        catch (Exception exception) when (control.IsInterrupted || IsCausedByShutdown(exception, control))
+        {
+            report = new(Id, StepEnding.Interrupted);
         }
         catch (WorkflowFaultException fault)
         {
@@ -73,6 +79,11 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
             ? new(Id, StepEnding.Interrupted)
             : CreateFailure(definition, log, "timed out", new TimeoutException(timeoutCause, exception));
 
+    /// <summary>During the grace period, a step can meet <c>ApplicationStopping</c>, or a service that has already stopped.</summary>
+    private static bool IsCausedByShutdown(Exception exception, IAttemptControl control) =>
+        control is { IsNodeStopping: true, TimeoutCause: null }
+        && exception is OperationCanceledException or ObjectDisposedException or MeshException { Reason: Reason.Draining or Reason.Moved };
+
     private async Task<RawJson?> RunInScopeAsync(string service, IAttemptControl control)
     {
         var scope = new AttemptScope(Origin.Workflow, Origin.Key);
@@ -97,9 +108,9 @@ internal sealed record StepAttempt(string Id, string Name, int Number, int Run, 
     private StepReport CreateFailure(WorkflowDefinition definition, ThrottledLog log, string what, Exception exception)
     {
         var options = Body.Options;
-        log.Of($"{definition.Service} {GetLabel()}").StepFailed(
-            exception, Number, options.MaxAttempts, Name, Origin.Key, definition.Service);
-        var error = StoredError.Create("step-failed", $"Attempt {Number} of {options.MaxAttempts} of the step '{Name}' {what}.", exception);
+        object maxAttempts = options.MaxAttempts == StepOptions.UnlimitedAttempts ? "unlimited" : options.MaxAttempts;
+        log.Of($"{definition.Service} {GetLabel()}").StepFailed(exception, Number, maxAttempts, Name, Origin.Key, definition.Service);
+        var error = StoredError.Create("step-failed", $"Attempt {Number} of {maxAttempts} of the step '{Name}' {what}.", exception);
         return Number < options.MaxAttempts
             ? new(Id, StepEnding.Retrying) { Error = error, RetryAfter = options.GetRetryDelay(Number) }
             : new(Id, StepEnding.Failed) { Error = error };
@@ -133,6 +144,11 @@ internal interface IAttemptControl
 
     /// <summary>Whether the attempt was told to stop. Its token is cancelled a moment later.</summary>
     bool IsStopped { get; }
+
+    /// <summary>Whether the node has stopped the attempt because the node stops. How the attempt ends then does not count.</summary>
+    bool IsInterrupted { get; }
+
+    bool IsNodeStopping { get; }
 
     /// <summary>Says which timeout has stopped the attempt; null if none has.</summary>
     string? TimeoutCause { get; }

@@ -96,7 +96,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     }
 
     /// <summary>Cancels all attempts on this node.</summary>
-    public void StopAll() => Array.ForEach(GetSteps(), step => step.Stop());
+    public void StopAll() => Array.ForEach(GetSteps(), step => step.Interrupt());
 
     /// <summary>Gives running steps a grace period, and then hands them back without counting an attempt.</summary>
     public async Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)

@@ -50,11 +50,18 @@ internal sealed record HistoryEntry(string Name, WorkflowOperationKind Kind, Dat
     /// <summary>For the start, the W3C traceparent of the caller's span.</summary>
     public string? Trace { get; init; }
 
+    /// <summary>For the start, the mark of a retry. Releases up to 1.5 ignore the mark, but unlike in the state, they keep it.</summary>
+    public GatedRetry? Retry { get; init; }
+
     /// <summary>Unique within a history. The names of operations never start with a dollar sign.</summary>
     public string Id => GetId(Kind, Name);
 
     public static string GetId(WorkflowOperationKind kind, string name) =>
         kind is WorkflowOperationKind.Start or WorkflowOperationKind.Cancel or WorkflowOperationKind.Change ? $"${kind} {name}" : name;
+
+    /// <summary>Returns the operation with which a retry runs this failed operation again.</summary>
+    public OpenOperation Reopen(DateTimeOffset now) =>
+        new(Name, Kind, now) { Target = Target, Runs = Math.Max(Runs, Failures), Checkpoint = Checkpoint };
 }
 
 /// <summary>An entry with its key in the collection, and its stored size.</summary>

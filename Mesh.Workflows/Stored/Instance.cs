@@ -62,6 +62,9 @@ internal sealed record Instance
     /// <summary>The signals that the method has not received, oldest first.</summary>
     public ImmutableList<WaitingSignal> Signals { get; init; } = [];
 
+    /// <summary>How the waiting signals would start the next run; null if no signal would. Releases up to 1.5 drop the list.</summary>
+    public ImmutableList<RunStart>? Starts { get; init; }
+
     /// <summary>The workflows that await the result.</summary>
     public ImmutableList<ReplyAddress> Parents { get; init; } = [];
 
@@ -75,6 +78,9 @@ internal sealed record Instance
     public TimeSpan? Timeout { get; init; }
 
     public DateTimeOffset? TimeoutAt { get; init; }
+
+    /// <summary>What a retry continues with after a timeout. Releases up to 1.5 do not store the list.</summary>
+    public ImmutableList<OpenOperation>? OpenAtTimeout { get; init; }
 
     /// <summary>The requests that have no answer, whether or not the method has received them; null if there never was one.</summary>
     public ImmutableList<OpenRequest>? Requests { get; init; }
@@ -91,6 +97,8 @@ internal sealed record Instance
         || Open.Exists(static open => open.Slot is not null || open.Checkpoint is not null);
 
     public bool IsActive => Phase.IsActive();
+
+    public bool HasTimedOut => Phase == WorkflowPhase.Terminated && Error?.Code == StoredError.TimedOutCode;
 
     /// <summary>Returns the instance in a final phase. Signals that were never received stay visible.</summary>
     public Instance End(WorkflowPhase phase, DateTimeOffset now, RawJson? result, StoredError? error) =>
@@ -110,4 +118,7 @@ internal sealed record WaitingSignal(string Method, RawJson? Value, DateTimeOffs
 {
     /// <summary>The <see cref="OpenRequest.Id"/> if the signal is a request; otherwise null.</summary>
     public string? Request { get; init; }
+
+    /// <summary>The <see cref="RunStart.Id"/> if the signal can start the next run; otherwise null.</summary>
+    public int? Start { get; init; }
 }

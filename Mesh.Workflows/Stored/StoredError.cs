@@ -48,6 +48,14 @@ internal sealed record StoredError(string Code, string Message)
     /// <summary>Returns a copy that is small enough to be kept for each of a thousand open operations.</summary>
     public StoredError ToBrief() => new(Code, Shorten(Message, 60));
 
+    /// <summary>Whether both errors can come from one exception.</summary>
+    public bool IsSameAs(StoredError other) => Code == other.Code && Message == other.Message;
+
+    /// <summary>Names the child that has ended with this error. The message of an application's refusal stays as it is.</summary>
+    public StoredError WithChild(string child) => Code is "step-failed" or "workflow-terminated" or TimedOutCode or CancelledCode
+        ? this with { Message = Shorten($"Child workflow {child}: {Message}", MaxMessageChars) }
+        : this with { Cause = Shorten($"The child workflow {child} has failed.", MaxCauseChars) };
+
     public MeshException ToException(JsonSerializerOptions json) => MeshException.FromRecord(Code, Message, Details?.ToUtf8(), json);
 
     public WorkflowError ToPublic(bool showsCause) =>

@@ -34,8 +34,8 @@ internal enum WorkflowRule : long
 
     SignalsAreStored = 1 << 11,
 
-    /// <summary>A receive that nothing awaits does not take the signal of a later receive.</summary>
-    NoForgottenReceives = 1 << 12,
+    /// <summary>A receive that nothing awaits leaves its signal in the queue.</summary>
+    SignalsWaitForAnAwait = 1 << 12,
 
     /// <summary>A cancelled step is awaited, so that a success stays one.</summary>
     CancellationAwaitsSteps = 1 << 13,
@@ -106,4 +106,7 @@ internal enum WorkflowRule : long
 
     /// <summary>A parent does not get the outcome of a later run of its child.</summary>
     ParentsGetTheirOwnRun = 1L << 36,
+
+    /// <summary>A signal that can restart its instance, and that a run has not received, starts the next run.</summary>
+    UnreceivedSignalsRestart = 1L << 37,
 }

@@ -196,13 +196,6 @@ public sealed class ReplayWarningTests
         AssertWarningAsync(statement, members, "MESH223", "Return a Task");
 
     [Theory]
-    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); var b = round.ReceiveAsync<Uri>(\"b\"); if (await Task.WhenAny(a, b) == a) { await round.StepAsync(\"c\", _ => 1); } return n + 1; }")]
-    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); await Task.WhenAny(a, round.SleepAsync(\"b\", default)); await round.StepAsync(\"c\", _ => 1); return n + 1; }")]
-    [InlineData("for (var i = 0; i < 3; i++) { await Task.WhenAny(context.ReceiveAsync<string>($\"a{i}\"), context.ReceiveAsync<Uri>($\"b{i}\")); }", "")]
-    public Task Race_InALoop_WhoseLoserTakesASignal_Warns(string statement, string members) =>
-        AssertWarningAsync(statement, members, "MESH224", "linked token");
-
-    [Theory]
     [InlineData("var names = await context.StepAsync(\"a\", _ => input.Split().ToHashSet(StringComparer.OrdinalIgnoreCase)); _ = names.Contains(\"a\");", "")]
     [InlineData("var reply = await context.StepAsync(\"a\", _ => new Reply(new(StringComparer.OrdinalIgnoreCase))); _ = reply.Headers[\"a\"];", "record Reply(Dictionary<string, string> Headers);")]
     [InlineData("await context.StepAsync(\"a\", _ => new SortedSet<int>(Comparer<int>.Create((x, y) => y - x)));", "")]
@@ -281,9 +274,9 @@ public sealed class ReplayWarningTests
     [InlineData("try { await context.StepAsync(\"a\", _ => carrier.Ship()); Check(); } catch (Declined) { }", "class Declined : Exception; static void Check() => throw new Declined();")]
     [InlineData("await context.StepAsync(\"a\", async _ => { try { await carrier.Ship(); } catch (TimeoutException) { } });", "")]
     // Races and deadlines
-    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { using var race = new CancellationTokenSource(); await Task.WhenAny(round.ReceiveAsync<string>(\"a\", race.Token), round.ReceiveAsync<Uri>(\"b\", race.Token)); race.Cancel(); await round.StepAsync(\"c\", _ => 1); return n + 1; }")]
-    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); await Task.WhenAny(a, round.ReceiveAsync<Uri>(\"b\")); return n + 1; }")]
-    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); await Task.WhenAny(a, round.SleepAsync(\"b\", default)); await round.StepAsync(\"c\", _ => 1); await a; return n + 1; }")]
+    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); var b = round.ReceiveAsync<Uri>(\"b\"); if (await Task.WhenAny(a, b) == a) { await round.StepAsync(\"c\", _ => 1); } return n + 1; }")]
+    [InlineData(Loop, "async Task<int> Round(IWorkflowContext round, int n) { var a = round.ReceiveAsync<string>(\"a\"); await Task.WhenAny(a, round.SleepAsync(\"b\", default)); await round.StepAsync(\"c\", _ => 1); return n + 1; }")]
+    [InlineData("for (var i = 0; i < 3; i++) { await Task.WhenAny(context.ReceiveAsync<string>($\"a{i}\"), context.ReceiveAsync<Uri>($\"b{i}\")); }", "")]
     [InlineData("var end = context.ReceiveAsync<Uri>(\"end\"); for (var i = 0; ; i++) { var item = context.ReceiveAsync<string>($\"{i}\"); if (await Task.WhenAny(item, end) == end) { break; } await context.StepAsync($\"s{i}\", _ => 1); }", "")]
     [InlineData("var due = context.Now; while (context.Now < due) { await context.ReceiveAsync<string>(\"a\", due - context.Now); }", "")]
     // Stored copies

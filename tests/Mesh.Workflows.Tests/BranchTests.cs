@@ -63,6 +63,35 @@ public sealed class BranchTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
+    public async Task Failure_ThatNoCodeAwaits_IsLoggedOnce()
+    {
+        static Task Refuse(IWorkflowContext context, string name) =>
+            context.StepAsync(name, _ => Task.FromException(MeshException.Refused(name, "The step refuses.")));
+        static async Task RefuseInBranchAsync(IWorkflowContext context, string name) => await Refuse(context, name);
+        await StartAsync(async run =>
+        {
+            _ = Refuse(run.Context, "direct");
+            _ = RefuseInBranchAsync(run.Context, "branch");
+            _ = run.Context.To<IStock>("tea").CallAsync("call", stock => stock.Reserve(101));
+            var handled = Task.WhenAll(Refuse(run.Context, "first"), RefuseInBranchAsync(run.Context, "second"));
+            await run.Context.LoopAsync("loop", 0, rounds => rounds < 1, (round, rounds) =>
+            {
+                _ = Refuse(round, "round");
+                return Task.FromResult(rounds + 1);
+            });
+            await run.Context.SleepAsync("pause", Day);
+            await Assert.ThrowsAsync<MeshException>(() => handled);
+            return "done";
+        });
+
+        await CompleteAsync();
+        await Cluster.Settle();
+
+        var names = Log.Select(line => line.Split("Failure not awaited: '")).Where(parts => parts.Length > 1);
+        Assert.Equal(["branch", "call", "direct", "loop[0]/round"], names.Select(parts => parts[1].Split('\'')[0]).Order());
+    }
+
+    [Fact]
     public async Task Exception_ThatTheMethodCatchesByItsType_IsNotLogged()
     {
         await StartAsync(async run =>

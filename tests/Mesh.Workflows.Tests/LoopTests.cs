@@ -60,7 +60,7 @@ public sealed class LoopTests(ITestOutputHelper output) : WorkflowTest(output)
 
         Assert.Equal("6", await CompleteAsync());
         Assert.Equal(2, Effects.Length);
-        Assert.Equal(["start", "approval", "outer"], await ReadHistoryAsync());
+        Assert.Equal(["start", "outer", "approval"], await ReadHistoryAsync());
     }
 
     [Fact]

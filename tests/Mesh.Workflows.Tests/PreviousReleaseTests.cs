@@ -70,6 +70,24 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
     }
 
     [Fact]
+    public async Task Signal_ThatTheLoserOfARaceHasTaken_StaysWithThatReceive()
+    {
+        var turn = await ContinueAsync(
+            async run =>
+            {
+                await Task.WhenAny(run.Context.ReceiveAsync<Payment>("early"), run.Context.SleepAsync("day", Day));
+                await Step(run.Context, "remind");
+                return await run.Context.ReceiveAsync<Payment>("late", Day) is null ? "expired" : "paid";
+            },
+            $$"""{"name":"late","kind":"Receive","startedAt":"{{At}}","target":"pay","due":"{{At}}"}""",
+            $$"""{"name":"day","kind":"Sleep","at":"{{At}}","startedAt":"{{At}}"}""",
+            $$$"""{"name":"early","kind":"Receive","at":"{{{At}}}","startedAt":"{{{At}}}","target":"pay","value":{"cents":1,"note":""}}""",
+            $$"""{"name":"remind","kind":"Step","at":"{{At}}","startedAt":"{{At}}"}""");
+
+        Assert.Equal("\"expired\"", turn.Instance.Result?.Text);
+    }
+
+    [Fact]
     public async Task Child_ThatIsRunning_KeepsItsKeyWhenTheCodeChangesToNewChild()
     {
         var turn = await ContinueAsync(

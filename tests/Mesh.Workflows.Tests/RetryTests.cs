@@ -228,6 +228,136 @@ public sealed class RetryTests(ITestOutputHelper output) : CaseTest(output)
         }
     }
 
+    [Theory]
+    [InlineData(1, 1, false)]
+    [InlineData(1, 2, false)]
+    [InlineData(3, 1, false)]
+    [InlineData(3, 2, false)]
+    [InlineData(2, 2, true)]
+    public async Task Retry_OfAFanOutBehindASemaphore_RunsExactlyTheFailedSteps(int width, int failsEvery, bool waitsInLoop)
+    {
+        await StartCaseAsync(async run =>
+        {
+            await Assert.ThrowsAsync<MeshException>(() => Flaky(run, "optional"));
+            using var gate = new SemaphoreSlim(width, width);
+            var branches = new List<Task>();
+            for (var order = 0; order < 9; order++)
+            {
+                await (waitsInLoop ? gate.WaitAsync() : Task.CompletedTask);
+                branches.Add(ShipAsync(run, gate, order));
+            }
+
+            await Task.WhenAll(branches);
+            return "done";
+        });
+        await Cluster.RunToEnd(Case);
+        await Case.RetryAsync();
+        Assert.Equal(WorkflowPhase.Failed, (await Cluster.RunToEnd(Case)).Phase);
+
+        _isDown = false;
+        await Case.RetryAsync();
+
+        Assert.Equal("done", (await Cluster.RunToEnd(Case)).Result);
+        Assert.Equal(Enumerable.Range(0, 9).Select(order => $"{order} in run {(order % failsEvery == 0 ? 3 : 1)}"), Effects.Order());
+
+        async Task ShipAsync(Run run, SemaphoreSlim gate, int order)
+        {
+            await (waitsInLoop ? Task.CompletedTask : gate.WaitAsync());
+            try
+            {
+                await run.Context.StepAsync(
+                    $"ship {order}",
+                    step => Record(_isDown && order % failsEvery == 0 ? throw new IOException() : $"{order} in run {step.Run}"),
+                    new() { MaxAttempts = 1 });
+            }
+            finally
+            {
+                gate.Release();
+            }
+        }
+    }
+
+    [Fact]
+    public Task Retry_OfAFanOutWhoseBranchesHaveCompensated_IsRefused() => AssertNotRetryableAsync(
+        "acted on the failure",
+        async run =>
+        {
+            using var gate = new SemaphoreSlim(1);
+            await Task.WhenAll(Enumerable.Range(0, 3).Select(async order =>
+            {
+                await gate.WaitAsync();
+                try
+                {
+                    await Flaky(run, $"ship {order}");
+                }
+                finally
+                {
+                    await Step(run.Context, $"release {order}");
+                    gate.Release();
+                }
+            }));
+            return "done";
+        });
+
+    [Theory]
+    [InlineData("fails")]
+    [InlineData("refuses")]
+    public async Task Error_OfAParent_NamesTheChild(string child)
+    {
+        await StartCaseAsync(async run =>
+        {
+            await (run.Input switch
+            {
+                "fails" => Flaky(run, "ship"),
+                "refuses" => throw MeshException.Refused("sold-out", "Sold out."),
+                _ => run.Context.To<ICase>("gift").RunAsync("child", child),
+            });
+            return "done";
+        });
+
+        await Cluster.RunToEnd(Case);
+
+        Assert.Contains("case/gift", (await Operations.GetStatusAsync("case", Key, default)).Error?.Message, StringComparison.Ordinal);
+        Assert.StartsWith(child == "fails" ? "Child workflow" : "Sold out.", ReadStored().Error?.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Retry_AfterATimeout_ContinuesRunningAndQueuedStepsAndChildren()
+    {
+        Options = options => options.Timeout = TimeSpan.FromSeconds(20);
+        await StartCaseAsync(async run => run.Input == "child"
+            ? (await run.Context.ReceiveAsync<Payment>("payment")).Note
+            : string.Join(", ", await Task.WhenAll(Work(run, "a"), Work(run, "b"), run.Context.To<IJob>(Key).RunAsync("c", "child"))));
+        Assert.Equal("workflow-timed-out", (await Cluster.RunToEnd(Case)).Error?.Code);
+
+        _isDown = false;
+        await Case.RetryAsync();
+        await Job.Pay(new(1, "paid"));
+
+        Assert.Equal("run 2 at 2, run 1 at 1, paid", (await Cluster.RunToEnd(Case)).Result);
+
+        Task<string> Work(Run run, string name) => run.Context.StepAsync(
+            name,
+            async step =>
+            {
+                await step.CheckpointAsync(step.GetCheckpoint<int>() + 1);
+                await Task.Delay(_isDown ? Day : TimeSpan.Zero, run.Clock, step.CancellationToken);
+                return $"run {step.Run} at {step.GetCheckpoint<int>()}";
+            },
+            new() { Limit = Limit });
+    }
+
+    [Fact]
+    public async Task Retry_AfterATimeoutDuringACall_IsRefused()
+    {
+        await StartClusterAsync(async run => $"{await run.Context.To<IStock>("tea").CallAsync("reserve", stock => stock.Reserve(1))}");
+        await Cluster.Get<IStock>("tea").SetOutOfOrder(true);
+        await Case.StartAsync("input", new() { Timeout = TimeSpan.FromSeconds(2) });
+
+        Assert.Equal("workflow-timed-out", (await Cluster.RunToEnd(Case)).Error?.Code);
+        await AssertRefusedAsync("not-retryable", () => Case.RetryAsync());
+    }
+
     [Fact]
     public async Task List_WhileStepsAreRetried_ShowsTheirInstancesWithTheLastError()
     {

@@ -23,7 +23,7 @@ public sealed class RuleTests(ITestOutputHelper output)
         [WorkflowRule.StepsGetCopies] = (typeof(StepTests), nameof(StepTests.Steps_InAForLoop_SeeTheirOwnCounter)),
         [WorkflowRule.RefusalsAreFinal] = (typeof(StepTests), nameof(StepTests.Step_ThatRefuses_IsNotRetriedAndFailsTheInstanceWithItsDetails)),
         [WorkflowRule.SignalsAreStored] = (typeof(WaitTests), nameof(WaitTests.Signals_ThatArriveEarly_AreReceivedInTheirOrder)),
-        [WorkflowRule.NoForgottenReceives] = (typeof(WaitTests), nameof(WaitTests.Receive_WhileTheLoserOfARaceStillWaits_Blocks)),
+        [WorkflowRule.SignalsWaitForAnAwait] = (typeof(WaitTests), nameof(WaitTests.Receive_WhileTheLoserOfARaceStillWaits_GetsTheSignal)),
         [WorkflowRule.CancellationAwaitsSteps] = (typeof(CancellationTests), nameof(CancellationTests.Cancel_ThatMeetsASuccess_LeavesItASuccess)),
         [WorkflowRule.EndAwaitsWork] = (typeof(WaitTests), nameof(WaitTests.Instance_WhoseMethodHasEnded_DropsOpenWaitsAndAwaitsOpenSteps)),
         [WorkflowRule.BugsBlock] = (typeof(FaultTests), nameof(FaultTests.Bug_KeepsItsEventButNoConsequence_AndADeploymentRepairsIt)),
@@ -51,6 +51,8 @@ public sealed class RuleTests(ITestOutputHelper output)
         [WorkflowRule.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
         [WorkflowRule.RequestsYieldToHandover] =
             (typeof(RequestTests), nameof(RequestTests.Request_WhoseNodeStops_DoesNotHoldTheDrainAndIsAnsweredByTheNextOwner)),
+        [WorkflowRule.UnreceivedSignalsRestart] =
+            (typeof(StartingSignalTests), nameof(StartingSignalTests.Signal_WhoseCommitEndsAnIdleRun_StartsTheNextRun)),
         [WorkflowRule.ParentsGetTheirOwnRun] =
             (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };

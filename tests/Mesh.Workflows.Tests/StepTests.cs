@@ -304,6 +304,52 @@ public sealed class StepTests(ITestOutputHelper output) : WorkflowTest(output)
         Assert.False(IsLogged("Step failed"));
     }
 
+    [Theory]
+    [InlineData("refuses")]
+    [InlineData("returns")]
+    [InlineData("meets a stopped service")]
+    public async Task Step_OnANodeThatStops_RunsAgainHoweverItEnds(string reaction)
+    {
+        StepRunner? runner = null;
+        await StartClusterAsync(run => run.Context.StepAsync("ask", AskAsync, new() { MaxAttempts = 1 }), nodes: 2);
+        var owner = Cluster.OwnerOf<IJob>(Key);
+        runner = ((WorkflowEngine)owner.Services.GetService(typeof(WorkflowEngine))!).Steps;
+        await Job.StartAsync("input");
+        await WaitUntilAsync(() => Effects.Length == 1);
+
+        await Cluster.StopNode(owner.Name);
+
+        Assert.Equal("attempt 1", await CompleteAsync());
+
+        async Task<string> AskAsync(StepContext step)
+        {
+            Record("ask");
+            if (step.Run > 1)
+            {
+                return $"attempt {step.Attempt}";
+            }
+
+            if (reaction == "meets a stopped service")
+            {
+                await WaitUntilAsync(() => runner!.IsDraining);
+                throw new ObjectDisposedException("connection");
+            }
+
+            await Task.WhenAny(Task.Delay(-1, step.CancellationToken));
+            return reaction == "returns" ? "partial" : throw MeshException.Refused("timeout", "The supplier did not answer.");
+        }
+    }
+
+    [Fact]
+    public async Task Step_WithUnlimitedAttempts_OutlastsTheDefault()
+    {
+        var options = new StepOptions { MaxAttempts = StepOptions.UnlimitedAttempts, RetryDelay = TimeSpan.Zero };
+        await StartAsync(run => run.Context.StepAsync("ask", step => step.Attempt < 12 ? throw new IOException() : "done", options));
+
+        Assert.Equal("done", await CompleteAsync());
+        Assert.True(IsLogged("attempt 1 of unlimited"));
+    }
+
     [Fact]
     public async Task Scope_OfTheWorkflow_EndsWithTheInstance()
     {

@@ -38,7 +38,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
 
         Assert.Equal("1 2", await CompleteAsync());
         Assert.Equal(["approve"], (await Job.GetStatusAsync()).UnreceivedSignals);
-        Assert.True(IsLogged("without receiving 1 signals", "'approve'"));
+        Assert.True(IsLogged("without receiving 1 of its signals", "'approve'"));
     }
 
     [Fact]
@@ -151,7 +151,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
     }
 
     [Fact]
-    public async Task Receive_WhileTheLoserOfARaceStillWaits_Blocks()
+    public async Task Receive_WhileTheLoserOfARaceStillWaits_GetsTheSignal()
     {
         await StartAsync(async run =>
         {
@@ -162,8 +162,7 @@ public sealed class WaitTests(ITestOutputHelper output) : WorkflowTest(output)
 
         await Job.Pay(new(5));
 
-        AssertBlocked(await SettleAsync(), "invalid-operation", "'late'", "'early'");
-        Assert.Equal(["pay"], (await Job.GetStatusAsync()).UnreceivedSignals);
+        Assert.Equal("5", (await SettleAsync()).Result);
     }
 
     [Fact]

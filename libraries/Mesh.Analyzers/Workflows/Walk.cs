@@ -74,11 +74,6 @@ internal sealed class Walk
         Order.Check(use);
         Locale.Check(use);
         Catches.AddUsed(use.Member);
-        if (use is { Type: "System.Threading.Tasks.Task", Member.Name: "WhenAny" }
-            && WaitCheck.FindLostSignal(use.Operation, Region.IsRound) is { } finding)
-        {
-            Report(finding);
-        }
     }
 
     /// <summary>A step must use no context, and a round only its own.</summary>

@@ -85,13 +85,7 @@ internal static class WorkflowRules
         + "and await it, for example with Task.WhenAll and Select instead of ForEach.",
         DiagnosticSeverity.Warning);
 
-    public static readonly Rule LostSignal = new(
-        "MESH224",
-        "A race in a loop of a workflow can lose a signal",
-        "A receive that loses this race stays open, and can take a signal that no code reads. Give the receives a linked token, and "
-        + "cancel it after Task.WhenAny.",
-        DiagnosticSeverity.Warning);
-
+    // MESH224 is retired. Projects may still suppress that ID, so no other rule may use it.
     public static readonly Rule LostComparer = new(
         "MESH225",
         "A workflow relies on a comparer that is not stored",
@@ -139,7 +133,7 @@ internal static class WorkflowRules
     [
         FurtherChangingValue, FurtherForeignScheduling, FurtherInjectedService, FurtherChangeInStep, FurtherWorkflowObjectInStep,
         FurtherCaptureInLoop, HashOrder, MachineSetting, ChangeDuringStep, SwallowedCancellation, UnstorableType, UnreachableCatch,
-        AsyncVoid, LostSignal, LostComparer, RepeatedMeasurement, EndlessWait, LostIdentity, ChangeBeforeRetry, DroppedTask,
+        AsyncVoid, LostComparer, RepeatedMeasurement, EndlessWait, LostIdentity, ChangeBeforeRetry, DroppedTask,
     ];
 
     /// <summary>One diagnostic, as it is reported at once, and as it is reported at the end of a build.</summary>

@@ -37,7 +37,7 @@ public sealed class OrderWorkflow(ShopDb db, [Deterministic] IOptions<OrderOptio
         {
             var isUnpaid = order.Status == OrderStatus.AwaitingPayment;
 
-            // The round waits for nothing else after WhenAny. The two losers end with the round, before they can take a signal.
+            // The two losers end with the round. Their signals stay queued for the next round.
             var payment = round.ReceiveAsync<PaymentReceived>("payment", CancellationToken.None);
             var withdrawal = round.ReceiveRequestAsync<Withdrawal, Order>("withdrawal", CancellationToken.None);
             var timeout = round.SleepUntilAsync("timeout", isUnpaid ? paymentDue : end, CancellationToken.None);

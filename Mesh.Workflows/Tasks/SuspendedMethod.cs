@@ -1,0 +1,93 @@
+using System.Collections;
+using System.Reflection;
+
+namespace Mesh.Workflows;
+
+/// <summary>An async method that waits at an await. It is valid until the workflow's code runs again.</summary>
+internal sealed class SuspendedMethod
+{
+    private readonly object _machine;
+    private readonly FieldInfo[] _fields;
+
+    private SuspendedMethod(Task task, object machine)
+    {
+        (Task, _machine, _fields) = (task, machine, ApplicationObjects.GetFields(machine.GetType()));
+        var state = Array.Find(_fields, field => field.Name == RemainingCode.StateField)?.GetValue(machine);
+        Code = RemainingCode.Get(machine.GetType(), state as int?);
+    }
+
+    /// <summary>The task that the method has returned.</summary>
+    public Task Task { get; }
+
+    public RemainingCode Code { get; }
+
+    /// <summary>Returns null unless the task belongs to an unfinished async method.</summary>
+    public static SuspendedMethod? Find(Task? task) =>
+        task is not null && TaskInternals.FindStateMachine(task) is { } machine ? new(task, machine) : null;
+
+    /// <summary>Returns the methods that wait for some operations, and the methods that the outermost method waits for.</summary>
+    public static IEnumerable<SuspendedMethod> FindAll(Task outermost, IEnumerable<Task> operations)
+    {
+        var called = new HashSet<Task>();
+        var method = Find(outermost);
+        while (method is not null && called.Add(method.Task))
+        {
+            method = Find(method.FindAwaited());
+        }
+
+        return TaskInternals.GetWithWaiters(operations.Concat(called)).Select(Find).OfType<SuspendedMethod>();
+    }
+
+    /// <summary>Returns the variables that hold a task, or a collection of tasks.</summary>
+    public IEnumerable<(FieldInfo Field, Task Task)> GetTasks() =>
+        GetVariables().SelectMany(variable => GetTasks(variable.Value).Select(task => (variable.Field, task)));
+
+    /// <summary>Returns the method's variables, including captured variables and the fields of the application's objects.</summary>
+    public IEnumerable<(FieldInfo Field, object Value)> GetVariables()
+    {
+        var visited = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        var owners = new Queue<(object Owner, int Depth)>([(_machine, 0)]);
+        while (owners.TryDequeue(out var next))
+        {
+            foreach (var field in ApplicationObjects.GetFields(next.Owner.GetType()))
+            {
+                var isData = field.FieldType.IsValueType && !ApplicationObjects.IsClosure(field.FieldType);
+                if (isData || field.GetValue(next.Owner) is not { } value)
+                {
+                    continue;
+                }
+
+                yield return (field, value);
+                value = (value as Delegate)?.Target ?? value; // in optimized code, only a lambda may refer to its captured variables
+                if (next.Depth < ApplicationObjects.MaxDepth && ApplicationObjects.IsTransparent(value.GetType()) && visited.Add(value))
+                {
+                    owners.Enqueue((value, next.Depth + 1));
+                }
+            }
+        }
+    }
+
+    private static Task[] GetTasks(object value)
+    {
+        try
+        {
+            return value switch
+            {
+                Task task => [task],
+                IReadOnlyCollection<Task> tasks => [.. tasks.OfType<Task>()],
+                IDictionary map when Array.Exists(map.GetType().GenericTypeArguments, typeof(Task).IsAssignableFrom) =>
+                    [.. map.Keys.OfType<Task>(), .. map.Values.OfType<Task>()],
+                _ => [],
+            };
+        }
+        catch (InvalidOperationException) // another thread has changed the collection, so it belongs to a service
+        {
+            return [];
+        }
+    }
+
+    private Task? FindAwaited() => _fields
+        .Where(field => field.Name.StartsWith(RemainingCode.AwaiterPrefix, StringComparison.Ordinal))
+        .Select(field => TaskInternals.FindTaskOfAwaiter(field.GetValue(_machine)))
+        .FirstOrDefault(task => task is not null);
+}

@@ -1,0 +1,33 @@
+namespace Mesh.Workflows;
+
+/// <summary>Finds out whether any code would act on the completion of a task.</summary>
+internal static class TaskInterest
+{
+    /// <summary>
+    /// Returns null if code awaits a task. Otherwise, returns the task and the tasks that only pass its result on: those of combinators
+    /// such as <c>Task.WhenAll</c>, and those of methods that only return.
+    /// </summary>
+    public static List<Task>? FindUnawaited(Task task)
+    {
+        List<Task> tasks = [task];
+        for (var index = 0; index < tasks.Count; index++)
+        {
+            foreach (var waiter in TaskInternals.GetWaiters(tasks[index]))
+            {
+                if (waiter is null || SuspendedMethod.Find(waiter) is { Code.OnlyReturns: false })
+                {
+                    return null;
+                }
+
+                if (!tasks.Contains(waiter))
+                {
+                    tasks.Add(waiter);
+                }
+            }
+        }
+
+        return tasks;
+    }
+
+    public static bool IsAwaited(Task task) => FindUnawaited(task) is null;
+}

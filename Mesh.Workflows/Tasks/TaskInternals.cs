@@ -1,0 +1,74 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Reflection;
+
+namespace Mesh.Workflows;
+
+/// <summary>Reads what no public member of .NET tells about tasks. All knowledge of the runtime's private fields is here.</summary>
+/// <remarks>If a runtime lacks a field, every task counts as awaited, and every exception as observed.</remarks>
+internal static class TaskInternals
+{
+    private const string ContinuationField = "m_continuationObject";
+
+    private static readonly ConcurrentDictionary<(Type Type, string Name), FieldInfo?> Fields = new();
+
+    /// <summary>
+    /// Returns the unfinished tasks that wait directly for a task: those of async methods, and those of combinators such as
+    /// <c>Task.WhenAny</c>. Null stands for any other continuation.
+    /// </summary>
+    public static IEnumerable<Task?> GetWaiters(Task task)
+    {
+        if (FindField(typeof(Task), ContinuationField) is null)
+        {
+            return [null];
+        }
+
+        // Task.WhenAny removes its continuation from the losers, which leaves null in the field or in its list.
+        var value = Read(task, ContinuationField);
+        var continuations = value as IList ?? new[] { value };
+        return continuations.OfType<object>().Select(FindTask).Where(waiter => waiter is not { IsCompleted: true });
+    }
+
+    /// <summary>Returns some tasks, and all tasks that wait for them directly or indirectly.</summary>
+    public static HashSet<Task> GetWithWaiters(params IEnumerable<Task> tasks)
+    {
+        var found = tasks.ToHashSet();
+        var pending = new Stack<Task>(found);
+        while (pending.TryPop(out var task))
+        {
+            foreach (var waiter in GetWaiters(task).OfType<Task>().Where(found.Add))
+            {
+                pending.Push(waiter);
+            }
+        }
+
+        return found;
+    }
+
+    /// <summary>Returns the state machine of an unfinished async method; null for any other task.</summary>
+    public static object? FindStateMachine(Task task) => task.IsCompleted ? null : Read(task, "StateMachine");
+
+    public static Task? FindTaskOfAwaiter(object? awaiter) => Read(awaiter, "m_task") as Task;
+
+    /// <summary>Whether a task has failed, and no code has awaited it or read its exception.</summary>
+    public static bool HasUnobservedException(Task task) =>
+        task.IsFaulted && Read(Read(Read(task, "m_contingentProperties"), "m_exceptionsHolder"), "m_isHandled") is false;
+
+    /// <summary>Whether the next release of a semaphore continues a method on a scheduler.</summary>
+    public static bool HasWaiterOn(SemaphoreSlim semaphore, SynchronizationContext scheduler) =>
+        Read(Read(Read(semaphore, "m_asyncHead"), ContinuationField), "m_syncContext") == scheduler;
+
+    private static Task? FindTask(object? continuation) => continuation switch
+    {
+        null => null,
+        Task task => task,
+        Delegate { Target: Task method } => method,
+        Delegate traced => FindTask(Read(traced.Target, "_continuation")), // a debugger or an event listener wraps continuations
+        _ => FindTask(Read(continuation, "m_action")),
+    };
+
+    private static object? Read(object? owner, string name) => owner is null ? null : FindField(owner.GetType(), name)?.GetValue(owner);
+
+    private static FieldInfo? FindField(Type type, string name) =>
+        Fields.GetOrAdd((type, name), static key => Array.Find(ApplicationObjects.GetFields(key.Type), field => field.Name == key.Name));
+}

@@ -10,21 +10,14 @@ internal sealed class AmbientContext
     private static readonly AsyncLocal<AmbientContext?> Flow = new();
 
     private volatile RequestContext? _context;
-    private volatile bool _isAnonymous;
 
-    private AmbientContext(RequestContext? context) => (_context, _isAnonymous) = (context, HasAnonymousCaller);
-
-    /// <summary>Whether the code runs for an endpoint that passes its user on, and the endpoint's caller is not authenticated.</summary>
-    public static bool HasAnonymousCaller => Flow.Value is { _isAnonymous: true };
+    private AmbientContext(RequestContext context) => _context = context;
 
     /// <summary>The context of the current call; null if there is none.</summary>
     public static RequestContext? Current => Flow.Value?._context;
 
     /// <summary>Makes a context current. Call this from an async method, which keeps the change from its own caller.</summary>
     public static AmbientContext? Begin(RequestContext? context) => context is null ? null : Flow.Value = new(context);
-
-    /// <summary>Sets <see cref="HasAnonymousCaller"/>. Call this from an async method.</summary>
-    public static AmbientContext BeginAnonymous() => Flow.Value = new(Current) { _isAnonymous = true };
 
     /// <summary>Makes a context current while a synchronous action runs.</summary>
     public static void Run(RequestContext? context, Action action)
@@ -48,5 +41,5 @@ internal sealed class AmbientContext
     /// <summary>Makes this context current again, for another request of the same call.</summary>
     public void Resume() => Flow.Value = this;
 
-    public void End() => (_context, _isAnonymous) = (null, false);
+    public void End() => _context = null;
 }

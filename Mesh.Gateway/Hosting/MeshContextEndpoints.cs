@@ -79,6 +79,7 @@ public static class MeshContextEndpoints
         try
         {
             extended = value is null ? null : type.AddTo(AmbientContext.Current, value);
+            extended ??= typeof(T) == typeof(MeshUser) ? AnonymousContext.AddTo(AmbientContext.Current) : null;
         }
         catch (ArgumentException tooLarge)
         {
@@ -86,7 +87,7 @@ public static class MeshContextEndpoints
             return;
         }
 
-        var context = value is null && typeof(T) == typeof(MeshUser) ? AmbientContext.BeginAnonymous() : AmbientContext.Begin(extended);
+        var context = AmbientContext.Begin(extended);
         try
         {
             await next(http);

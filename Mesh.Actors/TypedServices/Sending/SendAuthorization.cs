@@ -19,7 +19,7 @@ internal sealed class SendAuthorization(CallPipeline pipeline, MeshAuthorization
     /// <summary>Returns the context to store with a message, and the check that must pass first, if there is one.</summary>
     public (RequestContext? Context, SendCall? Check) Prepare(DurableKey to, RecordedCall call, RequestContext? context)
     {
-        if (context?.Find(MeshUser.ContextName) is null && !AmbientContext.HasAnonymousCaller && !options.CheckSendsWithoutUser)
+        if (context?.Find(MeshUser.ContextName) is null && !AnonymousContext.IsIn(context) && !options.CheckSendsWithoutUser)
         {
             return (context, null);
         }

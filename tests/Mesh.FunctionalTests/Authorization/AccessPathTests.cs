@@ -165,6 +165,18 @@ public sealed class AccessPathTests(SecuredApp app)
         Assert.Equal(status, await app.SendAsync("POST /send", claims));
 
     [Fact]
+    public async Task Send_InAStepThatAnAnonymousCallerHasStarted_IsRefused()
+    {
+        var admin = new User(app, $"{Guid.NewGuid()}", Admin);
+
+        await app.SendAsync($"POST /open/v1/services/runner/{admin.Key}/start", customer: null, body: """{"input":"send in a step"}""");
+
+        var refusal = await Assert.ThrowsAnyAsync<MeshException>(
+            async () => await admin.Mesh.Get<IRunner>(admin.Key).GetResultAsync(CancellationToken.None));
+        Assert.Equal("unauthenticated", refusal.Code);
+    }
+
+    [Fact]
     public async Task WorkflowSend_RefusedByFilter_BlocksTheInstance()
     {
         var user = new User(app, $"{Guid.NewGuid()}", Admin);

@@ -239,8 +239,7 @@ internal sealed class OutboxInterceptor
             return;
         }
 
-        _tracked.RemoveDiscarded();
-        _tracked.MarkSeen(context, hasDetectedChanges: false);
+        _tracked.BeginSave(context);
         var hasFailedBefore = _isSaveUnfinished;
         _isSaveUnfinished = true;
         await AdmitAsync(context, _tracked.All, cancellationToken).ConfigureAwait(false);

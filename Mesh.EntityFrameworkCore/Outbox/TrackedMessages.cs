@@ -56,6 +56,7 @@ internal sealed class TrackedMessages
     private readonly List<TrackedMessage> _messages = [];
     private ObservedTransaction? _latest;
     private List<TrackedMessage> _repeatable = [];
+    private bool _hasSaveBegun; // in the current transaction
 
     public IReadOnlyList<TrackedMessage> All => _messages;
 
@@ -67,17 +68,22 @@ internal sealed class TrackedMessages
 
     public void Add(DbContext context, Dictionary<string, object> row, PendingMessage pending)
     {
-        // Code that sends again after a rollback replaces its earlier message.
-        var (to, method) = (pending.Message.To, pending.Message.Method);
-        if (_repeatable.FindIndex(earlier => earlier.Message.To == to && earlier.Message.Method == method) is >= 0 and var index)
-        {
-            _repeatable[index].Row.State = EntityState.Detached;
-            _repeatable.RemoveAt(index);
-        }
-
         var rows = context.Set<Dictionary<string, object>>(OutboxModel.EntityName);
         rows.Add(row);
         _messages.Add(new(rows, row, pending, _latest));
+        if (_hasSaveBegun) // an interceptor sends after the outbox has seen the start of the save
+        {
+            RemoveReplaced(context, [_messages[^1]]);
+        }
+    }
+
+    /// <summary>Decides which messages a save includes.</summary>
+    public void BeginSave(DbContext context)
+    {
+        RemoveDiscarded();
+        RemoveReplaced(context, Unseen);
+        MarkSeen(context, hasDetectedChanges: false);
+        _hasSaveBegun = true;
     }
 
     /// <summary>Notices the end of a transaction and the start of the next. Call this before a send, a save and a commit.</summary>
@@ -89,6 +95,7 @@ internal sealed class TrackedMessages
             return;
         }
 
+        _hasSaveBegun = false;
         var observed = _latest = identity is null ? null : new(identity);
         (identity as Transaction)?.TransactionCompleted += (_, completed) =>
         {
@@ -99,7 +106,7 @@ internal sealed class TrackedMessages
     }
 
     /// <summary>Removes the messages of transactions that were rolled back, and the rows that the application has detached.</summary>
-    public void RemoveDiscarded()
+    private void RemoveDiscarded()
     {
         _repeatable = [];
         foreach (var transaction in _messages.Where(WasRolledBack).GroupBy(message => message.SentIn!))
@@ -137,8 +144,7 @@ internal sealed class TrackedMessages
         tracker.AutoDetectChangesEnabled = detectsChanges && !hasDetectedChanges;
         try
         {
-            transaction.Changes = [.. tracker.Entries()
-                .Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName)];
+            transaction.Changes = [.. GetChanges(context)];
         }
         finally
         {
@@ -178,6 +184,26 @@ internal sealed class TrackedMessages
 
         return (object?)context.Database.CurrentTransaction?.TransactionId
             ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+    }
+
+    private static IEnumerable<EntityEntry> GetChanges(DbContext context) => context.ChangeTracker.Entries()
+        .Where(entry => entry.State != EntityState.Unchanged && entry.Metadata.Name != OutboxModel.EntityName);
+
+    /// <summary>A retry that sends again replaces its earlier message. Code that has changed further entities is no retry.</summary>
+    private void RemoveReplaced(DbContext context, List<TrackedMessage> sent)
+    {
+        var changeCount = _repeatable.Count == 0 ? 0 : GetChanges(context).Count();
+        foreach (var message in sent.Select(tracked => tracked.Message))
+        {
+            var earlier = _repeatable.Find(
+                one => one.Message.To == message.To && one.Message.Method == message.Method && one.SentIn!.Changes.Count == changeCount);
+            if (earlier is not null)
+            {
+                earlier.Row.State = EntityState.Detached;
+                _repeatable.Remove(earlier);
+                OnDiscarded?.Invoke(earlier.Message);
+            }
+        }
     }
 
     private bool WasRolledBack(TrackedMessage message) => message is { SentIn: { IsCommitted: false } sentIn, Row.State: EntityState.Added }

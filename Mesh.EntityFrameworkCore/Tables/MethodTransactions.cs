@@ -52,7 +52,8 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         // This precedes the savepoint, so that an interceptor's SET LOCAL also applies to writes that follow a rollback.
         await events.OnStartedAsync(cancellationToken).ConfigureAwait(false);
         await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
-        var (discardSends, earlierChanges) = (part.MarkSends(), RolledBack.FindPending());
+        var discardSends = part.MarkSends();
+        RolledBack.OnBegun();
         return Current = new(Connection.CurrentTransaction!, events, part, OnEnded);
 
         void OnEnded(bool isCommitted)
@@ -65,7 +66,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             }
 
             discardSends();
-            RolledBack.Record(except: earlierChanges);
+            RolledBack.OnRolledBack();
         }
     }
 

@@ -7,19 +7,20 @@ namespace Mesh.EntityFrameworkCore.Tables;
 /// <remarks>EF Core keeps them, so that the application can save again. Mesh's final save must not store them.</remarks>
 internal sealed class RolledBackChanges(DbContext context)
 {
-    private readonly Dictionary<object, (EntityState State, PropertyValues Values)> _changes = new(ReferenceEqualityComparer.Instance);
+    private readonly Dictionary<object, (Snapshot? Before, Snapshot RolledBack)> _changes = new(ReferenceEqualityComparer.Instance);
+    private Dictionary<object, Snapshot> _atBegin = [];
     private bool _hasRolledBack;
 
-    /// <summary>Returns the entities that the next save would write.</summary>
-    public HashSet<object> FindPending() => new(GetPending().Select(entry => entry.Entity), ReferenceEqualityComparer.Instance);
+    /// <summary>Notes the changes that precede a transaction, and so outlast its rollback.</summary>
+    public void OnBegun() => _atBegin = GetPending().ToDictionary(entry => entry.Entity, TakeSnapshot, _changes.Comparer);
 
-    /// <param name="except">The entities that were already changed when the transaction began.</param>
-    public void Record(HashSet<object> except)
+    public void OnRolledBack()
     {
         _hasRolledBack = true;
-        foreach (var entry in GetPending().Where(entry => !except.Contains(entry.Entity) || _changes.ContainsKey(entry.Entity)))
+        foreach (var entry in GetPending())
         {
-            _changes[entry.Entity] = (entry.State, entry.CurrentValues.Clone());
+            var before = _changes.TryGetValue(entry.Entity, out var earlier) ? earlier.Before : _atBegin.GetValueOrDefault(entry.Entity);
+            _changes[entry.Entity] = (before, TakeSnapshot(entry));
         }
     }
 
@@ -28,6 +29,7 @@ internal sealed class RolledBackChanges(DbContext context)
     {
         _hasRolledBack = false;
         _changes.Clear();
+        _atBegin.Clear();
     }
 
     /// <summary>Discards the changes, except those that the method has made since. Returns whether there was a rollback.</summary>
@@ -38,32 +40,64 @@ internal sealed class RolledBackChanges(DbContext context)
             return false;
         }
 
-        foreach (var entry in GetPending().ToList())
+        var cascades = context.ChangeTracker.CascadeDeleteTiming;
+        var pending = GetPending().ToList();
+        context.ChangeTracker.CascadeDeleteTiming = CascadeTiming.Never; // detaching an entity must not detach the rows that refer to it
+        try
         {
-            if (!_changes.TryGetValue(entry.Entity, out var change) || entry.State != change.State)
+            foreach (var entry in pending)
             {
-                continue;
+                if (_changes.TryGetValue(entry.Entity, out var change) && entry.State == change.RolledBack.State)
+                {
+                    Restore(entry, change.Before, change.RolledBack.Values);
+                }
             }
-
-            var (state, values) = change;
-            var changedSince = values.Properties
-                .Select(property => (Entry: entry.Property(property), Value: entry.CurrentValues[property]))
-                .Where(one => !one.Entry.Metadata.GetValueComparer().Equals(one.Value, values[one.Entry.Metadata]))
-                .ToList();
-            if (state != EntityState.Added)
-            {
-                entry.CurrentValues.SetValues(entry.OriginalValues);
-                entry.State = EntityState.Unchanged;
-                changedSince.ForEach(one => one.Entry.CurrentValue = one.Value);
-            }
-            else if (changedSince.TrueForAll(one => one.Entry.Metadata.IsKey() || one.Entry.Metadata.IsForeignKey()))
-            {
-                entry.State = EntityState.Detached;
-            }
+        }
+        finally
+        {
+            context.ChangeTracker.CascadeDeleteTiming = cascades;
         }
 
         return true;
     }
 
+    private static Snapshot TakeSnapshot(EntityEntry entry) => new(entry.State, entry.CurrentValues.Clone());
+
+    private static void Restore(EntityEntry entry, Snapshot? before, PropertyValues rolledBack)
+    {
+        var changedSince = rolledBack.Properties
+            .Select(property => (Property: property, Value: entry.CurrentValues[property]))
+            .Where(one => !one.Property.IsKey() && !one.Property.GetValueComparer().Equals(one.Value, rolledBack[one.Property]))
+            .ToList();
+        if (before is null && changedSince.Count == 0 && (entry.State == EntityState.Added || !entry.Metadata.IsOwned()))
+        {
+            entry.State = EntityState.Detached; // an override of SaveChanges must not publish the entity's domain events
+            return;
+        }
+
+        if (before is null && entry.State == EntityState.Added)
+        {
+            return; // the method has corrected the row
+        }
+
+        foreach (var property in rolledBack.Properties.Where(property => !property.IsKey()))
+        {
+            var value = (before?.Values ?? entry.OriginalValues)[property];
+            if (!property.GetValueComparer().Equals(value, entry.CurrentValues[property]))
+            {
+                entry.CurrentValues[property] = value;
+            }
+        }
+
+        if (entry.State != before?.State)
+        {
+            entry.State = before?.State ?? EntityState.Unchanged;
+        }
+
+        changedSince.ForEach(one => entry.CurrentValues[one.Property] = one.Value);
+    }
+
     private IEnumerable<EntityEntry> GetPending() => context.ChangeTracker.Entries().Where(entry => entry.State != EntityState.Unchanged);
+
+    private sealed record Snapshot(EntityState State, PropertyValues Values);
 }

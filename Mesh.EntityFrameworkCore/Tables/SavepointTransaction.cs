@@ -15,6 +15,7 @@ internal sealed class SavepointTransaction(IDbContextTransaction outer, Transact
 {
     public const string Name = "mesh_application";
 
+    private readonly Dictionary<string, Action> _discardSends = []; // for each of the application's own savepoints
     private bool _hasEnded;
 
     public Guid TransactionId => events.Id;
@@ -31,15 +32,29 @@ internal sealed class SavepointTransaction(IDbContextTransaction outer, Transact
 
     public Task RollbackAsync(CancellationToken cancellationToken = default) => RollbackAsync(isAsync: true);
 
-    public void CreateSavepoint(string name) => outer.CreateSavepoint(name);
+    public void CreateSavepoint(string name)
+    {
+        outer.CreateSavepoint(name);
+        _discardSends[name] = part.MarkSends();
+    }
 
-    public Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default) =>
-        outer.CreateSavepointAsync(name, cancellationToken);
+    public async Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default)
+    {
+        await outer.CreateSavepointAsync(name, cancellationToken).ConfigureAwait(false);
+        _discardSends[name] = part.MarkSends();
+    }
 
-    public void RollbackToSavepoint(string name) => outer.RollbackToSavepoint(name);
+    public void RollbackToSavepoint(string name)
+    {
+        outer.RollbackToSavepoint(name);
+        _discardSends.GetValueOrDefault(name)?.Invoke();
+    }
 
-    public Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default) =>
-        outer.RollbackToSavepointAsync(name, cancellationToken);
+    public async Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default)
+    {
+        await outer.RollbackToSavepointAsync(name, cancellationToken).ConfigureAwait(false);
+        _discardSends.GetValueOrDefault(name)?.Invoke();
+    }
 
     public void ReleaseSavepoint(string name) => outer.ReleaseSavepoint(name);
 

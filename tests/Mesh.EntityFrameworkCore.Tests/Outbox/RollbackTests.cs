@@ -67,5 +67,23 @@ public sealed class RollbackTests(SharedPostgres postgres) : IClassFixture<Share
         Assert.Equal(1, await db.Orders.CountAsync());
     }
 
+    [PostgresFact]
+    public async Task Save_StoresTheRowOfAFailedTransactionAndAnother_HasAMessageForEach()
+    {
+        await using var app = await ShopApp.StartWithTablesAsync(await postgres.CreateDatabaseAsync());
+        var db = app.CreateContext();
+        for (var order = 1; order <= 2; order++)
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync();
+            Send(db, "a", $"{order}");
+            db.Orders.Add(new());
+            await db.SaveChangesAsync(acceptAllChangesOnSuccess: false);
+            await (order == 2 ? transaction.CommitAsync() : Task.CompletedTask);
+        }
+
+        await app.ExpectAsync("a", "1 2");
+        Assert.Equal(2, await db.Orders.CountAsync());
+    }
+
     private static void Send(DbContext db, string key, string line) => db.Messages().To<IJournal>(key).Send(journal => journal.Add(line));
 }

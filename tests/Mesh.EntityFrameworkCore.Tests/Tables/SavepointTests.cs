@@ -64,11 +64,12 @@ public sealed class SavepointTests(StockFixture fixture)
         {
             await run.SaveLineAsync();
             var saved = run.Db.ChangeTracker.Entries<Line>().Single();
-            run.AddLine();
+            var added = run.Db.Add(new Line { Key = run.Key });
             Send(run.Db.Messages(), receiver);
             await using (await run.Db.Database.BeginTransactionAsync())
             {
                 run.AddLine();
+                added.Property(line => line.Key).CurrentValue = "changed";
                 saved.Property(line => line.Key).CurrentValue = "changed";
                 Send(run.Db.Messages(), receiver);
                 await Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0"));
@@ -83,6 +84,44 @@ public sealed class SavepointTests(StockFixture fixture)
         await Stock.AssertStoredAsync(key, count: 1, rows: 3);
         Assert.Equal(key, await Stock.QueryAsync<string>("select key from lines where code = @key", new { key }));
         await AssertReceivedAsync(receiver, 1);
+    }
+
+    [PostgresFact]
+    public async Task Rollback_EntityWasChanged_FinalSaveDoesNotSeeTheEntity()
+    {
+        var seen = 0;
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await run.SaveLineAsync();
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                run.Db.ChangeTracker.Entries<Line>().Single().Property(line => line.Key).CurrentValue = "changed";
+            }
+
+            run.AddLine();
+            run.Db.SavingChanges += (_, _) => seen = run.Db.Lines.Local.Count;
+        });
+
+        await Stock.Get(key).Change();
+
+        Assert.Equal((1, 2), (seen, await Stock.CountRowsAsync(key)));
+    }
+
+    [PostgresFact]
+    public async Task RollbackToSavepoint_InATransaction_DiscardsOnlyTheLaterMessages()
+    {
+        var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
+
+        await Stock.Get(Stock.Scripts.Add(async run =>
+        {
+            await using var transaction = await BeginAndWriteAsync(run, receiver);
+            await transaction.CreateSavepointAsync("own");
+            Send(run.Messages, receiver);
+            await transaction.RollbackToSavepointAsync("own");
+            await transaction.CommitAsync();
+        })).Change();
+
+        await AssertReceivedAsync(receiver, 3);
     }
 
     [PostgresFact]

@@ -47,6 +47,9 @@ public sealed record MeshMember(
     /// <summary>Whether this member delivers the messages and reminders of that service's keys.</summary>
     internal bool DeliversMailOf(string service) => Roles.Contains(NodeRoles.MailPrefix + service);
 
+    /// <summary>The services whose state or messages this member keeps in a store.</summary>
+    internal IEnumerable<string> StoredServices => Services.Where(service => StoresStateOf(service) || DeliversMailOf(service));
+
     /// <summary>The version of the store's tables that it knows: 2 if its release is 0.9.0 or earlier.</summary>
     internal int TablesVersion => MemberRoles.TablesVersionOf(Roles);
 

@@ -30,7 +30,7 @@ internal sealed class StateBrowser(IServiceProvider services)
 
     /// <summary>Returns the services whose state a member of the cluster stores.</summary>
     public static ImmutableArray<string> GetStoredServices(MeshView view) =>
-        [.. view.Members.SelectMany(member => member.Services.Where(member.StoresStateOf)).Distinct().Order(StringComparer.Ordinal)];
+        [.. view.Members.SelectMany(member => member.StoredServices).Distinct().Order(StringComparer.Ordinal)];
 
     /// <summary>Throws if this node has no open store.</summary>
     public void RequireStore() => GetStore();

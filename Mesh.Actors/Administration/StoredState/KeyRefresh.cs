@@ -9,7 +9,7 @@ internal static class KeyRefresh
 {
     private const int AtOnce = 64;
 
-    private static readonly RequestOptions Options = new() { Idempotent = true, Deadline = TimeSpan.FromSeconds(20) };
+    private static readonly RequestOptions Options = new() { Idempotent = true, IsForOwner = true, Deadline = TimeSpan.FromSeconds(20) };
 
     /// <summary>After so many that don't answer the others are not asked.</summary>
     private const int MostFailures = 100;

@@ -8,7 +8,7 @@ internal static class NodeRows
 {
     /// <summary>Returns the row of a node with seeds; null before the node has joined a cluster.</summary>
     public static NodeRow? DescribeMember(MeshView view, ClusterId? cluster) => view.Self is { } self && cluster is { } id
-        ? new(self.Identity.ToString(), Voters.AddressOf(self.Address).ToString(), id.ToString(), [.. self.Services.Where(self.StoresStateOf)])
+        ? new(self.Identity.ToString(), Voters.AddressOf(self.Address).ToString(), id.ToString(), [.. self.StoredServices])
         : null;
 
     /// <summary>Returns the row of a node in replica mode.</summary>

@@ -51,7 +51,7 @@ internal sealed class Drain(
     public async Task HandOverAsync()
     {
         var until = node.Clock.Monotonic() + DrainPlan.HandoverTimeout;
-        while (services.All.Any(host => host is KeyedHost { Strict.State.IsHandingOver: true }) && node.Clock.Monotonic() < until)
+        while (services.Keyed.Any(host => host.Strict is { State.IsHandingOver: true }) && node.Clock.Monotonic() < until)
         {
             await Task.Delay(HandoverCheck, node.Clock).ConfigureAwait(false);
         }

@@ -92,7 +92,10 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
             History = new NodeHistory(clock),
             Starvation = new StarvationProbe(clock, options.Detection.Tick),
             StatusCounts = new MemberStatusCounts(),
-            Drain = new Drain(Node, Services, Plane.States, options.Drain, () => State.View.Self is not null),
+            Drain = new Drain(Node, Services, Plane.States, options.Drain, () => State.View.Self is not null)
+            {
+                IsOnDrainingNode = call => Router.Routes.IsOwnerDraining(call.Service, call.Key),
+            },
             Voters = Voters,
             Directory = Directory,
             Restart = why => Lifecycle.LeaveFor(ExitCode.Removed, why),

@@ -37,6 +37,9 @@ internal sealed partial class Activation(string key, ulong position, int limit, 
     /// <summary>The key's actor; null for typed services.</summary>
     public ActorKey? Actor { get; set; }
 
+    /// <inheritdoc cref="IKeyHandler.HasDeactivationHook"/>
+    public bool HasDeactivationHook => Actor is not null || Handler.HasDeactivationHook;
+
     /// <summary>Why the key was closed.</summary>
     public DeactivationReason StopReason { get; private set; }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Mesh.Contracts;
 using Mesh.Telemetry;
 
 namespace Mesh.Services;
@@ -16,6 +17,9 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
     /// <summary>The service's name, for the log.</summary>
     public string Service { get; init; } = string.Empty;
 
+    /// <summary>The key, which the calls of its hook name as their caller; null if the key has no hook.</summary>
+    public string? Key { get; init; }
+
     /// <summary>Logs what went wrong.</summary>
     public ThrottledLog Log { get; init; } = ThrottledLog.None;
 
@@ -25,6 +29,12 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
     /// <summary>Saves what the key has, for as long as that may take. Exceptions are logged.</summary>
     public async Task RunAsync(Func<DeactivationReason, CancellationToken, ValueTask> save)
     {
+        var chain = Key is null ? null : new CallChain(Service, Key, caller: null);
+        if (chain is not null)
+        {
+            CallChain.Inherit(chain); // not as its own call: unlike a method, a hook may use IMesh.SendAsync
+        }
+
         try
         {
             using var tooLong = new CancellationTokenSource(Timeout, Clock);
@@ -34,5 +44,7 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
         {
             Log.Of($"{Service} {fault.GetType()}").DeactivationFailed(fault, Service, Reason);
         }
+
+        chain?.End();
     }
 }

@@ -13,6 +13,9 @@ internal interface IKeyHandler
     /// <summary>Whether nothing is lost when the key is stopped.</summary>
     bool IsEmpty => true;
 
+    /// <summary>Whether <see cref="StopAsync"/> runs a hook of the application, which may call other keys.</summary>
+    bool HasDeactivationHook => false;
+
     /// <summary>Whether background work waits outside the key's queue, and would activate a stopped key again.</summary>
     bool HasWaitingWork => false;
 

@@ -51,6 +51,7 @@ internal sealed partial class KeyedHost
         {
             HasLostLease = () => HasLostLease,
             Service = Definition.Name,
+            Key = activation.HasDeactivationHook ? activation.Key : null,
             Log = Log,
         };
         await activation.Handler.StopAsync(order).ConfigureAwait(false);

@@ -29,6 +29,14 @@ internal sealed partial class KeyedHost
         ? Moved
         : AttemptReply.Rejected(Reason.Draining, $"service '{Definition.Name}' is starting or stopping on this node. Retry later.");
 
+    /// <summary>The final answer to a call that cannot wait for the key's next owner, because a drain waits for the call.</summary>
+    public AttemptReply StoppedByDrain => new(
+        Outcome.Unreachable,
+        Reason.NoCandidate,
+        default,
+        $"this key of '{Definition.Name}' has stopped because its node is shutting down, and it cannot move before the caller has ended. "
+        + "Use a store, and send a message with IMessages instead of making a call.");
+
     /// <summary>Why all requests are rejected: other nodes store the service's state, and this node lacks their store. Usually null.</summary>
     public string? MissingStore { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -49,12 +57,21 @@ internal sealed partial class KeyedHost
     /// <summary>Why a request for the key at this position is refused; null if it is accepted.</summary>
     /// <param name="position">See <see cref="PositionOf"/>.</param>
     /// <param name="isGaining">Whether it must wait until former owners have released the key.</param>
-    public AttemptReply? RefusalOf(ulong position, out bool isGaining)
+    /// <param name="chain">The calls that wait for the request.</param>
+    public AttemptReply? RefusalOf(ulong position, out bool isGaining, CallChain? chain = null)
     {
         isGaining = false;
         if (_isDraining || IsSuspended)
         {
-            return Unavailable;
+            if (KeyDrain is not { } drain || !drain.IsAwaited(chain))
+            {
+                return Unavailable;
+            }
+
+            if (drain.IsExhausted)
+            {
+                return StoppedByDrain;
+            }
         }
 
         if (MissingStore is { } reason)

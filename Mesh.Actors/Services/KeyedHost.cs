@@ -92,6 +92,9 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
     /// <summary>Whether new requests are refused.</summary>
     public bool IsDraining => _isDraining;
 
+    /// <summary>Decides which requests still run while the service drains; null if none does.</summary>
+    public KeyDrain? KeyDrain { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
     public override void Accept(in IncomingRequest request)
     {
         if (request.Key is null)
@@ -101,7 +104,7 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             return;
         }
 
-        if (RefusalOf(PositionOf(request.Key), out var isGaining) is { } refusal)
+        if (RefusalOf(PositionOf(request.Key), out var isGaining, request.Chain) is { } refusal)
         {
             request.Answer(refusal);
             return;
@@ -115,7 +118,11 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
             return;
         }
 
-        if (!isGaining && Activations.TryGetValue(request.Key, out var activation) && TryDispatch(activation, request, runsHere: true))
+        // During a drain the request goes through the actor, so that it does not enter a key that the current round is about to close.
+        if (!isGaining
+            && !_isDraining
+            && Activations.TryGetValue(request.Key, out var activation)
+            && TryDispatch(activation, request, runsHere: true))
         {
             return;
         }
@@ -150,13 +157,17 @@ internal sealed partial class KeyedHost : ServiceHost, IRequestOwner
 
     /// <summary>Refuses new requests, lets running ones end, and deactivates every key.</summary>
     /// <exception cref="OperationCanceledException">It took too long: some requests still run.</exception>
-    public override async Task DrainAsync(CancellationToken cancellation)
+    public override Task DrainAsync(CancellationToken cancellation) => StopKeysAsync(onlyWithHooks: false, cancellation);
+
+    /// <summary>Refuses new requests, and deactivates the keys that are active at this moment.</summary>
+    /// <exception cref="OperationCanceledException">Some of those keys have not stopped in time.</exception>
+    public async Task StopKeysAsync(bool onlyWithHooks, CancellationToken cancellation)
     {
         _isDraining = true;
         if (Owner is { } owner)
         {
             var drained = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-            owner.Tell(new KeyedServiceActor.Drain(drained), ActorRefs.NoSender);
+            owner.Tell(new KeyedServiceActor.Drain(drained, onlyWithHooks), ActorRefs.NoSender);
             await drained.Task.WaitAsync(cancellation).ConfigureAwait(false);
         }
     }

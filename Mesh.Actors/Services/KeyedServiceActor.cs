@@ -12,7 +12,8 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 {
     private readonly KeyedHost _host;
     private readonly IKeyHandlerFactory _factory;
-    private readonly List<TaskCompletionSource> _drained = []; // completed when no key is left
+    private readonly List<Drain> _drains = []; // completed when their keys have stopped
+    private readonly HashSet<string> _lostKeys = []; // their state was in memory, and has ended with the drain
     private int _keys; // the host's activations: counting them takes all of their locks
 
     public KeyedServiceActor(KeyedHost host, IKeyHandlerFactory factory)
@@ -63,7 +64,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
             _host.TurnAway(waiting.Request, _host.Unavailable);
         }
 
-        _drained.ForEach(drained => drained.TrySetResult());
+        _drains.ForEach(drain => drain.Drained.TrySetResult());
     }
 
     /// <summary>Akka's default, which stops an actor that can't be created; the cause is kept to answer its requests.</summary>
@@ -81,7 +82,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     private void OnActivate(Activate waiting)
     {
         var key = waiting.Request.Key!;
-        if (_host.RefusalOf(_host.PositionOf(key), out var isGaining) is { } refusal)
+        if (_host.RefusalOf(_host.PositionOf(key), out var isGaining, waiting.Request.Chain) is { } refusal)
         {
             _host.TurnAway(waiting.Request, refusal);
         }
@@ -92,6 +93,10 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
         else if (_stopping.TryGetValue(key, out var stopping))
         {
             WaitForStop(stopping, waiting);
+        }
+        else if (_lostKeys.Contains(key))
+        {
+            _host.TurnAway(waiting.Request, _host.StoppedByDrain); // the caller must not mistake an empty state for the key's state
         }
         else if (!_host.Activations.TryGetValue(key, out var activation))
         {
@@ -147,10 +152,13 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     private void OnDrain(Drain drain)
     {
-        _drained.Add(drain.Drained);
+        _drains.Add(drain);
         foreach (var (_, activation) in _host.Activations)
         {
-            Stop(activation, DeactivationReason.Draining);
+            if (!drain.OnlyWithHooks || activation.HasDeactivationHook)
+            {
+                Stop(activation, DeactivationReason.Draining);
+            }
         }
 
         RetryGaining();
@@ -199,12 +207,18 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
             Remove(activation); // it closed itself
         }
 
+        if (_host.IsDraining && activation.Handler is { IsStored: false, IsEmpty: false })
+        {
+            _lostKeys.Add(activation.Key);
+        }
+
         HasStopped(activation.Key);
-        CompleteDrains();
         while (stopping is not null && stopping.Waiting.TryDequeue(out var next))
         {
             OnActivate(next);
         }
+
+        CompleteDrains();
     }
 
     private void Remove(Activation activation)
@@ -217,10 +231,10 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
 
     private void CompleteDrains()
     {
-        if (_drained.Count > 0 && _host.Activations.IsEmpty && _stopping.Count == 0 && _host.Readers == 0)
+        if (_drains.Count > 0 && _stopping.Count == 0 && (_host.Readers == 0 || _drains.TrueForAll(drain => drain.OnlyWithHooks)))
         {
-            _drained.ForEach(drained => drained.TrySetResult());
-            _drained.Clear();
+            _drains.ForEach(drain => drain.Drained.TrySetResult());
+            _drains.Clear();
         }
     }
 
@@ -232,8 +246,8 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     /// <summary>Says that a key is not active any more.</summary>
     internal sealed record Stopped(Activation Activation) : INoSerializationVerificationNeeded;
 
-    /// <summary>Stops every key.</summary>
-    internal sealed record Drain(TaskCompletionSource Drained) : INoSerializationVerificationNeeded;
+    /// <summary>Stops every key, or every key that has a deactivation hook.</summary>
+    internal sealed record Drain(TaskCompletionSource Drained, bool OnlyWithHooks) : INoSerializationVerificationNeeded;
 
     /// <summary>Sent while the node drains, when the last read-only request has ended.</summary>
     internal sealed class ReadersEnded : INoSerializationVerificationNeeded

@@ -19,6 +19,11 @@ internal sealed record RouteTable(FrozenDictionary<string, ServiceRoutes> Servic
 
     /// <summary>Whether a service without routes may soon have some: callers take "unknown" as final.</summary>
     public bool MaySoonOffer(string service) => View?.IsUnknown(service) == false;
+
+    /// <summary>Whether a key is strict, and its owner drains.</summary>
+    public bool IsOwnerDraining(string service, string key) =>
+        Services.GetValueOrDefault(service) is { IsStrict: true, Peers.Length: > 0 } routes
+        && routes.Peers[routes.Ring.OwnerAt(Ring.PositionOf(key))].IsDraining;
 }
 
 /// <summary>One service's ring with its peers, index for index, and the policies that choose among them.</summary>

@@ -1,4 +1,5 @@
 using Mesh.Configuration;
+using Mesh.Contracts;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Telemetry;
@@ -17,6 +18,9 @@ internal sealed class Drain(
     private readonly Lock _gate = new();
     private Task? _run;
     private IDrainParticipant[] _participants = [];
+
+    /// <summary>Returns whether a call's key is on this node, or on another node that drains.</summary>
+    public required Func<CallChain, bool> IsOnDrainingNode { get; init; }
 
     /// <summary>Describes what waits or runs on this node.</summary>
     public string RemainingWork => DrainPlan.InWords(
@@ -87,7 +91,8 @@ internal sealed class Drain(
         var othersTimeout = Task.Delay(DrainPlan.WaitForOthers(options), node.Clock, cancellation);
         var others = Task.WhenAll(participants, DrainAllAsync(host => !DrainPlan.IsLast(host), cancellation));
         await Task.WhenAny(others, othersTimeout).ConfigureAwait(false);
-        await Task.WhenAll(others, DrainAllAsync(DrainPlan.IsLast, cancellation)).ConfigureAwait(false);
+        var keys = new KeyDrain([.. services.All.OfType<KeyedHost>().Where(DrainPlan.IsLast)], IsOnDrainingNode);
+        await Task.WhenAll(others, keys.RunAsync(cancellation)).ConfigureAwait(false);
     }
 
     private Task DrainAllAsync(Func<ServiceHost, bool> which, CancellationToken cancellation) =>

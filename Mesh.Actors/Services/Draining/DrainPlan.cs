@@ -33,7 +33,7 @@ internal static class DrainPlan
     /// Whether a service drains last: released strict keys have no owner until the ring changes, which is when all services have
     /// drained.
     /// </summary>
-    public static bool IsLast(ServiceHost host) => host.Definition.IsStrict;
+    public static bool IsLast(ServiceHost host) => host is KeyedHost { Definition.IsStrict: true };
 
     /// <summary>Maximum time that services draining last wait for the others; they need time of their own.</summary>
     public static TimeSpan WaitForOthers(DrainOptions options) => options.Timeout * 2 / 3;

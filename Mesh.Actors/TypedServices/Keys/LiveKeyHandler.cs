@@ -16,6 +16,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
 
     public bool IsStored => inner.IsStored;
 
+    public bool HasDeactivationHook => key.Class.HasHooks;
+
     public bool HasWaitingWork => inner.HasWaitingWork;
 
     public bool AwaitsStore => inner.AwaitsStore;

@@ -32,6 +32,7 @@ internal sealed class LeaveOnStop(IServiceProvider provider) : IHostedLifecycleS
             return;
         }
 
+        provider.GetRequiredService<MeshRuntime>().ManagedNode.Drain.ApplicationStopped = _servicesStopped.Task;
         var hasLeft = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         shutdown.AddTask(CoordinatedShutdown.PhaseClusterExiting, "stop-host", async () =>
         {

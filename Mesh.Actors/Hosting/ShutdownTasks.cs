@@ -36,7 +36,8 @@ internal static class ShutdownTasks
     {
         if (Drains(reason, runtime))
         {
-            await runtime.ManagedNode.Drain.HandOverAsync().ConfigureAwait(false);
+            var drain = runtime.ManagedNode.Drain;
+            await Task.WhenAll(drain.HandOverAsync(), drain.FlushAsync()).ConfigureAwait(false);
         }
 
         return Done.Instance;

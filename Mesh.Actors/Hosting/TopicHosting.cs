@@ -104,6 +104,7 @@ internal static class TopicHosting
         else
         {
             store.Topics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline, runtime.Options.DefinitionOf);
+            runtime.ManagedNode.Drain.Add(store.Topics.Mail!);
         }
     }
 }

@@ -58,6 +58,7 @@ internal static class TransientTopicHosting
                 provider.GetRequiredService<TopicCounts>(),
                 CreateRandom().NextInt64());
             runtime.ManagedNode.Drain.Add(publisher);
+            runtime.Lifecycle.Exited += _ => publisher.Close();
             return publisher;
         });
         services.AddSingleton(provider =>

@@ -22,6 +22,9 @@ internal sealed class Drain(
     /// <summary>Returns whether a call's key is on this node, or on another node that drains.</summary>
     public required Func<CallChain, bool> IsOnDrainingNode { get; init; }
 
+    /// <summary>Completes when the hosted services that use this node have stopped. Set before the node leaves.</summary>
+    public Task ApplicationStopped { get; set; } = Task.CompletedTask;
+
     /// <summary>Describes what waits or runs on this node.</summary>
     public string RemainingWork => DrainPlan.InWords(
         [.. services.All.Select(host => (host.Definition.Name, host.Pending))]);
@@ -59,6 +62,15 @@ internal sealed class Drain(
         {
             await Task.Delay(HandoverCheck, node.Clock).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>Lets the participants send what they have in memory, once the application has stopped or has used its time.</summary>
+    public async Task FlushAsync()
+    {
+        await ApplicationStopped.WaitAsync(DrainPlan.ApplicationTimeout, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(_participants.Select(participant => participant.FlushAsync()))
+            .WaitAsync(DrainPlan.FlushTimeout, node.Clock)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     private async Task RunOnceAsync(string why)

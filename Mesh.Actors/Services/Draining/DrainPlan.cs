@@ -9,6 +9,12 @@ internal static class DrainPlan
     /// <summary>How long a node that has left the rings waits for the others to confirm that. One of them may be silent.</summary>
     public static readonly TimeSpan HandoverTimeout = TimeSpan.FromSeconds(2);
 
+    /// <summary>How long the application can still publish after the node has left the rings.</summary>
+    public static readonly TimeSpan ApplicationTimeout = TimeSpan.FromSeconds(3);
+
+    /// <summary>The time for the last events. With <see cref="ApplicationTimeout"/>, it fits into Akka's phase cluster-exiting.</summary>
+    public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(1);
+
     /// <summary>
     /// Whether a node that stops for this reason drains: it was asked to stop or to leave, or leaves for a fault of its own while
     /// it still works. A node that was downed, or can't go on, has no other node to hand its work to.

@@ -139,7 +139,7 @@ public sealed class TransientPublisherTests
 
         Assert.Equal((false, true), (waiting.IsCompleted, known.IsCompleted));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
-        var drained = _publisher.DrainAsync(Patience, CancellationToken.None); // ends each series without the clock
+        var drained = _publisher.FlushAsync(); // ends each series without the clock
         first.Answer(Outcome.Replied);
         for (var count = 1; count <= 2 * TransientPublisher.WindowKeys; count++)
         {
@@ -166,7 +166,7 @@ public sealed class TransientPublisherTests
     }
 
     [Fact]
-    public async Task DrainAsync_BatchIsInFlight_EndsTheSeriesWithoutWaitingForTheClock()
+    public async Task FlushAsync_BatchIsInFlight_EndsTheSeriesWithoutWaitingForTheClock()
     {
         var first = await StartSeriesAsync();
 

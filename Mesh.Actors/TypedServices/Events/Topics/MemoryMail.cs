@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
@@ -11,7 +12,7 @@ namespace Mesh.TypedServices;
 /// than its own, so that memory is bounded and no stage waits for itself. A receiver that fails holds up nobody: what waits for those is
 /// counted apart, and dropped when it is too much.
 /// </remarks>
-internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop)
+internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop) : IDrainParticipant
 {
     /// <summary>How many bytes may wait for the stages behind a key.</summary>
     public const int MaxBytes = 32 * 1024 * 1024;
@@ -30,6 +31,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private readonly long[] _bytes = new long[Subscribers + 1]; // by the stage of their receivers
     private readonly FifoSemaphore _underWay = new(MaxUnderWay, TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource _retryNow = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private TaskCompletionSource? _flushed;
     private long _failingBytes;
     private long _requests;
 
@@ -104,6 +106,18 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     /// <summary>Ends the pauses between attempts, so that a reset drops those events at once.</summary>
     public void RetryNow() => Interlocked.Exchange(ref _retryNow, new(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
+    /// <summary>Does not wait, because the keys of this node publish until they have stopped.</summary>
+    public Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <inheritdoc/>
+    public Task FlushAsync()
+    {
+        lock (_gate)
+        {
+            return _mailboxes.Count == 0 ? Task.CompletedTask : (_flushed = new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+        }
+    }
+
     private static int SizeOf(OutgoingMessage message) => message.Body.Length + BytesPerMessage;
 
     private async Task DeliverAllAsync(OutgoingMessage first)
@@ -118,6 +132,11 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 if (!mailbox.Waiting.TryDequeue(out message))
                 {
                     _mailboxes.Remove(first.To);
+                }
+
+                if (_mailboxes.Count == 0)
+                {
+                    _flushed?.TrySetResult();
                 }
             }
         }

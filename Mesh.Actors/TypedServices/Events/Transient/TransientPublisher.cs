@@ -45,8 +45,9 @@ internal sealed class TransientPublisher(
     private readonly Lock _gate = new();
     private readonly Dictionary<TopicKey, TransientQueue> _queues = [];
     private readonly Channel<bool> _inFlight = Channel.CreateBounded<bool>(MaxBatchesInFlight); // a semaphore that needs no disposal
-    private readonly TaskCompletionSource _drained = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _flushed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private bool _isDraining;
+    private volatile bool _isClosed;
     private long _queuedBytes;
     private long _unsent;
     private long _sequence;
@@ -62,6 +63,7 @@ internal sealed class TransientPublisher(
     public Task Publish(in TopicKey key, byte[] json) => TryPublish(key, json, canWait: false)!;
 
     /// <summary>Like <see cref="Publish"/>, but first waits while too many other keys have an open series.</summary>
+    /// <exception cref="MeshException">The node has left its cluster.</exception>
     public Task PublishAsync(in TopicKey key, byte[] json, CancellationToken cancellationToken) =>
         TryPublish(key, json, canWait: true)?.WaitAsync(cancellationToken) ?? PublishLaterAsync(key, json, cancellationToken);
 
@@ -74,18 +76,43 @@ internal sealed class TransientPublisher(
         }
     }
 
-    /// <summary>Sends what is queued, and ends each series without waiting for further events.</summary>
+    /// <summary>Waits only for a backlog. Hooks, endpoints and hosted services continue to publish while the node stops.</summary>
     public Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)
     {
         lock (_gate)
         {
             _isDraining = true;
+            return Task.WhenAll(_queues.Values.Select(queue => queue.Room)).WaitAsync(cancellationToken);
+        }
+    }
+
+    /// <inheritdoc/>
+    public Task FlushAsync()
+    {
+        Close();
+        return _flushed.Task;
+    }
+
+    /// <summary>Refuses further events, and ends each series. A series that the stop may have cut short ends with a gap.</summary>
+    public void Close()
+    {
+        lock (_gate)
+        {
+            _isClosed = true;
             foreach (var queue in _queues.Values)
             {
+                if (queue.WasUsedInDrain)
+                {
+                    AddGap(queue);
+                }
+
                 queue.WakeSender();
             }
 
-            return _queues.Count == 0 ? Task.CompletedTask : _drained.Task.WaitAsync(cancellationToken);
+            if (_queues.Count == 0)
+            {
+                _flushed.TrySetResult();
+            }
         }
     }
 
@@ -106,6 +133,11 @@ internal sealed class TransientPublisher(
         Task room;
         lock (_gate)
         {
+            if (canWait && _isClosed)
+            {
+                return Task.FromException(CreateStoppedException(key));
+            }
+
             if (canWait && _queues.Count >= WindowKeys && !_queues.ContainsKey(key))
             {
                 return null;
@@ -115,6 +147,7 @@ internal sealed class TransientPublisher(
             if (queue is not null && queue.Bytes + size <= TransientQueue.MaxBytes && _queuedBytes + size <= MaxBytes)
             {
                 queue.Add(json);
+                queue.WasUsedInDrain = _isDraining;
                 _queuedBytes += size;
                 return queue.Room;
             }
@@ -185,7 +218,7 @@ internal sealed class TransientPublisher(
         Task added;
         lock (_gate)
         {
-            if (!queue.IsEmpty || _isDraining)
+            if (!queue.IsEmpty || _isClosed)
             {
                 return Task.CompletedTask;
             }
@@ -212,15 +245,15 @@ internal sealed class TransientPublisher(
     {
         lock (_gate)
         {
-            if (!queue.IsEmpty || !(isSettled || _isDraining))
+            if (!queue.IsEmpty || !(isSettled || _isClosed))
             {
                 return false;
             }
 
             _queues.Remove(key);
-            if (_isDraining && _queues.Count == 0)
+            if (_isClosed && _queues.Count == 0)
             {
-                _drained.TrySetResult();
+                _flushed.TrySetResult();
             }
 
             return true;
@@ -242,7 +275,7 @@ internal sealed class TransientPublisher(
             await _inFlight.Writer.WriteAsync(true).ConfigureAwait(false);
             var result = await send(TopicKey.TransientService, key, payload, options, CancellationToken.None).ConfigureAwait(false);
             _inFlight.Reader.TryRead(out _);
-            if (result.Outcome is not (Outcome.Rejected or Outcome.Unreachable) || batch.IsLast || attempt == MaxAttempts)
+            if (result.Outcome is not (Outcome.Rejected or Outcome.Unreachable) || batch.IsLast || _isClosed || attempt == MaxAttempts)
             {
                 return result;
             }
@@ -250,6 +283,13 @@ internal sealed class TransientPublisher(
             await Task.Delay(RetryDelay, node.RequestClock).ConfigureAwait(false);
         }
     }
+
+    private MeshException CreateStoppedException(in TopicKey key) => new(
+        EnumNames.Of(Reason.Draining),
+        $"Cannot publish to '{key.Topic}': the node {node.Name} has left its cluster, and the event was not sent. End the work when "
+        + "IHostApplicationLifetime.ApplicationStopping is canceled, or run it in a workflow's step, which another node continues.",
+        Outcome.Rejected,
+        Reason.Draining);
 
     private void OnDropped(in TopicKey key, int events, string why)
     {

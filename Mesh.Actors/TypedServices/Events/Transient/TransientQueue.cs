@@ -20,6 +20,9 @@ internal sealed class TransientQueue
     /// <summary>The memory of the waiting events.</summary>
     public int Bytes { get; private set; }
 
+    /// <summary>Whether an event was added after the node had begun to stop.</summary>
+    public bool WasUsedInDrain { get; set; }
+
     public bool IsEmpty => _events.Count == 0;
 
     /// <summary>Completes when the queue is within its window.</summary>

@@ -1,6 +1,6 @@
 namespace Mesh;
 
-/// <summary>Options for a listener: its starting position, and a callback for missed events.</summary>
+/// <summary>Options for a listener: its starting position, and callbacks for its start and for missed events.</summary>
 public sealed record TopicListenOptions
 {
     /// <summary>
@@ -8,6 +8,13 @@ public sealed record TopicListenOptions
     /// new events.
     /// </summary>
     public long? After { get; init; }
+
+    /// <summary>
+    /// A callback that runs once in each enumeration, when listening has begun. Each event that is published from then on is received,
+    /// or is reported to <see cref="OnMissed"/>. Use the callback to load the current state, or to start the work that publishes. The
+    /// enumeration waits for the callback. If the callback throws, the enumeration ends with that exception.
+    /// </summary>
+    public Func<ValueTask>? OnListening { get; init; }
 
     /// <summary>
     /// A callback that runs when events cannot be delivered because the topic key's node no longer has them, even if no further event

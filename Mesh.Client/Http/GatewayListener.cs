@@ -10,7 +10,7 @@ namespace Mesh.Client;
 /// <param name="connection">The gateways.</param>
 /// <param name="topic">The topic.</param>
 /// <param name="key">The topic key.</param>
-/// <param name="options">The starting position, and the callback for missed events.</param>
+/// <param name="options">The starting position, and the callbacks.</param>
 /// <param name="timeout">How long the first connection may take. Later connections are retried without a limit.</param>
 internal sealed class GatewayListener<T>(GatewayConnection connection, Topic<T> topic, string key, TopicListenOptions options, TimeSpan timeout)
 {
@@ -115,6 +115,11 @@ internal sealed class GatewayListener<T>(GatewayConnection connection, Topic<T> 
         if (!long.TryParse(item.EventId, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
         {
             return null;
+        }
+
+        if (!_hasConnected && options.OnListening is { } onListening) // a stream starts with the event "listening"
+        {
+            await onListening().ConfigureAwait(false);
         }
 
         (_after, _hasConnected) = (number, true);

@@ -110,6 +110,11 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellation)
     {
         using var listener = Listeners!.Add(key, options.After);
+        if (options.OnListening is { } onListening && await listener.TryBeginAsync(cancellation).ConfigureAwait(false))
+        {
+            await onListening().ConfigureAwait(false);
+        }
+
         while (await NextAsync(listener, cancellation).ConfigureAwait(false) is { } run)
         {
             if (run.Missed is { } missed && options.OnMissed is { } onMissed)

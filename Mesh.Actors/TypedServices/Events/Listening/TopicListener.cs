@@ -37,6 +37,13 @@ internal sealed class TopicListener(Listeners listeners, TopicKey key, long? aft
         return _why is { } why ? throw why : position;
     }
 
+    /// <summary>Like <see cref="BeganAsync"/>, but returns false if the listener has ended. The next read throws the cause.</summary>
+    public async Task<bool> TryBeginAsync(CancellationToken cancellation)
+    {
+        await _began.Task.WaitAsync(cancellation).ConfigureAwait(false);
+        return _why is null;
+    }
+
     /// <summary>Returns the next events, or a gap. It waits as long as it takes, also for an unreachable topic.</summary>
     /// <exception cref="MeshException">It has ended.</exception>
     public async ValueTask<EventRun> ReadAsync(CancellationToken cancellation)

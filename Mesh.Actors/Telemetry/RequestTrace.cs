@@ -83,6 +83,7 @@ internal sealed class RequestTrace(Activity span, string service, string node, b
         if (outcome is not (Outcome.Replied or Outcome.Refused))
         {
             span.SetStatus(ActivityStatusCode.Error, reason);
+            span.SetTag(Spans.ErrorType, span.GetTagItem(Spans.ErrorType) ?? reason ?? EnumNames.Of(outcome));
         }
 
         Spans.End(span);

@@ -8,6 +8,9 @@ namespace Mesh.Telemetry;
 /// </summary>
 internal static class Spans
 {
+    /// <summary>OpenTelemetry's attribute for the class of error with which a span has ended.</summary>
+    public const string ErrorType = "error.type";
+
     private static readonly ActivitySource Source = new(MeshTraces.SourceName);
 
     /// <summary>Starts the span of a request of a caller on this node; null without a listener or a recorded trace.</summary>

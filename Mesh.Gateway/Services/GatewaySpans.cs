@@ -46,7 +46,7 @@ internal sealed class GatewaySpans(double sample)
 
         if (context.Response.StatusCode >= StatusCodes.Status500InternalServerError)
         {
-            span?.SetStatus(ActivityStatusCode.Error);
+            span?.SetStatus(ActivityStatusCode.Error).SetTag("error.type", $"{context.Response.StatusCode}");
         }
     }
 }

@@ -6,11 +6,16 @@ namespace Mesh.TypedServices;
 
 /// <summary>
 /// The span that has sent a message, as the last of its arguments: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a
-/// name, and builds that don't know it ignore it.
+/// name, and builds that don't know it ignore it. A W3C tracestate, if there is one, is the argument <c>$tracestate</c> just before it.
 /// </summary>
 internal static class MessageTrace
 {
     private const int ParentLength = 55;
+    private const int MaxStateLength = 512; // W3C requires no more than this to be propagated
+
+    private static ReadOnlySpan<byte> StateStart => "\"$tracestate\":\""u8;
+
+    private static ReadOnlySpan<byte> StateEnd => "\","u8;
 
     private static ReadOnlySpan<byte> Start => "\"$trace\":\""u8;
 
@@ -18,13 +23,15 @@ internal static class MessageTrace
 
     /// <summary>Adds the current span to messages; returns them as they are if it is not recorded.</summary>
     public static IEnumerable<OutgoingMessage> AddCurrent(OutgoingMessage[] messages) =>
-        Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C, Id: { Length: ParentLength } parent }
-            ? messages.Select(message => Add(message, parent))
+        Activity.Current is { Recorded: true, IdFormat: ActivityIdFormat.W3C, Id: { Length: ParentLength } parent } span
+            ? messages.Select(message => Add(message, parent, span.TraceStateString))
             : messages;
 
     /// <summary>Adds a span to a message, unless the message already has one.</summary>
-    public static OutgoingMessage Add(OutgoingMessage message, string? parent) =>
-        parent is { Length: ParentLength } && SenderOf(message.Body) is null ? message with { Body = Add(parent, message.Body) } : message;
+    public static OutgoingMessage Add(OutgoingMessage message, string? parent, string? state = null) =>
+        parent is { Length: ParentLength } && SenderOf(message.Body) is null
+            ? message with { Body = Add(parent, state, message.Body) }
+            : message;
 
     /// <summary>Returns the span that has sent a message; null if it was not recorded.</summary>
     /// <param name="arguments">The message's arguments.</param>
@@ -36,16 +43,36 @@ internal static class MessageTrace
         }
 
         var parent = arguments[^(ParentLength + End.Length)..^End.Length];
-        return arguments[..^(ParentLength + End.Length)].EndsWith(Start)
-            && ActivityContext.TryParse(Encoding.ASCII.GetString(parent), traceState: null, isRemote: true, out var sender)
-                ? sender
+        var before = arguments[..^(ParentLength + End.Length)];
+        return before.EndsWith(Start)
+            && ActivityContext.TryParse(Encoding.ASCII.GetString(parent), ReadState(before[..^Start.Length]), isRemote: true, out var span)
+                ? span
                 : null;
     }
 
-    private static byte[] Add(string parent, byte[] arguments) =>
+    private static string? ReadState(ReadOnlySpan<byte> before)
+    {
+        if (!before.EndsWith(StateEnd))
+        {
+            return null;
+        }
+
+        var member = before[..^StateEnd.Length];
+        var start = member.LastIndexOf((byte)'"') + 1;
+        return member[..start].EndsWith(StateStart) ? Encoding.ASCII.GetString(member[start..]) : null;
+    }
+
+    /// <summary>Returns nothing for a state that is too long, or that JSON would have to escape.</summary>
+    private static byte[] WriteState(string? state) =>
+        state is { Length: > 0 and <= MaxStateLength } && state.All(character => character is >= ' ' and <= '~' and not ('"' or '\\'))
+            ? [.. StateStart, .. Encoding.ASCII.GetBytes(state), .. StateEnd]
+            : [];
+
+    private static byte[] Add(string parent, string? state, byte[] arguments) =>
     [
         .. arguments.AsSpan(..^1), // without its bracket
         .. arguments.Length > "{}".Length ? ","u8 : default,
+        .. WriteState(state),
         .. Start,
         .. Encoding.ASCII.GetBytes(parent),
         .. End,

@@ -53,7 +53,25 @@ public sealed class MessageTraceTests : IAsyncLifetime, IDisposable
         Assert.Equal(
             ["mesh.node=node1", $"mesh.outcome={outcome}", "mesh.service=account", "messaging.destination.name=account", "messaging.operation.name=process",
                 "messaging.operation.type=process", "messaging.system=mesh"],
-            delivery.TagObjects.Select(tag => $"{tag.Key}={tag.Value}").Order(StringComparer.Ordinal));
+            delivery.TagObjects.Where(tag => tag.Key is not ("error.type" or "messaging.message.id"))
+                .Select(tag => $"{tag.Key}={tag.Value}").Order(StringComparer.Ordinal));
+        Assert.Equal(fails ? "System.TimeoutException" : null, delivery.GetTagItem("error.type"));
+        Assert.Matches("^[0-9]+$", (string?)delivery.GetTagItem("messaging.message.id"));
+    }
+
+    [Theory]
+    [InlineData("ot=th:8,vendor=a", "ot=th:8,vendor=a")]
+    [InlineData("a=\",\"cents\":9,\"b\":\"", null)]
+    [InlineData("a=\\", null)]
+    [InlineData(null, null)]
+    public async Task Delivery_SenderHasATraceState_KeepsItUnlessItNeedsEscaping(string? state, string? expected)
+    {
+        var sender = await PayAsync(ActivityTraceFlags.Recorded, state);
+
+        await _rig.Activate("b").Look();
+
+        Assert.Equal(expected, Assert.Single(_ended, span => span.TraceId == sender.TraceId).TraceStateString);
+        Assert.Equal("\"1: 1\"", await _rig.Activate("b").Ask("show"));
     }
 
     [Fact]
@@ -90,10 +108,11 @@ public sealed class MessageTraceTests : IAsyncLifetime, IDisposable
     [InlineData("""{"text":"\"$trace\":\"00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01"}""")]
     public void OtherArgumentsNameNoSender(string arguments) => Assert.Null(MessageTrace.SenderOf(Encoding.UTF8.GetBytes(arguments)));
 
-    private async Task<Activity> PayAsync(ActivityTraceFlags flags)
+    private async Task<Activity> PayAsync(ActivityTraceFlags flags, string? state = null)
     {
         using var request = new Activity("request").SetIdFormat(ActivityIdFormat.W3C);
         request.ActivityTraceFlags = flags;
+        request.TraceStateString = state;
         request.Start();
         Assert.Equal("", await _rig.Activate("a").Ask("transfer", """{"to":"b","cents":1}"""));
         return request;

@@ -38,6 +38,7 @@ public sealed class TraceTests(TracedCluster traced) : IClassFixture<TracedClust
         Assert.Equal(
             [("run flaky", ActivityKind.Server, "node2", "handler-failed"), ("run flaky", ActivityKind.Server, "node3", "replied")],
             runs.Select(run => (run.DisplayName, run.Kind, Tag(run, "mesh.node"), Tag(run, "mesh.outcome"))));
+        Assert.All([attempts[0], runs[0]], failed => Assert.Equal("handler-threw", Tag(failed, "error.type")));
         Assert.Equal(runs[1].Id, await response.Content.ReadAsStringAsync()); // activities that it starts are its children
         Assert.All(
             spans.SelectMany(span => span.TagObjects.Concat(span.Events.SelectMany(one => one.Tags))),

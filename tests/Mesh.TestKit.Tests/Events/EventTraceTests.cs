@@ -21,12 +21,14 @@ public sealed class EventTraceTests(ITestOutputHelper output) : NewspaperTests(o
 
         using (new Activity("test").SetParentId(trace, ActivitySpanId.CreateRandom(), ActivityTraceFlags.Recorded).Start())
         {
+            Activity.Current!.TraceStateString = "ot=th:8";
             await cluster.Get<IPaper>("times").Print("one");
         }
 
         await UntilAsync(() => Task.FromResult(spans.Count(span => span.Kind == ActivityKind.Consumer) == 2));
         var (topic, archive) = (Find("process mesh-topics"), Find("process archive"));
         Assert.Equal(topic.SpanId, archive.ParentSpanId);
+        Assert.Equal("ot=th:8", archive.TraceStateString);
         Assert.All([topic, archive], span => Assert.Equal("article-printed", span.GetTagItem("mesh.topic")));
 
         Activity Find(string name) => Assert.Single(spans, span => span.DisplayName == name);

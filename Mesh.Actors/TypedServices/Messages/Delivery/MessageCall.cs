@@ -29,6 +29,7 @@ internal static class MessageCall
 
         var span = MessageTrace.SenderOf(message.Body) is { } sender ? Spans.OfDelivery(sender, key.Service, store.NodeName) : null;
         span?.SetTag(Labels.Topic, key.Service == TopicKey.Service ? TopicKey.Parse(key.Key)?.Topic : topic);
+        span?.SetTag("messaging.message.id", $"{message.Seq}");
         context.IsRunningMethod = true;
         changes.IsRunningOneWayMessage = stored.ReplyTo is null;
         var call = new BackgroundCall(RequestKind.Message, BackgroundCallIds.CreateForMessage(store.Store, message), stored);
@@ -44,6 +45,7 @@ internal static class MessageCall
 
         if (span is not null)
         {
+            span.SetTag(Spans.ErrorType, failure?.Exception?.GetType().FullName);
             RequestTrace.Finish(span, failure is null ? Outcome.Replied : Outcome.HandlerFailed, Reason.None);
         }
 

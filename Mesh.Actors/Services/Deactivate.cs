@@ -32,7 +32,7 @@ internal sealed record Deactivate(DeactivationReason Reason, TimeSpan Timeout, T
         var chain = Key is null ? null : new CallChain(Service, Key, caller: null);
         if (chain is not null)
         {
-            CallChain.Inherit(chain); // not as its own call: unlike a method, a hook may use IMesh.SendAsync
+            RunningCall.Inherit(chain); // not as its own call: unlike a method, a hook may use IMesh.SendAsync
         }
 
         try

@@ -8,7 +8,8 @@ internal static partial class UnsetIds
 {
     private const string EmptyGuid = "00000000-0000-0000-0000-000000000000";
 
-    [GeneratedRegex($"(^|[-/:_])(0|{EmptyGuid})$")]
+    /// <summary>Matches "0", "acme/0" and "order-0". In "a8-0" or "2026-0", the zero is only a part of an ID.</summary>
+    [GeneratedRegex($@"((^|[/:]|(^|[-/:_])\p{{L}}+[-_])0|(^|[-/:_]){EmptyGuid})$")]
     private static partial Regex InKey { get; }
 
     [GeneratedRegex($"(\"id|_id|Id|ID)\":\"?(0|{EmptyGuid})[\",}}]")]

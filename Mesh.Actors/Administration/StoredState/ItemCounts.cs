@@ -1,4 +1,4 @@
-using System.Globalization;
+using Mesh.Primitives;
 using Mesh.Storage;
 
 namespace Mesh.Administration;
@@ -13,7 +13,11 @@ internal readonly record struct ItemCounts(long Keys, long Messages, long Entrie
         _ => this with { Entries = Entries + 1 },
     };
 
-    public override string ToString() => Entries == 0
-        ? string.Create(CultureInfo.InvariantCulture, $"{Keys} keys and {Messages} messages")
-        : string.Create(CultureInfo.InvariantCulture, $"{Keys} keys, {Messages} messages and {Entries} entries of collections");
+    public override string ToString()
+    {
+        var (keys, messages) = (Plural.Format(Keys, "key", "keys"), Plural.Format(Messages, "message", "messages"));
+        return Entries == 0
+            ? $"{keys} and {messages}"
+            : $"{keys}, {messages} and {Plural.Format(Entries, "entry", "entries")} of collections";
+    }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -98,7 +99,9 @@ internal static class StateDropCommand
             throw new CommandFailedException($"{key} has no state.");
         }
 
-        var entries = view.Collections.Count == 0 ? "" : $", with {view.Collections.Sum(one => one.Count)} entries of collections";
+        var entries = view.Collections.Count == 0
+            ? ""
+            : $", with {Plural.Format(view.Collections.Sum(one => one.Count), "entry", "entries")} of collections";
         Confirm(context, $"the state of {key}, {StoredJson.OneLine(view.Stored.State ?? "null"u8)}{entries}");
         if (!await context.AskStoreAsync(store => store.ClearAsync(key)))
         {

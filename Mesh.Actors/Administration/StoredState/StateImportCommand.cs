@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -37,7 +38,7 @@ internal static class StateImportCommand
         {
             var (first, why) = stale.First();
             throw new CommandFailedException(
-                $"The keys were imported, but the owners of {stale.Count} keys did not confirm that they reloaded them. "
+                $"The keys were imported, but the reload of {Plural.Format(stale.Count, "key", "keys")} was not confirmed. "
                 + "Those owners may return the old state until each key's next change. "
                 + $"The first such key is {first}: {why} Import the keys again, or restart those nodes.");
         }

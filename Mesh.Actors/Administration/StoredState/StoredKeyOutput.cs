@@ -4,6 +4,7 @@ using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
+using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -38,7 +39,8 @@ internal static class StoredKeyOutput
             [
                 Output.LineOf(new OutputSpan(key.ToString(), Tone.Strong), $", version {stored.Version}"),
                 .. stored.State is { } state ? StoredJson.Lines(state).Select(line => Output.LineOf(line)) : [Output.LineOf("No state.")],
-                .. collections.Select(one => Output.LineOf($"Collection {one.Name}: {one.Count} entries. \"state entries\" shows them.")),
+                .. collections.Select(one => Output.LineOf(
+                $"Collection {one.Name}: {Plural.Format(one.Count, "entry", "entries")}. \"state entries\" shows them.")),
                 .. reminders is null ? [Output.LineOf($"Reminders: {StoredJson.OneLine(stored.Reminders)}")] : TableOf(reminders).Concat(DescribeSchedules(reminders)),
                 .. Describe(metadata),
                 .. messages.IsEmpty ? [] : MessageOutput.Table(messages, hasKey: false).Prepend(Output.LineOf("")),

@@ -15,7 +15,7 @@ internal static partial class TopicLog
     [LoggerMessage(
         2331,
         LogLevel.Error,
-        "Event dropped after {Tries} attempts: {Method} of '{Service}' will not receive it for key '{Key}'. Fix the cause, or configure a "
+        "Event dropped (failed attempts: {Tries}): {Method} of '{Service}' will not receive it for key '{Key}'. Fix the cause, or configure a "
         + "store to keep failed events. Cause: {Why}")]
     public static partial void EventDropped(this ILogger log, string service, string method, string key, int tries, string why);
 
@@ -53,4 +53,11 @@ internal static partial class TopicLog
         "Subscription to \"*\" is not a wildcard: '{Service}' gets only those events of '{Topic}' that are published under the key \"*\". "
         + "To get the events of all keys, name the key that receives them in the method's attribute: [On<T>(AllKeysTo = \"total\")]")]
     public static partial void WildcardSubscribed(this ILogger log, string topic, string service);
+
+    [LoggerMessage(
+        2337,
+        LogLevel.Warning,
+        "Published events have no subscriber: they wait in the store until a node has a service with an [On<T>] method or with IEvents. "
+        + "Add the subscriber. If only listeners need the events, use AddTransientTopic and IMesh.PublishAsync")]
+    public static partial void TopicsNotOffered(this ILogger log);
 }

@@ -8,7 +8,7 @@ internal static partial class BackgroundLog
     [LoggerMessage(
         2380,
         LogLevel.Information,
-        "Background limit reached: {Limit} keys of '{Service}' are running messages or reminders, so other keys wait. "
+        "Background limit reached: the number of keys of '{Service}' that run messages or reminders is {Limit}, so other keys wait. "
         + "If the delay matters, raise the service's background-limit or add nodes")]
     public static partial void BackgroundLimitReached(this ILogger log, string service, int limit);
 
@@ -44,13 +44,13 @@ internal static partial class BackgroundLog
         + "one of them caused the crash. The metric mesh_state_suspects counts their keys. Find out why the process ended")]
     public static partial void SuspectsFound(this ILogger log);
 
-    [LoggerMessage(2386, LogLevel.Information, "Crash suspects cleared: {Count} messages and reminders have run without another crash")]
+    [LoggerMessage(2386, LogLevel.Information, "Crash suspects cleared: all messages and reminders ({Count}) ran without another crash")]
     public static partial void SuspectsCleared(this ILogger log, long count);
 
     [LoggerMessage(
         2387,
         LogLevel.Information,
-        "Connection budget reached: {Limit} keys that use the application's tables are running messages or reminders, so keys of "
+        "Connection budget reached: messages and reminders use their whole share of the application's connections ({Limit}), so keys of "
         + "'{Service}' wait. If the database has connections to spare, raise mesh.state.background-connections")]
     public static partial void ConnectionBudgetReached(this ILogger log, string service, int limit);
 }

@@ -15,7 +15,7 @@ internal static partial class RetryLog
     [LoggerMessage(
         2631,
         LogLevel.Error,
-        "Reminder occurrence skipped: '{Reminder}' of key '{Key}' of '{Service}' has failed {Failures} times, which is the limit of "
+        "Reminder occurrence skipped: '{Reminder}' of key '{Key}' of '{Service}' failed in attempt {Failures}, which is the limit of "
         + "reminder-attempts. The next occurrence is at {Next:O}. Fix the cause: {Why}")]
     public static partial void OccurrenceSkipped(
         this ILogger log, Exception? exception, string service, string key, string reminder, int failures, DateTimeOffset next, string why);
@@ -23,7 +23,7 @@ internal static partial class RetryLog
     [LoggerMessage(
         2632,
         LogLevel.Warning,
-        "Last reminder attempt failed: '{Reminder}' of key '{Key}' of '{Service}' has failed {Failures} times, and becomes a parked "
+        "Last reminder attempt failed: '{Reminder}' of key '{Key}' of '{Service}' failed in attempt {Failures}, and becomes a parked "
         + "message. Fix the cause: {Why}")]
     public static partial void LastReminderAttemptFailed(
         this ILogger log, Exception? exception, string service, string key, string reminder, int failures, string why);

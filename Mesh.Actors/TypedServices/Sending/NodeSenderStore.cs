@@ -30,7 +30,16 @@ internal sealed class NodeSenderStore(NodeStore node) : SenderStore
             throw new InvalidOperationException(error);
         }
 
-        if (node.Peers.IsMissing(service))
+        if (!node.Peers.IsUnknown(service))
+        {
+            return;
+        }
+
+        if (service == TopicKey.Service)
+        {
+            node.Log.Of(service).TopicsNotOffered();
+        }
+        else
         {
             node.Log.Of(service).ReceiverNotOffered(service);
         }

@@ -54,8 +54,8 @@ internal static partial class StateLog
     [LoggerMessage(
         2307,
         LogLevel.Error,
-        "Message parked (dead letter): message {Number} for {Method} of '{Service}' to key '{Key}' failed {Tries} times, and will not be "
-        + "retried automatically. Fix the cause, and then use \"pbm state retry\" or \"pbm state drop\". Cause: {Why}")]
+        "Message parked (dead letter): message {Number} for {Method} of '{Service}' to key '{Key}' failed in attempt {Tries}, and will "
+        + "not be retried automatically. Fix the cause, and then use \"pbm state retry\" or \"pbm state drop\". Cause: {Why}")]
     public static partial void MessageParked(
         this ILogger log, Exception? exception, string service, string method, string key, long number, int tries, string why);
 

@@ -86,13 +86,22 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
             node.Log.StateFileIgnored(provider.DisplayName, ignored);
         }
 
-        var timeout = provider.FirstOpenTimeout;
-        while (await TryOpenAsync(provider, timeout, cancellationToken).ConfigureAwait(false) is { } reason)
+        // In a cold process, the JIT compiler can use up the short first attempt. Only a definite error is reported that early.
+        var failure = await TryOpenAsync(provider, provider.FirstOpenTimeout, cancellationToken).ConfigureAwait(false);
+        if (IsTimeout(failure) && provider.FirstOpenTimeout < OpenTimeout)
         {
+            failure = await TryOpenAsync(provider, OpenTimeout - provider.FirstOpenTimeout, cancellationToken).ConfigureAwait(false);
+        }
+
+        while (failure is not null)
+        {
+            var reason = failure is StoreUnavailableException
+                ? failure.Message.TrimEnd('.')
+                : "another node in this process is still opening the store";
             _waitReason = reason;
             node.Log.StoreAwaited(reason);
             onWaiting(reason);
-            timeout = OpenTimeout;
+            failure = await TryOpenAsync(provider, OpenTimeout, cancellationToken).ConfigureAwait(false);
         }
 
         _waitReason = null;
@@ -136,6 +145,9 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
         _identity?.Dispose();
     }
 
+    private static bool IsTimeout(Exception? failure) =>
+        failure is not null && (failure is OperationCanceledException or TimeoutException || IsTimeout(failure.InnerException));
+
     /// <summary>Opens a store that accepts writes. A read replica can be opened too, but cannot serve keys.</summary>
     private async Task<SharedStore> JoinWritableAsync(IStoreProvider provider, CancellationToken cancellationToken)
     {
@@ -154,7 +166,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
     }
 
     /// <summary>Returns null if the store is open, and otherwise the reason for the failure.</summary>
-    private async Task<string?> TryOpenAsync(IStoreProvider provider, TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<Exception?> TryOpenAsync(IStoreProvider provider, TimeSpan timeout, CancellationToken cancellationToken)
     {
         using var attempt = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         attempt.CancelAfter(timeout);
@@ -171,8 +183,7 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
                 _databaseFoundMissing.TrySetResult();
             }
 
-            return exception is StoreUnavailableException ? exception.Message.TrimEnd('.') : "another node in this process is still "
-                + "opening the store";
+            return exception;
         }
     }
 

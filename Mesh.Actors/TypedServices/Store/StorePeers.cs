@@ -37,6 +37,9 @@ internal sealed class StorePeers(StoreConnection connection, NodeContext node, F
     /// <summary>Whether this node is in a cluster in which no member offers a service.</summary>
     public bool IsMissing(string service) => getView() is { Self: not null } view && !view.Services.ContainsKey(service);
 
+    /// <inheritdoc cref="MeshView.IsUnknown"/>
+    public bool IsUnknown(string service) => getView().IsUnknown(service);
+
     /// <summary>
     /// Returns a node that offers the service and cannot use this node's local store; null if there is none. Keys that move to such a node
     /// would lose their state.

@@ -130,7 +130,7 @@ public sealed class StateLineTests
         var key = """{"service":"account","key":"a"}""";
 
         Assert.Equal("its last line, which has the counts, is missing", IncompleteOf(key));
-        Mentions.All(IncompleteOf($"{key}\n{StateLine.End(new(2, 0))}"), "1 keys", "0 messages", "2 keys and 0 messages were exported");
+        Mentions.All(IncompleteOf($"{key}\n{StateLine.End(new(2, 0))}"), "1 key and", "0 messages", "2 keys and 0 messages were exported");
         Assert.Null(IncompleteOf($"{key}\n{StateLine.End(new(1, 0))}\n"));
 
         static string? IncompleteOf(string text)

@@ -15,6 +15,9 @@ public sealed class OutboxMistakeTests(SharedPostgres postgres) : IClassFixture<
 
     [Theory]
     [InlineData("0", "{}", true)]
+    [InlineData("order-0", "{}", true)]
+    [InlineData("a8-0", "{}", false)]
+    [InlineData("3f2a-0", "{}", false)]
     [InlineData("acme/0", "{}", true)]
     [InlineData("a", """{"order":{"id":0,"name":"a"}}""", true)]
     [InlineData("a", """{"orderId":"00000000-0000-0000-0000-000000000000"}""", true)]

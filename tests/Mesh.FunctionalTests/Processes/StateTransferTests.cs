@@ -100,7 +100,7 @@ public sealed class StateTransferTests(PostgresServer postgres) : IClassFixture<
             """u8.ToArray());
         pipe.Close();
 
-        Assert.Equal((0, "Copied 1 keys and 0 messages"), await RunAsync(InSqlite("first"), "--state-import", path));
+        Assert.Equal((0, "Copied 1 key and 0 messages"), await RunAsync(InSqlite("first"), "--state-import", path));
     }
 
     [Fact]

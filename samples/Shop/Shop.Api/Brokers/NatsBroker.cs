@@ -22,10 +22,8 @@ public sealed class NatsBroker(Uri address) : IBroker, IAsyncDisposable
 
     public async Task ConsumePaymentsAsync(MessageReceiver receiver, CancellationToken cancellationToken)
     {
-        // The stream holds both subjects. Until it exists, publishing fails, and Mesh retries.
-        await _jetStream.CreateStreamAsync(new StreamConfig("shop", ["shop.events", "shop.payments"]), cancellationToken);
-        var config = new ConsumerConfig("payments") { FilterSubject = "shop.payments", AckWait = TimeSpan.FromSeconds(10) };
-        var consumer = await _jetStream.CreateOrUpdateConsumerAsync("shop", config, cancellationToken);
+        await EnsureStreamAsync(cancellationToken);
+        var consumer = await EnsureConsumerAsync(cancellationToken);
 
         await foreach (var message in consumer.ConsumeAsync<byte[]>(opts: new() { MaxMsgs = 16 }, cancellationToken: cancellationToken))
         {
@@ -41,4 +39,32 @@ public sealed class NatsBroker(Uri address) : IBroker, IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _jetStream.Connection.DisposeAsync();
+
+    // Creating an existing stream fails if an operator has changed its limits.
+    private async Task EnsureStreamAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            await _jetStream.GetStreamAsync("shop", cancellationToken: cancellationToken);
+        }
+        catch (NatsJSApiException exception) when (exception.Error.Code == 404)
+        {
+            // The stream holds both subjects. Until it exists, publishing fails, and Mesh retries.
+            await _jetStream.CreateStreamAsync(new StreamConfig("shop", ["shop.events", "shop.payments"]), cancellationToken);
+        }
+    }
+
+    // Updating an existing consumer would undo an operator's settings.
+    private async Task<INatsJSConsumer> EnsureConsumerAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _jetStream.GetConsumerAsync("shop", "payments", cancellationToken);
+        }
+        catch (NatsJSApiException exception) when (exception.Error.Code == 404)
+        {
+            var config = new ConsumerConfig("payments") { FilterSubject = "shop.payments", AckWait = TimeSpan.FromSeconds(10) };
+            return await _jetStream.CreateOrUpdateConsumerAsync("shop", config, cancellationToken);
+        }
+    }
 }

@@ -1,5 +1,6 @@
 using RabbitMQ.Client;
 using RabbitMQ.Client.Events;
+using RabbitMQ.Client.Exceptions;
 
 namespace Shop.Brokers;
 
@@ -16,7 +17,16 @@ public sealed class RabbitMqBroker(Uri address) : IBroker, IAsyncDisposable
         // The channel uses publisher confirms, so the call throws unless a queue has stored the message.
         var channel = await GetPublisherChannelAsync(cancellationToken);
         var properties = new BasicProperties { MessageId = messageId, Persistent = true, ContentType = "application/json" };
-        await channel.BasicPublishAsync(exchange: "", routingKey: "events", mandatory: true, properties, body, cancellationToken);
+        try
+        {
+            await channel.BasicPublishAsync(exchange: "", routingKey: "events", mandatory: true, properties, body, cancellationToken);
+        }
+        catch (PublishException exception) when (exception.IsReturn)
+        {
+            // The queue has been deleted. The next attempt opens a new channel, and declares the queue again.
+            await channel.AbortAsync(cancellationToken);
+            throw;
+        }
     }
 
     public async Task ConsumePaymentsAsync(MessageReceiver receiver, CancellationToken cancellationToken)
@@ -24,8 +34,8 @@ public sealed class RabbitMqBroker(Uri address) : IBroker, IAsyncDisposable
         await using var connection = await _factory.CreateConnectionAsync(cancellationToken);
         await using var channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);
         var deadLetters = new Dictionary<string, object?> { ["x-dead-letter-exchange"] = "", ["x-dead-letter-routing-key"] = "rejected" };
-        await DeclareQueueAsync(channel, "rejected", arguments: null, cancellationToken);
-        await DeclareQueueAsync(channel, "payments", deadLetters, cancellationToken);
+        await EnsureQueueAsync(connection, "rejected", arguments: null, cancellationToken);
+        await EnsureQueueAsync(connection, "payments", deadLetters, cancellationToken);
         await channel.BasicQosAsync(prefetchSize: 0, prefetchCount: 16, global: false, cancellationToken);
 
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -71,7 +81,7 @@ public sealed class RabbitMqBroker(Uri address) : IBroker, IAsyncDisposable
                 _publisherConnection = await _factory.CreateConnectionAsync(cancellationToken);
                 var confirms = new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
                 var channel = await _publisherConnection.CreateChannelAsync(confirms, cancellationToken);
-                await DeclareQueueAsync(channel, "events", arguments: null, cancellationToken);
+                await EnsureQueueAsync(_publisherConnection, "events", arguments: null, cancellationToken);
                 _publisherChannel = channel;
             }
 
@@ -85,8 +95,21 @@ public sealed class RabbitMqBroker(Uri address) : IBroker, IAsyncDisposable
 
     private ValueTask ClosePublisherAsync() => _publisherConnection?.DisposeAsync() ?? default;
 
-    private static Task<QueueDeclareOk> DeclareQueueAsync(
-        IChannel channel, string name, Dictionary<string, object?>? arguments, CancellationToken cancellationToken) =>
-        channel.QueueDeclareAsync(
-            name, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: cancellationToken);
+    // Declaring an existing queue fails if an operator has given it another type or other arguments.
+    private static async Task EnsureQueueAsync(
+        IConnection connection, string name, Dictionary<string, object?>? arguments, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await using var probe = await connection.CreateChannelAsync(cancellationToken: cancellationToken);
+            await probe.QueueDeclarePassiveAsync(name, cancellationToken);
+        }
+        catch (OperationInterruptedException exception) when (exception.ShutdownReason?.ReplyCode == Constants.NotFound)
+        {
+            // The error has closed the first channel.
+            await using var channel = await connection.CreateChannelAsync(cancellationToken: cancellationToken);
+            await channel.QueueDeclareAsync(
+                name, durable: true, exclusive: false, autoDelete: false, arguments, cancellationToken: cancellationToken);
+        }
+    }
 }

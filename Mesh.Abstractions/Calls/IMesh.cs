@@ -122,6 +122,7 @@ public interface IMesh
     /// <param name="cancellationToken">Ends the wait. An event that is already queued is still sent.</param>
     /// <exception cref="ArgumentException">The type is not a valid event type, the key is invalid, or the event is too large.</exception>
     /// <exception cref="InvalidOperationException">This node has not declared the topic transient.</exception>
+    /// <exception cref="MeshException">A filter has refused the event, or this node has left its cluster.</exception>
     /// <exception cref="NotSupportedException">This is a client outside the cluster.</exception>
     ValueTask PublishAsync<T>(string key, T value, CancellationToken cancellationToken = default)
         where T : notnull => throw new NotSupportedException($"{GetType()} does not implement PublishAsync.");
@@ -165,7 +166,7 @@ public interface IMesh
     /// <summary>Listens to the events of a topic key, and reports missed events to a callback.</summary>
     /// <inheritdoc cref="Listen{T}(string, CancellationToken)" path="/*[not(self::param)]"/>
     /// <param name="key">The topic key: 1 to 900 bytes of UTF-8.</param>
-    /// <param name="options">The starting position, and the callback for missed events.</param>
+    /// <param name="options">The starting position, and the callbacks.</param>
     /// <param name="cancellation">A token that ends the enumeration.</param>
     IAsyncEnumerable<MeshEvent<T>> Listen<T>(string key, TopicListenOptions options, CancellationToken cancellation)
         where T : notnull => throw new NotSupportedException($"{GetType()} does not implement Listen with TopicListenOptions.");

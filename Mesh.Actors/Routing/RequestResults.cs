@@ -106,7 +106,10 @@ internal static class RequestResults
             : Reason.NoCandidate,
         Detail = request.Tried.Length == 0
             ? $"no node offers the service '{request.Service}' anymore. Start a node that offers the service, and retry."
-            : $"no other node is available for the service '{request.Service}'. Nodes tried: {string.Join(", ", request.Tried)}.",
+            : $"no other node is available for the service '{request.Service}'. Nodes tried: {string.Join(", ", request.Tried)}."
+                + (request is { Retry.LastReason: Reason.Draining, Metadata.Chain: not null }
+                    ? " The service has stopped for a shutdown. To do this work after the restart, send a message with IMessages."
+                    : ""),
         RetryAfter = !request.MayHaveRun && WasOverloaded(request) ? RetryAfter : null,
     };
 

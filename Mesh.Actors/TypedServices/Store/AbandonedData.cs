@@ -109,7 +109,14 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
         var confirmed = services.Intersect(_services).ToHashSet();
         foreach (var service in confirmed.Except(_loggedServices))
         {
-            node.Log.ServiceNotOffered(service);
+            if (service == TopicKey.Service)
+            {
+                node.Log.TopicsNotOffered();
+            }
+            else
+            {
+                node.Log.ServiceNotOffered(service);
+            }
         }
 
         // State alone may be an archive that is kept on purpose. Work that waits will never be done.
@@ -124,8 +131,10 @@ internal sealed class AbandonedData(StoreConnection connection, SubscriberDirect
             node.Alarms.Raise(
                 AlarmKind,
                 service,
-                $"Messages, reminders or events wait for {service}, which no node offers. Start a node that offers the service. "
-                + "If the service was renamed, restore its name in [MeshService].");
+                service == TopicKey.Service
+                    ? "Published events wait, because no node has a service that publishes or subscribes. Deploy the subscriber."
+                    : $"Messages, reminders or events wait for {service}, which no node offers. Start a node that offers the service. "
+                        + "If the service was renamed, restore its name in [MeshService].");
         }
 
         (_services, _loggedServices, _alarmedServices) = (services, confirmed, alarmed);

@@ -133,6 +133,11 @@ public sealed class ClientTests : IDisposable
         var gaps = new List<MissedEvents>();
         var options = new TopicListenOptions
         {
+            OnListening = () =>
+            {
+                Assert.Single(_requests); // a reconnection must not call it again
+                return default;
+            },
             OnMissed = gap =>
             {
                 gaps.Add(gap);

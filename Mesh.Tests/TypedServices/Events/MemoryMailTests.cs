@@ -20,6 +20,19 @@ public sealed class MemoryMailTests
     public MemoryMailTests() => _mail = new(Send, Patience, new NodeContext("node1", _clock, NullLogger.Instance), CancellationToken.None);
 
     [Fact]
+    public async Task FlushAsync_EventsWait_CompletesAfterTheLastDelivery()
+    {
+        _mail.Add([new(Anna, "one", []), new(Anna, "two", [])]);
+
+        var flushed = _mail.FlushAsync();
+        await AnswerAsync("one", Outcome.Replied, Reason.None);
+
+        Assert.False(flushed.IsCompleted);
+        await AnswerAsync("two", Outcome.Replied, Reason.None);
+        await flushed.WaitAsync(Patience);
+    }
+
+    [Fact]
     public async Task WhatMayHaveRunIsSentAgainWithItsIdAndWhatHasFailedWithAnother()
     {
         _mail.Add([new(Anna, "one", []), new(Anna, "two", [])]);

@@ -166,6 +166,21 @@ public sealed class TransientPublisherTests
     }
 
     [Fact]
+    public async Task Close_SeriesContinuedDuringTheDrain_SendsAGapAndRefusesFurtherEvents()
+    {
+        var first = await StartSeriesAsync();
+        await _publisher.DrainAsync(Patience, CancellationToken.None).WaitAsync(Patience);
+        await _publisher.PublishAsync(Key, [2], CancellationToken.None);
+
+        _publisher.Close();
+        var refusal = await Assert.ThrowsAsync<MeshException>(() => _publisher.PublishAsync(Key, [3], CancellationToken.None));
+        first.Answer(Outcome.Replied);
+
+        Assert.Equal(Reason.Draining, refusal.Reason);
+        Assert.Equal([1, 0], (await NextAsync()).Batch.Events.Select(json => json.Length));
+    }
+
+    [Fact]
     public async Task FlushAsync_BatchIsInFlight_EndsTheSeriesWithoutWaitingForTheClock()
     {
         var first = await StartSeriesAsync();

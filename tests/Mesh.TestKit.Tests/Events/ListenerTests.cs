@@ -137,6 +137,21 @@ public sealed class ListenerTests(ITestOutputHelper output) : NewspaperTests(out
     }
 
     [Fact]
+    public async Task OnMissed_NodeWithoutAStoreIsKilled_ReportsTheRestartOfTheNumbers()
+    {
+        await using var cluster = await StartAsync(isStored: false, nodes: 3, OnlyPaper);
+        var survivor = cluster.Nodes.First(node => node != cluster.OwnerOf(Topics, Times));
+        await using var listener = new TransientListener(survivor.Services.GetRequiredService<IMesh>(), after: 0);
+        await cluster.Get<IPaper>("times").Print("one", "two");
+        Assert.Equal(["one", "two"], await listener.TakeAsync(2));
+
+        await cluster.KillOwnerOf(Topics, Times);
+        Clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal([TransientListener.Gap], await listener.TakeAsync(1));
+    }
+
+    [Fact]
     public async Task CancellingEndsTheEnumeration()
     {
         await using var cluster = await StartAsync(isStored: true, nodes: 1, OnlyPaper);

@@ -20,7 +20,7 @@ internal sealed class Drain(
     private IDrainParticipant[] _participants = [];
 
     /// <summary>Returns whether a call's key is on this node, or on another node that drains.</summary>
-    public required Func<CallChain, bool> IsOnDrainingNode { get; init; }
+    public Func<CallChain, bool> IsOnDrainingNode { get; init; } = static _ => false;
 
     /// <summary>Completes when the hosted services that use this node have stopped. Set before the node leaves.</summary>
     public Task ApplicationStopped { get; set; } = Task.CompletedTask;

@@ -15,8 +15,8 @@ internal static partial class TopicLog
     [LoggerMessage(
         2331,
         LogLevel.Error,
-        "Event dropped (failed attempts: {Tries}): {Method} of '{Service}' will not receive it for key '{Key}'. Fix the cause, or configure a "
-        + "store to keep failed events. Cause: {Why}")]
+        "Event dropped (failed attempts: {Tries}): {Method} of '{Service}' will not receive it for key '{Key}'. Fix the cause, or "
+        + "configure a store to keep failed events. Cause: {Why}")]
     public static partial void EventDropped(this ILogger log, string service, string method, string key, int tries, string why);
 
     [LoggerMessage(

@@ -34,7 +34,8 @@ public sealed class RetryRecipeTests(ITestOutputHelper output) : IAsyncLifetime
                 Console.WriteLine(error.Message);
                 break;
             }
-            catch (MeshException error) when (attempt < 3 && (error.Outcome is Outcome.Unknown or Outcome.Unreachable || error.RetryAfter is not null))
+            catch (MeshException error)
+                when (attempt < 3 && (error.Outcome is Outcome.Unknown or Outcome.Unreachable || error.RetryAfter is not null))
             {
                 await Task.Delay(error.RetryAfter ?? TimeSpan.FromSeconds(1), cancellation);
             }

@@ -92,7 +92,8 @@ public sealed class TimerRecipeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     public sealed class SensorService(
-        IState<Sensor> state, ITimers<ISensor> timers, IKeyActivation activation, MeshKey key, IThermometer thermometer) : ISensor, IKeyLifecycle
+        IState<Sensor> state, ITimers<ISensor> timers, IKeyActivation activation, MeshKey key, IThermometer thermometer)
+        : ISensor, IKeyLifecycle
     {
         public ValueTask Start()
         {

@@ -247,7 +247,7 @@ internal sealed partial class KeyedServiceActor : ReceiveActor, IWithTimers
     internal sealed record Stopped(Activation Activation) : INoSerializationVerificationNeeded;
 
     /// <summary>Stops every key, or every key that has a deactivation hook.</summary>
-    internal sealed record Drain(TaskCompletionSource Drained, bool OnlyWithHooks) : INoSerializationVerificationNeeded;
+    internal sealed record Drain(TaskCompletionSource Drained, bool OnlyWithHooks = false) : INoSerializationVerificationNeeded;
 
     /// <summary>Sent while the node drains, when the last read-only request has ended.</summary>
     internal sealed class ReadersEnded : INoSerializationVerificationNeeded

@@ -111,16 +111,10 @@ public sealed class MoneyRecipeTests(ITestOutputHelper output) : IAsyncLifetime
             () => $"the state of {key} is not {expected}",
             TimeSpan.FromMinutes(1));
 
-    private async Task DepositAsync(string accountId, long cents, string brokerMessageId, CancellationToken cancellationToken = default)
+    private async Task DepositAsync(string key, long cents, string messageId)
     {
-        var mesh = Cluster;
-        // recipe: docs/guides/messages.md
-        await mesh.SendAsync(
-            messages => messages.To<IAccount>(accountId).Send(account => account.Deposit(cents)),
-            new() { MessageId = brokerMessageId },
-            cancellationToken);
-        // The message is stored, so it is safe to acknowledge it to the broker.
-        // end recipe
+        await Cluster.SendAsync(
+            messages => messages.To<IAccount>(key).Send(account => account.Deposit(cents)), new() { MessageId = messageId });
         await Cluster.Settle();
     }
 

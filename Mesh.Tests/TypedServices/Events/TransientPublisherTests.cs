@@ -128,28 +128,28 @@ public sealed class TransientPublisherTests
     [Fact]
     public async Task PublishAsync_TooManyKeys_WaitsUntilASeriesHasEnded()
     {
-        var first = await StartSeriesAsync();
+        (await StartSeriesAsync()).Answer(Outcome.Replied);
+        var end = await PassTimeUntilNextAsync();
         PublishToOtherKeys(TransientPublisher.WindowKeys - 1);
         using var stop = new CancellationTokenSource();
 
         var canceled = _publisher.PublishAsync(Key with { Key = "canceled" }, [1], stop.Token);
         var waiting = _publisher.PublishAsync(Key with { Key = "waiting" }, [1], CancellationToken.None);
-        var known = _publisher.PublishAsync(Key, [2], CancellationToken.None);
+        var known = _publisher.PublishAsync(Key with { Key = "0" }, [2], CancellationToken.None);
         await stop.CancelAsync();
 
         Assert.Equal((false, true), (waiting.IsCompleted, known.IsCompleted));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => canceled);
-        var drained = _publisher.FlushAsync(); // ends each series without the clock
-        first.Answer(Outcome.Replied);
-        for (var count = 1; count <= 2 * TransientPublisher.WindowKeys; count++)
-        {
-            (await NextAsync()).Answer(Outcome.Replied);
-        }
-
-        await drained.WaitAsync(Patience);
-        var sent = await PassTimeUntilNextAsync();
-        await waiting.WaitAsync(Patience);
-        Assert.Equal(("token/waiting", 0L), (sent.Key, Dropped));
+        end.Answer(Outcome.Replied);
+        await Eventually.Async(
+            () =>
+            {
+                _clock.Advance(TransientPublisher.Linger);
+                return waiting.IsCompletedSuccessfully;
+            },
+            () => "the publisher still waits",
+            Patience);
+        Assert.Equal(0, Dropped);
     }
 
     [Fact]
@@ -185,7 +185,7 @@ public sealed class TransientPublisherTests
     {
         var first = await StartSeriesAsync();
 
-        var drained = _publisher.DrainAsync(Patience, CancellationToken.None);
+        var drained = _publisher.FlushAsync();
         first.Answer(Outcome.Replied);
         var end = await NextAsync();
 

@@ -42,10 +42,10 @@ public sealed partial class PaymentConsumer(IBroker broker, IMesh mesh, TimeProv
                 return false;
             }
 
-            // Mesh stores the message unless the order has already received a message with this ID.
+            // Mesh stores the message unless the order has already received this ID from this queue.
             await mesh.SendAsync(
                 messages => messages.To<IOrder>(payment.OrderId).Send(order => order.AddPayment(new(payment.Amount))),
-                new() { MessageId = messageId },
+                new() { MessageId = $"payments/{messageId}" },
                 cancellationToken);
             return true;
         }

@@ -65,6 +65,7 @@ public sealed class KillTests(ITestOutputHelper output) : IAsyncLifetime
         await WaitForPaymentsAsync();
 
         var events = await Shop.Broker.ReadEventsAsync();
+        Assert.Equal(Skus.Order(), events.OfType<ProductAdded>().Select(product => product.Sku).Order()); // every start runs the seeder
         var prices = await Shop.QueryAsync<decimal>("select price from committed_price order by price");
         Assert.Equal(prices, events.OfType<PriceChanged>().Select(change => change.Price).Order());
         var statuses = await AssertOrdersAsync(events);

@@ -12,7 +12,8 @@ var broker = new Uri(builder.Configuration.GetConnectionString("broker")!);
 
 builder.Services.AddDbContext<ShopDb>(options => options
     .UseNpgsql(database, npgsql => npgsql.EnableRetryOnFailure())
-    .UseMeshOutbox()); // lets endpoints send messages in their own transaction
+    .UseMeshOutbox()); // lets the context send messages in its transaction
+builder.Services.AddScoped<TransactionBehavior>().AddScoped<ChangePriceHandler>().AddScoped<CatalogSeeder>();
 builder.Services.Configure<OrderOptions>(builder.Configuration.GetSection("Orders"));
 builder.AddMesh(mesh => mesh
     .UsePostgresCluster(database)
@@ -34,6 +35,7 @@ var app = builder.Build();
 await using (var scope = app.Services.CreateAsyncScope())
 {
     await scope.ServiceProvider.GetRequiredService<ShopDb>().Database.MigrateAsync();
+    await scope.ServiceProvider.GetRequiredService<CatalogSeeder>().SeedAsync();
 }
 
 app.UseMeshProblemDetails();

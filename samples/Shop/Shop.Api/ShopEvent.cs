@@ -6,10 +6,13 @@ namespace Shop;
 
 /// <summary>What the shop tells other systems. The topic key is the SKU or the order ID.</summary>
 [MeshTopic("shop-event")]
+[JsonDerivedType(typeof(ProductAdded), "product-added")]
 [JsonDerivedType(typeof(PriceChanged), "price-changed")]
 [JsonDerivedType(typeof(StockChanged), "stock-changed")]
 [JsonDerivedType(typeof(OrderChanged), "order-changed")]
 public abstract record ShopEvent;
+
+public sealed record ProductAdded(string Sku, string Name, decimal Price) : ShopEvent;
 
 public sealed record PriceChanged(string Sku, decimal Price) : ShopEvent;
 

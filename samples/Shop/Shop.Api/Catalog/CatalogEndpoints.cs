@@ -15,27 +15,14 @@ public static class CatalogEndpoints
     }
 
     // An ordinary EF Core endpoint, without a Mesh service behind it.
-    private static async Task<IResult> ChangePriceAsync(string sku, decimal price, ShopDb db)
+    private static async Task<IResult> ChangePriceAsync(string sku, decimal price, ChangePriceHandler handler)
     {
         if (price <= 0)
         {
             return Results.Problem($"The price is {price}, but must be positive.", statusCode: StatusCodes.Status400BadRequest);
         }
 
-        var product = await db.Products.FindAsync(sku);
-        if (product is null)
-        {
-            return Results.NotFound();
-        }
-
-        if (product.Price != price)
-        {
-            product.Price = price;
-            db.Messages().Publish(sku, new PriceChanged(sku, price));
-            await db.SaveChangesAsync(); // stores the price and the event, or neither
-        }
-
-        return Results.NoContent();
+        return await handler.HandleAsync(sku, price) ? Results.NoContent() : Results.NotFound();
     }
 
     private static async Task<IResult> MoveStockAsync(

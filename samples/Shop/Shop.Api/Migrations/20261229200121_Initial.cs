@@ -3,8 +3,6 @@ using Npgsql.EntityFrameworkCore.PostgreSQL.Metadata;
 
 #nullable disable
 
-#pragma warning disable CA1814 // Prefer jagged arrays over multidimensional
-
 namespace Shop.Migrations
 {
     /// <inheritdoc />
@@ -44,16 +42,6 @@ namespace Shop.Migrations
                 constraints: table =>
                 {
                     table.PrimaryKey("PK_StockMovements", x => x.Id);
-                });
-
-            migrationBuilder.InsertData(
-                schema: "shop",
-                table: "Products",
-                columns: new[] { "Sku", "Name", "Price" },
-                values: new object[,]
-                {
-                    { "mug", "Mug", 9m },
-                    { "tea", "Green tea", 4.50m }
                 });
         }
 

@@ -76,20 +76,6 @@ namespace Shop.Migrations
                     b.HasKey("Sku");
 
                     b.ToTable("Products", "shop");
-
-                    b.HasData(
-                        new
-                        {
-                            Sku = "tea",
-                            Name = "Green tea",
-                            Price = 4.50m
-                        },
-                        new
-                        {
-                            Sku = "mug",
-                            Name = "Mug",
-                            Price = 9m
-                        });
                 });
 
             modelBuilder.Entity("Shop.Catalog.StockMovement", b =>

@@ -24,6 +24,28 @@ public sealed class ChildProcess : IAsyncDisposable
     /// <summary>Null while the process is running.</summary>
     public int? ExitCode => _process.HasExited ? _process.ExitCode : null;
 
+    /// <summary>Returns the TCP ports on which the process listens.</summary>
+    public List<int> GetListeningPorts()
+    {
+        const string Listening = "0A";
+        var folder = $"/proc/{_process.Id}";
+        var openFiles = new DirectoryInfo($"{folder}/fd").GetFileSystemInfos().Select(file => file.LinkTarget).ToHashSet();
+        return
+        [
+            .. from line in Directory.GetFiles($"{folder}/net", "tcp*").SelectMany(File.ReadLines)
+               let columns = line.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+               where columns[3] == Listening && openFiles.Contains($"socket:[{columns[9]}]")
+               select Convert.ToInt32(columns[1].Split(':')[1], 16),
+        ];
+    }
+
+    /// <summary>Sends SIGTERM, and waits for the exit.</summary>
+    public async Task StopAsync()
+    {
+        using var signal = Process.Start("sh", ["-c", $"kill -TERM {_process.Id}"]);
+        await Wait.UntilAsync("the process exits", () => Task.FromResult(_process.HasExited));
+    }
+
     /// <summary>Sends SIGKILL.</summary>
     public async ValueTask DisposeAsync()
     {

@@ -25,6 +25,12 @@ public sealed class Replica(string name, string directory, Dictionary<string, st
 
     public Uri Address { get; } = new($"http://127.0.0.1:{Ports.Next()}");
 
+    public string AssemblyPath { get; init; } = typeof(ShopDb).Assembly.Location;
+
+    public string ReadyPath { get; init; } = "/mesh/health/ready";
+
+    public List<int> GetListeningPorts() => _process!.GetListeningPorts();
+
     public async Task StartAsync()
     {
         lock (_lock)
@@ -37,7 +43,7 @@ public sealed class Replica(string name, string directory, Dictionary<string, st
             RestartIfRemoved();
             try
             {
-                using var response = await Http.GetAsync(new Uri(Address, "/mesh/health/ready"));
+                using var response = await Http.GetAsync(new Uri(Address, ReadyPath));
                 return response.IsSuccessStatusCode;
             }
             catch (HttpRequestException)
@@ -47,16 +53,15 @@ public sealed class Replica(string name, string directory, Dictionary<string, st
         });
     }
 
-    public async Task KillAsync()
+    /// <summary>Shuts the replica down gracefully.</summary>
+    public async Task StopAsync()
     {
-        ChildProcess? process;
-        lock (_lock)
-        {
-            (process, _process) = (_process, null);
-        }
-
-        await (process?.DisposeAsync() ?? default);
+        await using var process = TakeProcess()!;
+        await process.StopAsync();
+        Assert.Equal(0, process.ExitCode);
     }
+
+    public async Task KillAsync() => await (TakeProcess()?.DisposeAsync() ?? default);
 
     /// <summary>Restarts a replica that its cluster has removed, as a platform must. Any other exit fails the test.</summary>
     public void RestartIfRemoved()
@@ -71,10 +76,20 @@ public sealed class Replica(string name, string directory, Dictionary<string, st
         }
     }
 
+    private ChildProcess? TakeProcess()
+    {
+        lock (_lock)
+        {
+            var process = _process;
+            _process = null;
+            return process;
+        }
+    }
+
     private ChildProcess Launch() => new(
         Path.Combine(directory, $"{name}.log"),
         [
-            "dotnet", typeof(ShopDb).Assembly.Location, "--contentRoot", AppContext.BaseDirectory, "--urls", Address.ToString(),
+            "dotnet", AssemblyPath, "--contentRoot", AppContext.BaseDirectory, "--urls", Address.ToString(),
             .. _settings.Select(setting => $"--{setting.Key}={setting.Value}"),
         ]);
 }

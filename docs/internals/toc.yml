@@ -27,6 +27,8 @@
     href: benchmarks/jobs.md
   - name: Backlogs
     href: benchmarks/backlogs.md
+  - name: Cold and warm starts
+    href: benchmarks/starts.md
   - name: Timers
     href: benchmarks/timers.md
   - name: Events

@@ -17,6 +17,7 @@ internal static class BenchmarksCommandLine
         DatabaseVerb.BusyKey.Command,
         DatabaseVerb.BusyMailbox.Command,
         DatabaseVerb.Outbox.Command,
+        DatabaseVerb.OutboxRows.Command,
         DatabaseVerb.Tables.Command,
         SoakVerb.Command,
         CollectionsVerb.Command,

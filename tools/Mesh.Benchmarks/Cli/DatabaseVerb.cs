@@ -52,11 +52,22 @@ internal sealed class DatabaseVerb
             Note = "- request: saves a row and a message with a new DbContext; ends when the handler has run",
         });
 
+    /// <summary><c>outbox-rows</c>: the same, and each handler stores a row too.</summary>
+    internal static DatabaseVerb OutboxRows { get; } = new(
+        "outbox-rows",
+        "A row and a message in one transaction, until the handler has stored a row, beside Wolverine.",
+        new("A handler that stores a row", [MeshContender.OutboxRows, WolverineContender.Rows], "1,8,64", Nodes: 1, KeyCount: 1_000)
+        {
+            Note = "- request: saves a row and a message with a new DbContext; ends when the handler's row is committed",
+        });
+
     /// <summary><c>tables</c>: a method writes a row of the application in its key's commit.</summary>
     internal static DatabaseVerb Tables { get; } = new(
         "tables",
-        "Calls that change their state in PostgreSQL, with and without a row in the same commit.",
-        new("A row in a key's commit", [MeshContender.Tables, MeshContender.Replica], "1,64", Nodes: 1, KeyCount: 1_000)
+        "Calls that change their state in PostgreSQL, with and without a row in the same commit, beside plain EF Core.",
+        new(
+            "A row in a key's commit", [MeshContender.Tables, PlainEfContender.Instance, MeshContender.Replica], "1,64", Nodes: 1,
+            KeyCount: 1_000)
         {
             Note = "- request: calls a random key, and ends after its commit",
         });

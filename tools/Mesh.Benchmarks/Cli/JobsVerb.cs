@@ -59,6 +59,7 @@ internal static class JobsVerb
             from latency in LoopOptions.ParseNumbers(result.GetValue(Latency))
             from duration in LoopOptions.ParseNumbers(result.GetValue(Duration))
             select new JobLoad(latency, duration);
+        PostgresServer.PlanLatencies(loads.Select(load => load.LatencyMilliseconds));
         var clusters = new List<(string Name, ContenderCluster Cluster)>();
         try
         {

@@ -21,7 +21,7 @@ internal sealed class LoopOptions
     private readonly Option<int> _rounds = Options.Number("--rounds", "How often each load is measured.", 5);
     private readonly Option<double> _seconds = Options.Seconds("--seconds", "How long each load is measured.", 4);
     private readonly Option<double> _warmUp = Options.Seconds("--warm-up", "How long each load runs in each pass of the warm-up.", 2);
-    private readonly Option<int> _passes = Options.Number("--passes", "The maximum number of passes of the warm-up.", 10);
+    private readonly Option<int> _passes = Options.Number("--passes", "The maximum number of passes of the warm-up.", 60);
 
     private readonly Option<DirectoryInfo?> _former = new("--former")
     {

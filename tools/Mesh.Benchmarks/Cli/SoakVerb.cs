@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Mesh.Benchmarks.ClosedLoop;
+using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Reports;
 using Mesh.Benchmarks.Soak;
 
@@ -24,6 +25,7 @@ internal static class SoakVerb
         };
         command.SetAction(async (result, cancellationToken) =>
         {
+            PostgresServer.PlanLatencies([result.GetValue(Latency)]);
             var load = new Cell(Inside: true, result.GetValue(InFlight)) { LatencyMilliseconds = result.GetValue(Latency) };
             var (intervals, seconds) = result.GetValue(Quick) ? (3, 2) : (result.GetValue(Minutes), 60);
             var samples = await SoakRun.RunAsync(load, intervals, seconds, Console.Error, cancellationToken);

@@ -24,6 +24,7 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
     /// <summary>Measures all contenders. A contender that fails is reported, and is missing from its run.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
+        PostgresServer.PlanLatencies(plan.Cells.Select(cell => cell.LatencyMilliseconds ?? 0));
         ImmutableArray<IContender>[] batches = plan.Interleaving == Interleaving.Restarts
             ? [.. plan.Contenders.Select(contender => ImmutableArray.Create(contender))]
             : [plan.Contenders];
@@ -98,8 +99,8 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
             }
         }
 
-        var compiled = await LoadedCluster.WarmUpAsync(clusters, cells, plan, cancellationToken);
-        progress.WriteLine($"methods compiled in the last pass of the warm-up: {string.Join(", ", compiled)}");
+        var shares = await LoadedCluster.WarmUpAsync(clusters, cells, plan, cancellationToken);
+        progress.WriteLine($"JIT time in the last pass of the warm-up: {string.Join(", ", shares.Select(share => $"{share:P1}"))}");
     }
 
     /// <summary>Measures the same nodes without and with telemetry. The order alternates.</summary>

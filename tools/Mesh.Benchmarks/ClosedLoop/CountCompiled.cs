@@ -8,9 +8,10 @@ namespace Mesh.Benchmarks.ClosedLoop;
 internal sealed record CountCompiled : NodeCommand
 {
     internal override Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation) =>
-        Task.FromResult<NodeAnswer>(new CompiledMethods(JitInfo.GetCompiledMethodCount()));
+        Task.FromResult<NodeAnswer>(new CompiledMethods(JitInfo.GetCompiledMethodCount(), JitInfo.GetCompilationTime().TotalSeconds));
 }
 
 /// <summary>The answer to <see cref="CountCompiled"/>.</summary>
 /// <param name="Count">The number of methods.</param>
-internal sealed record CompiledMethods(long Count) : NodeAnswer;
+/// <param name="Seconds">The time that the compiler has taken; 0 in a former build that does not report it.</param>
+internal sealed record CompiledMethods(long Count, double Seconds = 0) : NodeAnswer;

@@ -8,12 +8,15 @@ namespace Mesh.Benchmarks.ClosedLoop;
 /// <param name="caller">The process that sends the requests.</param>
 internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller)
 {
-    /// <summary>The JIT compiler is quiet if it compiles at most this many methods in a pass, in all processes together.</summary>
-    internal const int QuietMethods = 20;
+    /// <summary>The JIT compiler is quiet if it runs for at most this share of a pass, in all processes together.</summary>
+    /// <remarks>The compiler never stops completely, because the methods of periodic background work become hot one by one.</remarks>
+    private const double QuietShare = 0.03;
+
+    /// <summary>One pass is not enough, because the compiler pauses between its tiers.</summary>
+    private const int QuietPasses = 2;
 
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(30);
 
-    private long _compiledMethods;
     private int _coldLoops;
     private KeySlice _keys = KeySlice.All;
 
@@ -21,27 +24,24 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
     /// Runs the loads until the JIT compiler is quiet in all clusters. The clusters take turns, because a process postpones its
     /// optimizations while it is idle, and would otherwise make them during a measurement.
     /// </summary>
-    /// <returns>How many methods each cluster compiled in the last pass.</returns>
-    internal static async Task<long[]> WarmUpAsync(
+    /// <returns>The compiler's share of the last pass, for each cluster.</returns>
+    internal static async Task<double[]> WarmUpAsync(
         IReadOnlyList<LoadedCluster> clusters, IEnumerable<Cell> cells, Plan plan, CancellationToken cancellationToken)
     {
         // The largest load is first, because the compiler optimizes for what it sees first. Latency does not change which code runs.
         Cell[] loads = [.. cells.DistinctBy(cell => (cell.InFlight, cell.IsCold)).OrderByDescending(cell => cell.InFlight)];
-        var compiled = new long[clusters.Count];
-        for (var pass = 0; pass < plan.MaxWarmUpPasses; pass++)
+        var shares = new double[clusters.Count];
+        for (var (pass, quiet) = (0, 0); pass < plan.MaxWarmUpPasses && quiet < QuietPasses; pass++)
         {
             for (var index = 0; index < clusters.Count; index++)
             {
-                compiled[index] = await clusters[index].RunPassAsync(loads, plan.WarmUpSeconds, cancellationToken);
+                shares[index] = await clusters[index].RunPassAsync(loads, plan.WarmUpSeconds, cancellationToken);
             }
 
-            if (compiled.Max() <= QuietMethods)
-            {
-                break;
-            }
+            quiet = shares.Max() <= QuietShare ? quiet + 1 : 0;
         }
 
-        return compiled;
+        return shares;
     }
 
     /// <summary>Limits later loads to some keys. A single key is one that the caller's node does not own.</summary>
@@ -60,7 +60,7 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
         cluster.AskAllAsync<NodeHasFinished>(new SwitchTelemetry(isOn), Slack).WaitAsync(cancellationToken);
 
     /// <summary>Runs one load, and returns its figures.</summary>
-    internal Task<LoopFigures> MeasureAsync(Cell cell, double seconds, CancellationToken cancellationToken)
+    internal async Task<LoopFigures> MeasureAsync(Cell cell, double seconds, CancellationToken cancellationToken)
     {
         if (cell.LatencyMilliseconds is { } latency)
         {
@@ -73,21 +73,28 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
             ColdKeyPrefix = cell.IsCold ? $"cold-{++_coldLoops}" : null,
             DatabaseProcess = PostgresServer.ProcessId,
         };
-        return caller.AskAsync<LoopFigures>(command, TimeSpan.FromSeconds(seconds) + Plan.Timeout + Slack).WaitAsync(cancellationToken);
+        var jitSeconds = await GetJitSecondsAsync(cancellationToken);
+        var figures = await caller.AskAsync<LoopFigures>(command, TimeSpan.FromSeconds(seconds) + Plan.Timeout + Slack)
+            .WaitAsync(cancellationToken);
+        return figures with { JitShare = (await GetJitSecondsAsync(cancellationToken) - jitSeconds) / seconds };
     }
 
-    /// <summary>Runs each load once, and returns how many methods were compiled since the previous pass.</summary>
-    private async Task<long> RunPassAsync(Cell[] loads, double seconds, CancellationToken cancellationToken)
+    /// <summary>Runs each load once, and returns the JIT compiler's share of the time.</summary>
+    private async Task<double> RunPassAsync(Cell[] loads, double seconds, CancellationToken cancellationToken)
     {
+        var shares = 0.0;
         foreach (var load in loads)
         {
-            await MeasureAsync(load, seconds, cancellationToken);
+            shares += (await MeasureAsync(load, seconds, cancellationToken)).JitShare;
         }
 
-        var counts = await Task.WhenAll(cluster.Nodes.Append(caller).Distinct()
+        return shares / loads.Length;
+    }
+
+    private async Task<double> GetJitSecondsAsync(CancellationToken cancellationToken)
+    {
+        var answers = await Task.WhenAll(cluster.Nodes.Append(caller).Distinct()
             .Select(node => node.AskAsync<CompiledMethods>(new CountCompiled(), Slack).WaitAsync(cancellationToken)));
-        var before = _compiledMethods;
-        _compiledMethods = counts.Sum(count => count.Count);
-        return _compiledMethods - before;
+        return answers.Sum(answer => answer.Seconds);
     }
 }

@@ -25,6 +25,9 @@ internal sealed record LoopFigures(
     /// </summary>
     public double OtherProcessors { get; init; }
 
+    /// <summary>The time for which the JIT compilers of all processes ran, as a share of the loop's duration.</summary>
+    public double JitShare { get; init; }
+
     /// <summary>The processor time of PostgreSQL for each request; 0 without a database.</summary>
     public double DatabaseMicroseconds { get; init; }
 

@@ -12,7 +12,7 @@ namespace Mesh.Benchmarks.Contenders;
 /// <summary>The contenders, in the order of the tables.</summary>
 internal static class Contestants
 {
-    private static readonly string[] Others = ["mesh", "sockets", "postgres"];
+    private static readonly string[] Others = ["mesh", "sockets", "postgres", "ef-core"];
 
     /// <summary>Contenders that do the same work, or that differ in one feature.</summary>
     private static readonly (string Contender, string Other)[] Pairs =
@@ -31,6 +31,9 @@ internal static class Contestants
         ("mesh-replica-reads", "postgres-select"),
         ("mesh-replica-reads", "mesh-stored-reads"),
         ("mesh-outbox", "wolverine"),
+        ("mesh-outbox-rows", "wolverine-rows"),
+        ("mesh-outbox-rows", "wolverine-rows-lightweight"),
+        ("mesh-tables", "ef-core"),
         ("mesh-tables", "mesh-replica"),
         ("mesh-tls", "mesh"),
         ("mesh-observed", "mesh"),
@@ -83,7 +86,11 @@ internal static class Contestants
         MeshContender.Mailbox,
         MeshContender.Outbox,
         WolverineContender.Outbox,
+        MeshContender.OutboxRows,
+        WolverineContender.Rows,
+        WolverineContender.LightweightRows,
         MeshContender.Tables,
+        PlainEfContender.Instance,
     ];
 
     /// <summary>Those with an actor for each key that holds its state.</summary>

@@ -227,6 +227,19 @@ internal sealed class MeshContender : IContender
         ConfigureDb = options => options.UseMeshOutbox(),
     };
 
+    /// <summary>The same, with a handler that stores a row.</summary>
+    internal static MeshContender OutboxRows { get; } = new(
+        "mesh-outbox-rows",
+        "replica mode; UseMeshOutbox; each message goes to a random key, whose handler inserts a row through IMeshDb",
+        mesh => mesh.UseDbContext<OrdersDb>().AddService<IOrderReceiver, StoringReceiverService>(),
+        (host, place) => new MeshMessageNode(host, place, SaveAsync),
+        hasCallerOutside: false)
+    {
+        IsStored = true,
+        IsReplica = true,
+        ConfigureDb = options => options.UseMeshOutbox(),
+    };
+
     /// <summary><see cref="Replica"/> with a row of the application in each commit.</summary>
     internal static MeshContender Tables { get; } = new(
         "mesh-tables",
@@ -375,6 +388,7 @@ internal sealed class MeshContender : IContender
             // Wolverine's registration also makes the options a singleton.
             builder.Services.AddDbContext<OrdersDb>(
                 options => configureDb(options.UseNpgsql(connectionString)), optionsLifetime: ServiceLifetime.Singleton);
+            builder.Services.AddScoped<CommitReport>();
         }
 
         builder.Services.AddMesh(ConfigOf(place).WithFallback(ConfigurationFactory.ParseString(SettingsAt(place))), mesh =>

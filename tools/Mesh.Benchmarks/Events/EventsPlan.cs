@@ -14,6 +14,9 @@ namespace Mesh.Benchmarks.Events;
 /// <param name="WarmUp">How long each cluster is warmed up, unless its compiler is quiet sooner.</param>
 internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int Rounds, double Seconds, TimeSpan WarmUp)
 {
+    /// <summary>The JIT compiler is quiet if it compiles at most this many methods in a pass, in all processes together.</summary>
+    private const int QuietMethods = 20;
+
     /// <summary>The contenders to measure.</summary>
     internal ImmutableArray<IContender> Contenders { get; init; } = [];
 
@@ -30,7 +33,7 @@ internal sealed record EventsPlan(int Many, ImmutableArray<int> Listeners, int R
             var compiled = (await cluster.AskAllAsync<CompiledMethods>(new CountCompiled(), Burst.Patience)).Sum(count => count.Count);
 
             // The first passes have so few events that the compiler can be quiet before it has optimized anything.
-            var isQuiet = compiled - before <= LoadedCluster.QuietMethods && watch.Elapsed >= WarmUp * 0.75;
+            var isQuiet = compiled - before <= QuietMethods && watch.Elapsed >= WarmUp * 0.75;
             if (isQuiet || watch.Elapsed >= WarmUp)
             {
                 return compiled - before;

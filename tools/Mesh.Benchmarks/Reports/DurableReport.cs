@@ -11,7 +11,10 @@ internal static class DurableReport
     /// <summary>The list item that describes PostgreSQL.</summary>
     internal static string DatabaseLine =>
         $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS,"
-        + " on the same machine as the nodes; the milliseconds in a load are added to each of its answers";
+        + " on the same machine as the nodes; "
+        + (PostgresServer.HasProxy
+            ? "a proxy delays its answers by the milliseconds of a load, and counts among the other processes"
+            : "connections are direct");
 
     internal static Findings Of(Plan plan, Medians medians, int keys, ImmutableArray<KeyFootprint> memory, ImmutableArray<string> faults)
     {

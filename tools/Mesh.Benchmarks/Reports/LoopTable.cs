@@ -16,6 +16,7 @@ internal static class LoopTable
         DatabaseColumn,
         new("caller's bytes per request", figures => figures.AllocatedBytes, "N0"),
         new("peak MB of a node", figures => figures.PeakMegabytes, "N0"),
+        new("JIT time", figures => figures.JitShare, "P1"),
         new("CPUs used by other processes", figures => figures.OtherProcessors, "N2"),
     ];
 

@@ -9,7 +9,7 @@ internal interface IOrderReceiver
     ValueTask ReceiveAsync(OrderPlaced message);
 }
 
-/// <summary>Changes nothing, like Wolverine's handler. It takes a state because only a stateful service has mailboxes.</summary>
+/// <summary>Changes nothing, like Wolverine's handler. It takes a state, as most receivers do.</summary>
 internal sealed class OrderReceiverService(IState<Order> state) : IOrderReceiver
 {
     /// <inheritdoc/>
@@ -18,5 +18,31 @@ internal sealed class OrderReceiverService(IState<Order> state) : IOrderReceiver
         _ = state;
         PendingMessages.OnHandled(message);
         return default;
+    }
+}
+
+/// <summary>Inserts a row in the commit that consumes the message.</summary>
+internal sealed class StoringReceiverService(IMeshDb<OrdersDb> db, CommitReport report) : IOrderReceiver
+{
+    /// <inheritdoc/>
+    public ValueTask ReceiveAsync(OrderPlaced message)
+    {
+        db.Context.AddOrder(message.Order);
+        db.Context.SavedChanges += (_, _) => report.Saved = message;
+        return default;
+    }
+}
+
+/// <summary>Reports a message as handled when Mesh disposes of the call's scope, which happens after the commit.</summary>
+internal sealed class CommitReport : IDisposable
+{
+    internal OrderPlaced? Saved { get; set; }
+
+    public void Dispose()
+    {
+        if (Saved is not null)
+        {
+            PendingMessages.OnHandled(Saved);
+        }
     }
 }

@@ -1,10 +1,13 @@
 using JasperFx.CodeGeneration;
 using Mesh.Benchmarks.Contenders.Postgres;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Wolverine;
 using Wolverine.EntityFrameworkCore;
+using Wolverine.EntityFrameworkCore.Internals;
+using Wolverine.Persistence;
 using Wolverine.Postgresql;
 using Wolverine.Runtime;
 using Wolverine.Runtime.Handlers;
@@ -12,19 +15,28 @@ using Wolverine.Runtime.Handlers;
 namespace Mesh.Benchmarks.Contenders.Outbox;
 
 /// <summary>Wolverine's EF Core outbox with a durable local queue, in one process.</summary>
-internal sealed class WolverineContender : IContender
+/// <param name="name">The contender's name.</param>
+/// <param name="mode">How the handler stores a row; null for an empty handler.</param>
+internal sealed class WolverineContender(string name, TransactionMiddlewareMode? mode) : IContender
 {
     internal const string Schema = "wolverine";
 
-    internal static WolverineContender Outbox { get; } = new();
+    internal static WolverineContender Outbox { get; } = new("wolverine", mode: null);
+
+    /// <summary>Wolverine's default: the handler's row and the end of its message are one transaction, as in Mesh.</summary>
+    internal static WolverineContender Rows { get; } = new("wolverine-rows", TransactionMiddlewareMode.Eager);
+
+    /// <summary>The handler's row is committed by itself, so a crash can store it twice.</summary>
+    internal static WolverineContender LightweightRows { get; } = new("wolverine-rows-lightweight", TransactionMiddlewareMode.Lightweight);
 
     /// <inheritdoc/>
-    public string Name => "wolverine";
+    public string Name => name;
 
     /// <inheritdoc/>
     public string Description =>
         $"Wolverine {Versions.Of<WolverineOptions>()}, IDbContextOutbox with envelopes mapped in the DbContext, a durable local queue with "
-        + $"{OrdersDb.MaxConnections} parallel messages, Solo mode, a precompiled handler, no telemetry, prepared statements";
+        + $"{OrdersDb.MaxConnections} parallel messages, Solo mode, a precompiled handler, no telemetry, prepared statements"
+        + (mode is null ? "" : $"; the handler inserts a row in the transaction mode {mode}");
 
     /// <inheritdoc/>
     public IDisposable Prepare(ContenderPlace place) => new ClusterDatabase(place, OrdersDb.Tables);
@@ -34,13 +46,15 @@ internal sealed class WolverineContender : IContender
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Logging.SetMinimumLevel(LogLevel.None);
-        builder.Services.AddWolverine(ExtensionDiscovery.ManualOnly, options => Configure(options, OrdersDb.GetConnectionString(place)));
+        var (handler, connectionString) = (new OrderPlacedHandler(mode), OrdersDb.GetConnectionString(place));
+        builder.Services.AddWolverine(ExtensionDiscovery.ManualOnly, options => Configure(options, connectionString, handler));
         var host = builder.Build();
+        handler.DbOptions = host.Services.GetRequiredService<DbContextOptions<OrdersDb>>();
         await host.StartAsync(cancellation);
         return new WolverineNode(host, place);
     }
 
-    private static void Configure(WolverineOptions options, string connectionString)
+    private static void Configure(WolverineOptions options, string connectionString, OrderPlacedHandler handler)
     {
         options.Durability.Mode = DurabilityMode.Solo;
         options.PersistMessagesWithPostgresql(connectionString, Schema);
@@ -51,19 +65,40 @@ internal sealed class WolverineContender : IContender
         // A handler of this kind is what Wolverine's code generation produces, so the benchmarks need no compiler at run time.
         options.CodeGeneration.TypeLoadMode = TypeLoadMode.Static;
         options.Discovery.DisableConventionalDiscovery();
-        options.AddMessageHandler(new OrderPlacedHandler());
+        options.AddMessageHandler(handler);
 
         // With the default of five parallel messages, the queue would wait for the database most of the time.
         options.PublishMessage<OrderPlaced>().ToLocalQueue("orders")
             .UseDurableInbox().MaximumParallelMessages(OrdersDb.MaxConnections).TelemetryEnabled(false);
     }
 
-    private sealed class OrderPlacedHandler : MessageHandler<OrderPlaced>
+    /// <summary>Has the steps that Wolverine generates for its transactional middleware.</summary>
+    private sealed class OrderPlacedHandler(TransactionMiddlewareMode? mode) : MessageHandler<OrderPlaced>
     {
-        protected override Task HandleAsync(OrderPlaced message, MessageContext context, CancellationToken cancellation)
+        public DbContextOptions<OrdersDb> DbOptions { get; set; } = null!;
+
+        protected override async Task HandleAsync(OrderPlaced message, MessageContext context, CancellationToken cancellation)
         {
+            if (mode is not null)
+            {
+                await using var db = new OrdersDb(DbOptions);
+                db.AddOrder(message.Order);
+                await (mode == TransactionMiddlewareMode.Eager
+                    ? CommitAsync(db, context, cancellation)
+                    : db.SaveChangesAsync(cancellation));
+            }
+
             PendingMessages.OnHandled(message);
-            return Task.CompletedTask;
+        }
+
+        private static async Task CommitAsync(OrdersDb db, MessageContext context, CancellationToken cancellation)
+        {
+            var transaction = new EfCoreEnvelopeTransaction(db, context);
+            await context.EnlistInOutboxAsync(transaction);
+            await db.Database.BeginTransactionAsync(cancellation);
+            db.Database.AutoSavepointsEnabled = false; // saves a round trip, as in Mesh's final save
+            await db.SaveChangesAsync(cancellation);
+            await transaction.CommitAsync(cancellation);
         }
     }
 }

@@ -30,7 +30,7 @@ internal static class PostgresServer
     [System.Diagnostics.CodeAnalysis.SuppressMessage("Style", "IDE0052", Justification = "Collected as garbage it would close the server's input.")]
     private static Process? _server;
 
-    private static string? _delayFile;
+    private static DelayProxy? _proxy;
 
     /// <summary>The limit with which the server starts. Side by side, the pools of all contenders exceed PostgreSQL's default.</summary>
     internal static int MaxConnections { get; set; } = 300;
@@ -39,27 +39,26 @@ internal static class PostgresServer
     internal static int? ProcessId { get; private set; }
 
     /// <summary>A connection string of Npgsql without a database; starts the server if need be.</summary>
-    /// <exception cref="InvalidOperationException">PostgreSQL or gcc is not installed, or the server does not start.</exception>
+    /// <exception cref="InvalidOperationException">PostgreSQL is not installed, or the server does not start.</exception>
     internal static string Address => Environment.GetEnvironmentVariable(Variable) ?? Started.Value;
 
     /// <summary>The version that is installed.</summary>
     internal static string Version => Binaries is null ? "not installed" : Run(Path.Combine(Binaries, "postgres"), "--version").Trim();
 
-    /// <summary>Delays each answer of the server from now on, as a network would. Does nothing if no contender has needed a server.</summary>
-    internal static void SetLatency(TimeSpan latency)
-    {
-        if (_delayFile is not null)
-        {
-            using var file = File.OpenHandle(_delayFile, FileMode.OpenOrCreate, FileAccess.Write); // the server has mapped it: never truncate
-            RandomAccess.Write(file, BitConverter.GetBytes((int)latency.TotalMicroseconds), fileOffset: 0);
-        }
-    }
+    /// <summary>Whether connections pass through a <see cref="DelayProxy"/>.</summary>
+    internal static bool HasProxy => _proxy is not null;
+
+    /// <summary>Adds a proxy if a load needs one, because the proxy costs processor time. Call this before the server starts.</summary>
+    internal static void PlanLatencies(IEnumerable<int> milliseconds) => _proxy ??= milliseconds.Any(latency => latency > 0) ? new() : null;
+
+    /// <summary>Delays each answer of the server from now on. Requires <see cref="PlanLatencies"/>.</summary>
+    internal static void SetLatency(TimeSpan latency) => _proxy?.Delay = latency;
 
     private static string Start()
     {
         if (Binaries is null)
         {
-            throw new InvalidOperationException("PostgreSQL is not installed: apt-get install postgresql gcc libc6-dev");
+            throw new InvalidOperationException("PostgreSQL is not installed: apt-get install postgresql");
         }
 
         var (directory, port) = (Directory.CreateTempSubdirectory("mesh-benchmarks-pg-").FullName, FreePort());
@@ -70,19 +69,16 @@ internal static class PostgresServer
 
         var data = Path.Combine(directory, "data");
         Run([.. Unprivileged, Path.Combine(Binaries, "initdb"), "--auth=trust", "--username=mesh", "--encoding=UTF8", "--locale=C.UTF-8", data]);
-        var library = Path.Combine(directory, "latency.so");
-        Run("gcc", "-O2", "-shared", "-fPIC", "-o", library, Path.Combine(AppContext.BaseDirectory, "Contenders/Postgres/latency.c"), "-ldl");
-        _delayFile = Path.Combine(directory, "delay");
-        SetLatency(TimeSpan.Zero);
         _server = Process.Start(Command([
             "sh", "-c", Script, directory,
-            .. Unprivileged, "env", $"LD_PRELOAD={library}", $"ANSWER_DELAY_FILE={_delayFile}",
+            .. Unprivileged,
             Path.Combine(Binaries, "postgres"), "-D", data, "-k", directory, "-c", "listen_addresses=127.0.0.1", "-p", port,
             "-c", $"max_connections={MaxConnections}",
         ]));
         Run("timeout", "60", "sh", "-c", "until \"$0\" -q -h 127.0.0.1 -p \"$1\"; do sleep 0.1; done", Path.Combine(Binaries, "pg_isready"), port);
         ProcessId = int.Parse(File.ReadLines(Path.Combine(data, "postmaster.pid")).First(), CultureInfo.InvariantCulture);
-        var address = $"Host=127.0.0.1;Port={port};Username=mesh;SSL Mode=Disable";
+        var serverPort = int.Parse(port, CultureInfo.InvariantCulture);
+        var address = $"Host=127.0.0.1;Port={_proxy?.Start(serverPort) ?? serverPort};Username=mesh;SSL Mode=Disable";
         Environment.SetEnvironmentVariable(Variable, address);
         return address;
     }

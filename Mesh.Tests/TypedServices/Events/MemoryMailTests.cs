@@ -1,4 +1,6 @@
+using System.Text;
 using System.Threading.Channels;
+using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
@@ -108,6 +110,66 @@ public sealed class MemoryMailTests
         await AnswerAsync("much", Outcome.Replied, Reason.None);
         await Eventually.Async(() => _mail.IsEmpty, () => "something waits", Patience);
     }
+
+    [Fact]
+    public async Task Add_EventsWaitForATopic_SendsThemInOneRequestThatKeepsItsId()
+    {
+        _mail.Add([Event(), Event(), Event(), new(News.ToDurable(), TopicMessage.Subscribe, []), Event()]);
+
+        await AnswerAsync(TopicMessage.Publish, Outcome.Replied, Reason.None);
+        var id = await AnswerAsync("batch", Outcome.Unknown, Reason.ConnectionLost);
+
+        Assert.Equal(id, await AnswerAsync("batch", Outcome.Replied, Reason.None));
+        await AnswerAsync(TopicMessage.Subscribe, Outcome.Replied, Reason.None);
+        await AnswerAsync(TopicMessage.Publish, Outcome.Replied, Reason.None);
+        await Eventually.Async(() => _mail.IsEmpty, () => "something waits", Patience);
+    }
+
+    [Fact]
+    public async Task Add_EventsExceedABatch_SendsSeveralRequests()
+    {
+        _mail.Add(Enumerable.Repeat(Event(TopicBatch.MaxBytes / 3), 6));
+
+        foreach (var method in new[] { TopicMessage.Publish, "batch", "batch", TopicMessage.Publish })
+        {
+            await AnswerAsync(method, Outcome.Replied, Reason.None);
+        }
+
+        await Eventually.Async(() => _mail.IsEmpty, () => "something waits", Patience);
+    }
+
+    [Fact]
+    public async Task Add_AnOlderNodeRefusesTheBatch_SendsEachEventByItself()
+    {
+        _mail.Add([Event(1), Event(2), Event(3)]);
+        var accepted = new List<int>();
+
+        for (var request = 0; request < 4; request++)
+        {
+            var sent = await _sent.Reader.ReadAsync().AsTask().WaitAsync(Patience);
+            var isBatch = TopicBatch.Read(sent.Payload) is not null;
+            accepted.AddRange(isBatch ? [] : [sent.Payload.Length - TypedCall.ToPayload(TopicMessage.Publish, default).Length]);
+            sent.Answer.SetResult(
+                isBatch ? new() { Outcome = Outcome.Refused, Reason = Reason.Malformed } : new() { Outcome = Outcome.Replied });
+        }
+
+        Assert.Equal([1, 2, 3], accepted);
+    }
+
+    [Fact]
+    public void CountShared_ContextChanges_EndsTheBatch()
+    {
+        StoredCall[] calls = [Call("a"), Call("a"), Call("b")];
+
+        Assert.Equal(2, TopicBatch.CountShared(calls));
+
+        static StoredCall Call(string tenant) => new(TopicMessage.Publish, [])
+        {
+            Context = RequestContext.Parse(Encoding.UTF8.GetBytes($$"""{ "identity": { "caller": { "tenant": "{{tenant}}" } } }""")),
+        };
+    }
+
+    private static OutgoingMessage Event(int bytes = 0) => new(News.ToDurable(), TopicMessage.Publish, new byte[bytes]);
 
     private ValueTask<RequestResult> Send(
         string service, string key, ReadOnlyMemory<byte> payload, RequestOptions options, CancellationToken cancellation)

@@ -10,7 +10,7 @@ namespace Mesh.TypedServices;
 /// <remarks>
 /// Events flow from publishers to the keys of topics, to pages, and to subscribers. A key is held up only by what waits for later stages
 /// than its own, so that memory is bounded and no stage waits for itself. A receiver that fails holds up nobody: what waits for those is
-/// counted apart, and dropped when it is too much.
+/// counted apart, and dropped when it is too much. Waiting events share a request, except those for a subscriber, where each can fail.
 /// </remarks>
 internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeContext node, CancellationToken stop) : IDrainParticipant
 {
@@ -25,6 +25,9 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
 
+    /// <summary>How long events travel one by one after a node of release 1.5.0 has refused a batch.</summary>
+    private static readonly TimeSpan PauseOfBatches = TimeSpan.FromSeconds(10);
+
     private readonly string _origin = Guid.NewGuid().ToString("N");
     private readonly Lock _gate = new();
     private readonly Dictionary<DurableKey, Mailbox> _mailboxes = [];
@@ -34,6 +37,10 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private TaskCompletionSource? _flushed;
     private long _failingBytes;
     private long _requests;
+    private long _noBatchesUntil = long.MinValue; // in ticks of the monotonic clock
+
+    /// <summary>The largest payload of a request.</summary>
+    public int MaxPayloadBytes { get; init; } = TopicBatch.MaxBytes;
 
     /// <summary>Returns the <c>background-timeout</c> of a service.</summary>
     public Func<string, TimeSpan> GetTimeout { get; init; } = static _ => CallTime;
@@ -122,14 +129,16 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
 
     private async Task DeliverAllAsync(OutgoingMessage first)
     {
-        for (var message = first; message is not null && !stop.IsCancellationRequested;)
+        for (List<OutgoingMessage> messages = [first]; messages.Count > 0 && !stop.IsCancellationRequested;)
         {
-            await DeliverAsync(message).ConfigureAwait(false);
+            await DeliverInOrderAsync(messages).ConfigureAwait(false);
             lock (_gate)
             {
                 var mailbox = _mailboxes[first.To];
-                Count(mailbox, -SizeOf(message));
-                if (!mailbox.Waiting.TryDequeue(out message))
+                Count(mailbox, -messages.Sum(SizeOf));
+                messages.Clear();
+                mailbox.Take(messages, mailbox.Stage == Subscribers ? 0 : Math.Min(TopicBatch.MaxBytes, MaxPayloadBytes));
+                if (messages.Count == 0)
                 {
                     _mailboxes.Remove(first.To);
                 }
@@ -142,23 +151,48 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
         }
     }
 
-    private async Task DeliverAsync(OutgoingMessage message)
+    private async Task DeliverInOrderAsync(List<OutgoingMessage> messages)
     {
-        var call = StoredCall.Parse(message.Method, message.Body)!.Value; // this process has written it
-        var (payload, id) = (TypedCall.ToPayload(call.Method, call.Arguments), NewId());
+        StoredCall[] calls = [.. messages.Select(message => StoredCall.Parse(message.Method, message.Body)!.Value)]; // written by this node
+        for (var next = 0; next < calls.Length;)
+        {
+            var mayBatch = node.RequestClock.Monotonic().Ticks >= Volatile.Read(ref _noBatchesUntil);
+            var count = mayBatch ? TopicBatch.CountShared(calls.AsSpan(next)) : 1;
+            if (await TryDeliverAsync(messages[next], calls[next..(next + count)]).ConfigureAwait(false))
+            {
+                next += count;
+            }
+            else
+            {
+                Volatile.Write(ref _noBatchesUntil, (node.RequestClock.Monotonic() + PauseOfBatches).Ticks);
+            }
+        }
+    }
+
+    /// <summary>Sends calls in one request, until it succeeds or is dropped. Returns false if the receiver accepts no batch.</summary>
+    /// <param name="message">The message of the first call.</param>
+    /// <param name="calls">The calls.</param>
+    private async Task<bool> TryDeliverAsync(OutgoingMessage message, StoredCall[] calls)
+    {
+        var (call, payload, id) = (calls[0], TopicBatch.ToPayload(calls), NewId());
         for (var (tries, overloads) = (0, 0); await TrySendAsync(message.To, payload, id, call.Context).ConfigureAwait(false) is { } result;)
         {
             if (result.IsReplied)
             {
                 SetFailing(message.To, isFailing: false);
-                return;
+                break;
+            }
+
+            if (calls.Length > 1 && result.Reason is Reason.Malformed or Reason.TooLarge)
+            {
+                return false;
             }
 
             if (result.Reason == Reason.Forbidden) // a retry would be refused too, and would block the subscriber's other events
             {
                 SetFailing(message.To, isFailing: false);
                 LogDropped(message, tries + 1, result.Detail ?? $"{result.Reason}");
-                return;
+                break;
             }
 
             var pause = ShortPause;
@@ -173,7 +207,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
                 if (retries.IsExhausted(++tries))
                 {
                     LogDropped(message, tries, why);
-                    return;
+                    break;
                 }
 
                 node.ThrottledLog.Of($"{message.To.Service} {message.Method}")
@@ -184,6 +218,8 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
             await Volatile.Read(ref _retryNow).Task.WaitAsync(pause, node.RequestClock, stop)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        return true;
     }
 
     private void Count(Mailbox mailbox, long bytes)
@@ -246,12 +282,21 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     {
         public int Stage => stage;
 
-        /// <summary>Those behind the one that is being sent.</summary>
+        /// <summary>The messages behind those that are being sent.</summary>
         public Queue<OutgoingMessage> Waiting { get; } = new();
 
         /// <summary>The size of all of them.</summary>
         public long Bytes { get; set; }
 
         public bool IsFailing { get; set; }
+
+        /// <summary>Moves the first waiting message to an empty list, and further messages up to a total size.</summary>
+        public void Take(List<OutgoingMessage> taken, int maxBytes)
+        {
+            for (var room = maxBytes; Waiting.TryPeek(out var next) && (taken.Count == 0 || SizeOf(next) <= room); room -= SizeOf(next))
+            {
+                taken.Add(Waiting.Dequeue());
+            }
+        }
     }
 }

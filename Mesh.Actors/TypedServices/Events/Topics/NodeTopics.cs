@@ -42,6 +42,7 @@ internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshV
         node.Log.EventsInMemory();
         Mail = new(send, maxDeadline, node, _stop.Token)
         {
+            MaxPayloadBytes = store.MaxPayloadBytes,
             GetTimeout = service => getDefinition(service).BackgroundTimeout,
             GetRetries = service => MailRetries.ForMessages(getDefinition(service)),
         };

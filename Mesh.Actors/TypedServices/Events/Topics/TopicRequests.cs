@@ -54,6 +54,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     /// <inheritdoc/>
     public ValueTask<Reply> HandleAsync(in Request request, KeyState? state, CancellationToken cancellation)
     {
+        if (!isDurable && TopicBatch.Read(request.Payload) is { } batch)
+        {
+            return new(HandleBatch(batch, request.Context, state!));
+        }
+
         if (_key is not { } key
             || !TypedCall.TryRead(request.Payload.Span, out var name, out _, out var arguments)
             || TopicMessage.Read(request.Payload[^arguments.Length..]) is not { } message)
@@ -72,37 +77,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
                 return ListenAsync(message, kept.Value, maxWait, cancellation);
             }
 
-            var (before, outbox) = (kept.Value, (IKeyOutbox)state);
-            var (method, sent) = (Encoding.UTF8.GetString(name), new List<OutgoingMessage>());
-            if (key.Page.Length > 0 && message.Since != before.Since && method != TopicMessage.Subscribe)
-            {
-                return new(Reply.Empty); // the page has no subscribers from that life of its topic's key
-            }
-
-            if (Step(key, method, message, Begin(key, before, message), request.Context, sent) is not { } after)
-            {
-                return new(Malformed);
-            }
-
-            if (after.Number == 0 && !after.HasSubscribers())
-            {
-                kept.Clear();
-            }
-            else if (!ReferenceEquals(after, before))
-            {
-                kept.Value = after;
-            }
-
-            Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
-            access.Accept();
-            _hasSubscribers = after.HasSubscribers();
-            outbox.Send(MessageTrace.AddCurrent([.. sent]));
-            if (after.Number > before.Number)
-            {
-                state.AfterCommit(() => Announce(key, after, message.Value));
-            }
-
-            return new(Reply.Empty);
+            return new(Apply(key, [(Encoding.UTF8.GetString(name), message)], request.Context, state, access));
         }
         catch (IncompatibleStateException fault)
         {
@@ -126,6 +101,85 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             + "with IMesh or /v1/events."));
 
     private static bool IsListenOrReplay(ReadOnlySpan<byte> payload) => payload.StartsWith(Listen) || payload.StartsWith(Replay);
+
+    private Reply HandleBatch(List<ReadOnlyMemory<byte>> payloads, RequestContext? context, KeyState state)
+    {
+        var calls = new (string, TopicMessage)[payloads.Count];
+        foreach (var (index, payload) in payloads.Index())
+        {
+            if (!TypedCall.TryRead(payload.Span, out var name, out _, out var arguments)
+                || TopicMessage.Read(payload[^arguments.Length..]) is not { } message)
+            {
+                return Malformed;
+            }
+
+            calls[index] = (Encoding.UTF8.GetString(name), message);
+        }
+
+        var access = state.Begin(isReadOnly: false);
+        try
+        {
+            return _key is { } key ? Apply(key, calls, context, state, access) : Malformed;
+        }
+        finally
+        {
+            access.End();
+        }
+    }
+
+    /// <summary>Applies all calls or none, so that a sender can repeat the calls of a refused batch.</summary>
+    private Reply Apply(
+        TopicKey key, ReadOnlySpan<(string, TopicMessage)> calls, RequestContext? context, KeyState state, RequestState access)
+    {
+        var kept = (IState<TopicState>)access;
+        var before = kept.Value;
+        var (sent, published) = (new List<OutgoingMessage>(), new List<LiveEvent>());
+        TopicState? after = null;
+        foreach (var (method, message) in calls)
+        {
+            var current = after ?? before;
+            if (key.Page.Length > 0 && message.Since != current.Since && method != TopicMessage.Subscribe)
+            {
+                continue; // the page has no subscribers from that life of its topic's key
+            }
+
+            after = Step(key, method, message, Begin(key, current, message), context, sent);
+            if (after is null)
+            {
+                return Malformed;
+            }
+
+            if (after.Number > current.Number)
+            {
+                published.Add(new(after.Number, message.Value));
+            }
+        }
+
+        if (after is null)
+        {
+            return Reply.Empty;
+        }
+
+        if (after.Number == 0 && !after.HasSubscribers())
+        {
+            kept.Clear();
+        }
+        else if (!ReferenceEquals(after, before))
+        {
+            kept.Value = after;
+        }
+
+        Volatile.Write(ref _announced, Math.Min(_announced, before.Number)); // numbers restart after the key has expired
+        access.Accept();
+        _hasSubscribers = after.HasSubscribers();
+        ((IKeyOutbox)state).Send(MessageTrace.AddCurrent([.. sent]));
+        if (published.Count > 0)
+        {
+            state.AfterCommit(() => published.ForEach(live => Announce(key, after.Since, live)));
+        }
+
+        return Reply.Empty;
+    }
 
     /// <summary>Returns the state that a message meets. A page forgets subscribers that its topic's key has lost.</summary>
     private TopicState Begin(in TopicKey key, TopicState state, in TopicMessage message) =>
@@ -171,6 +225,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
     private void FanOut(TopicKey key, TopicState state, in TopicMessage message, RequestContext? context, List<OutgoingMessage> sent)
     {
         var byContract = store.Topics.Subscribers.GetReceivers(key.Topic, key.Key);
+        if (!state.HasSubscribers() && byContract.Length == 0)
+        {
+            return;
+        }
+
         var byRequest = state.Subscribers
             .Select(subscriber => subscriber.Split('/', 2))
             .Select(parts => new DurableKey(parts[0], parts[^1]))
@@ -193,11 +252,11 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             && (!isDurable || store.ValidateReceiver(service) is null || subscribers.IsTaken(topic, service));
     }
 
-    private void Announce(in TopicKey key, TopicState state, ReadOnlyMemory<byte> value)
+    private void Announce(in TopicKey key, long since, LiveEvent live)
     {
         store.Topics.Counts.OnPublished(key.Topic);
-        _feed.Add(state.Since, new LiveEvent(state.Number, value));
-        Volatile.Write(ref _announced, state.Number);
+        _feed.Add(since, live);
+        Volatile.Write(ref _announced, live.Number);
         if (store.Topics.Transient is { } transient && transient.Topics.InCluster.Contains(key.Topic))
         {
             store.Log.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);

@@ -156,10 +156,7 @@ internal sealed class TrackedMessages
     public List<OutgoingMessage> TakeSaved(bool hasWritten)
     {
         var saved = _messages.ConvertAll(message => message.Message);
-
-        // After SaveChanges(acceptAllChangesOnSuccess: false), a retry saves the rows again.
-        _messages.FindAll(message => message.Row.State != EntityState.Added).ForEach(message => message.Row.State = EntityState.Detached);
-        _messages.RemoveAll(message => message.Row.State == EntityState.Detached);
+        _messages.RemoveAll(TryDetach);
         _repeatable.Clear();
         _latest?.HasAcceptedChanges |= hasWritten && _messages.Count == 0;
         return saved;
@@ -172,6 +169,19 @@ internal sealed class TrackedMessages
         _messages.Clear();
         _repeatable.Clear();
         _latest = null;
+    }
+
+    /// <summary>After <c>SaveChanges(acceptAllChangesOnSuccess: false)</c>, a row stays tracked, and a retry saves it again.</summary>
+    private static bool TryDetach(TrackedMessage message)
+    {
+        var row = message.Row;
+        if (row.State == EntityState.Added)
+        {
+            return false;
+        }
+
+        row.State = EntityState.Detached;
+        return true;
     }
 
     /// <summary>A key's own transaction does not count, because the context ends together with it.</summary>

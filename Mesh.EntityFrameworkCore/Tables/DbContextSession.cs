@@ -31,6 +31,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     private IDbContextTransaction? _transaction;
     private EntityEntry? _unacceptedInsert;
     private int _opens;
+    private bool _beginsWithCommand; // the running save begins the transaction in the round trip of its first command
     private volatile bool _isBeginningSave;
 
     /// <summary>Whether EF Core is about to open the connection.</summary>
@@ -86,7 +87,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     /// <summary>Begins the transaction before EF Core looks for it, so that a failed save rolls back to a savepoint.</summary>
     public async ValueTask OnSavingAsync(CancellationToken cancellationToken)
     {
-        if (!HasChanges)
+        if (_beginsWithCommand || !HasChanges)
         {
             return;
         }
@@ -124,7 +125,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         // A statement of such an interceptor cannot wait for the transaction, because the transaction waits for the interceptor.
         if (!isRead && Opener.Value != this)
         {
-            command.Transaction = await Part.GetAsync(cancellationToken).ConfigureAwait(false);
+            var firstCommand = _beginsWithCommand && source == CommandSource.SaveChanges ? command : null;
+            command.Transaction = await Part.GetAsync(firstCommand, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -267,13 +269,16 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     {
         // A savepoint costs round trips. Only an override can continue after a failure of this save, for example to resolve a conflict.
         var usesSavepoints = context.Database.AutoSavepointsEnabled;
-        context.Database.AutoSavepointsEnabled = usesSavepoints && OverridesAsyncSave();
+        var isOverridden = OverridesAsyncSave();
+        context.Database.AutoSavepointsEnabled = usesSavepoints && isOverridden;
+        _beginsWithCommand = Transaction is null && Part.CanWrite && !isOverridden && !ApplicationInterceptors.CanSeeBegin(context);
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);
         }
         finally
         {
+            _beginsWithCommand = false;
             context.Database.AutoSavepointsEnabled = usesSavepoints;
         }
     }

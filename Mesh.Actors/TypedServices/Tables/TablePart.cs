@@ -81,13 +81,18 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     }
 
     /// <inheritdoc/>
-    public async ValueTask<DbTransaction> GetAsync(CancellationToken cancellationToken = default)
+    public ValueTask<DbTransaction> GetAsync(CancellationToken cancellationToken = default) => GetAsync(null, cancellationToken);
+
+    /// <summary>Returns the method's transaction, and begins it on the first call.</summary>
+    /// <param name="firstCommand">See <see cref="ApplicationTransactionOptions.FirstCommand"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait for a connection.</param>
+    public async ValueTask<DbTransaction> GetAsync(DbCommand? firstCommand, CancellationToken cancellationToken)
     {
         Task<DbTransaction> beginning;
         lock (_lock)
         {
             ThrowIfCannotWrite();
-            beginning = _beginning ??= BeginAsync(cancellationToken);
+            beginning = _beginning ??= BeginAsync(firstCommand, cancellationToken);
         }
 
         return await beginning.ConfigureAwait(false);
@@ -237,12 +242,13 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         return outcome == CommitOutcome.InDoubt ? default : new(release);
     }
 
-    private async Task<DbTransaction> BeginAsync(CancellationToken cancellationToken)
+    private async Task<DbTransaction> BeginAsync(DbCommand? firstCommand, CancellationToken cancellationToken)
     {
         var tables = _store.Store.ApplicationTables ?? throw Refuse("Cannot write tables, because this node's store is not PostgreSQL.");
         var session = _session ??= Services.GetRequiredService<DataSourceSession>();
         var options = new ApplicationTransactionOptions(_work.TimeLeft)
         {
+            FirstCommand = firstCommand,
             HasGuard = _store.StoreSafeguards.TableGuard,
             SendsOnce = _store.StoreSafeguards.TableCommitsSentOnce,
         };

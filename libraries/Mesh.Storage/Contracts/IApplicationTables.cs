@@ -73,6 +73,12 @@ internal enum ApplicationTransactionState
 /// <param name="TimeLeft">The server ends the transaction when it is idle for this long, so that a frozen node releases its locks.</param>
 internal sealed record ApplicationTransactionOptions(TimeSpan TimeLeft)
 {
+    /// <summary>
+    /// A command with named parameters that runs next, before any code of the application; null for none. The store may append its opening
+    /// statements to the command, which saves a round trip.
+    /// </summary>
+    public DbCommand? FirstCommand { get; init; }
+
     /// <summary>Whether a commit that has lost its claim rolls the transaction back. Only tests switch it off.</summary>
     public bool HasGuard { get; init; } = true;
 

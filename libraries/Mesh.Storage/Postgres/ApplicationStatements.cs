@@ -33,6 +33,9 @@ internal static class ApplicationStatements
     /// <summary>The last batch is never cancelled, so the server must limit those triggers.</summary>
     public const string LimitStatements = "select set_config('statement_timeout', $1, true)";
 
+    /// <summary>PostgreSQL looks for the tables of a statement, and locks them, when it prepares the statement.</summary>
+    public const string ApplySettingsToPrepare = "select set_config('search_path', $1, true), set_config('lock_timeout', '2s', true)";
+
     /// <summary>The result of the commit statement, which fails unless the key's row was updated.</summary>
     public const string Guard = $"(case count(*) when 1 then '1' else '{ClaimLostText}' end)::int";
 
@@ -41,9 +44,22 @@ internal static class ApplicationStatements
     /// <summary>Applies Mesh's settings and search path until the transaction ends.</summary>
     public static readonly string ApplySettings = $"{PostgresStatements.SettingsOfTransaction}, set_config('search_path', $1, true)";
 
-    /// <summary>Returns the id of the database, and limits the time for which the transaction can be idle.</summary>
+    /// <summary>Returns the IDs of the database and of the server's process, and limits the transaction's idle time.</summary>
     public static string Identify(string schema) =>
-        $"select (select id from {schema}.mesh_schema), set_config('idle_in_transaction_session_timeout', $1, true)";
+        $"select (select id from {schema}.mesh_schema), pg_backend_pid(), set_config('idle_in_transaction_session_timeout', $1, true)";
+
+    /// <summary>Appends the idle timeout and <see cref="ForbidCommit"/> to the first statements of a transaction.</summary>
+    /// <remarks>
+    /// EF Core finds the result of a statement by its position, so the additions come last, and return no rows. <c>SET</c> takes no
+    /// parameter, so the timeout is in whole seconds, which keeps the number of different statements small.
+    /// </remarks>
+    public static string AppendOpening(string sql, TimeSpan timeLeft)
+    {
+        var seconds = (int)Math.Clamp(Math.Ceiling(timeLeft.TotalSeconds), 1, int.MaxValue / 1000);
+        return string.Create(
+            CultureInfo.InvariantCulture,
+            $"{sql.AsSpan().TrimEnd().TrimEnd(';')};\nset local idle_in_transaction_session_timeout = '{seconds}s';\n{ForbidCommit}");
+    }
 
     public static bool IsFromGuard(PostgresException error) =>
         error.SqlState == PostgresErrorCodes.InvalidTextRepresentation

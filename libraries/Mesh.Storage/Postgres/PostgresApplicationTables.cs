@@ -18,6 +18,7 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
 
     private static readonly TimeSpan MaxCheckTime = TimeSpan.FromSeconds(5);
 
+    private readonly ApplicationConnections _physical = new();
     private volatile Location? _location; // read on first use, so that other applications never run the query
     private bool? _hasPooler; // of the application's connections; checked in the first transaction
     private int _openTransactions;
@@ -49,13 +50,32 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
 
         var location = _location ??= await ReadLocationAsync().WaitAsync(cancellationToken).ConfigureAwait(false);
         var transaction = await npgsql.BeginTransactionAsync(IsolationLevel.ReadCommitted, cancellationToken).ConfigureAwait(false);
-        await PrepareAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false);
-        _hasPooler ??= await HasPoolerAsync(npgsql, cancellationToken).ConfigureAwait(false);
-        Volatile.Write(ref _knownOutages, Outages);
+        var (physical, outages) = (_physical.Get(npgsql), Outages);
+        var isTrusted = physical.TrustedAt == outages;
+        physical.TrustedAt = null;
+
+        // If a trusted connection leads to another database after all, the commit's guard does not find the key's claim there.
+        if (isTrusted && options.FirstCommand is { } first)
+        {
+            first.CommandText = ApplicationStatements.AppendOpening(first.CommandText, options.TimeLeft);
+        }
+        else
+        {
+            // A pooler invents the process ID that a client gets when it connects.
+            physical.IsDirect = await OpenAsync(npgsql, location, options, cancellationToken).ConfigureAwait(false) == npgsql.ProcessID;
+            _hasPooler ??= !physical.IsDirect;
+            Volatile.Write(ref _knownOutages, Outages);
+        }
+
         Interlocked.Increment(ref _openTransactions);
         return new PostgresApplicationTransaction(npgsql, transaction, options, database, connections)
         {
             SearchPath = location.SearchPath,
+
+            // Preparing costs round trips, so it waits until a connection is used again.
+            Prepared = isTrusted && physical.IsDirect && !_physical.LosesStatements ? physical.Prepared : null,
+            OnStatementLost = () => _physical.LosesStatements = true,
+            OnCommitted = () => physical.TrustedAt = outages,
             OnDisposed = () => Interlocked.Decrement(ref _openTransactions),
         };
     }
@@ -82,13 +102,6 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
     /// <inheritdoc/>
     public void ReportOutage() => Interlocked.Increment(ref _reportedOutages);
 
-    /// <summary>A pooler invents the process ID that a client gets when it connects.</summary>
-    private static async Task<bool> HasPoolerAsync(NpgsqlConnection connection, CancellationToken cancellationToken)
-    {
-        await using var command = new NpgsqlCommand("select pg_backend_pid()", connection);
-        return await command.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) is int process && process != connection.ProcessID;
-    }
-
     private async Task<Location> ReadLocationAsync()
     {
         try
@@ -104,8 +117,9 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         }
     }
 
-    /// <summary>Checks the database for each transaction, because an application can choose a database for each request.</summary>
-    private async Task PrepareAsync(
+    /// <summary>Runs the opening statements, and checks the database, which an application can choose for each request.</summary>
+    /// <returns>The ID of the server's process.</returns>
+    private async Task<int> OpenAsync(
         NpgsqlConnection connection, Location location, ApplicationTransactionOptions options, CancellationToken cancellationToken)
     {
         var timeout = ApplicationStatements.FormatTimeout(options.TimeLeft);
@@ -113,9 +127,13 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
         batch.BatchCommands.Add(ApplicationStatements.Create(ApplicationStatements.Identify(location.Schema), timeout));
         batch.BatchCommands.Add(new NpgsqlBatchCommand(ApplicationStatements.ForbidCommit));
         Guid? id;
+        var process = 0;
         try
         {
-            id = await batch.ExecuteScalarAsync(cancellationToken).ConfigureAwait(false) as Guid?;
+            await using var rows = await batch.ExecuteReaderAsync(cancellationToken).ConfigureAwait(false);
+            await rows.ReadAsync(cancellationToken).ConfigureAwait(false);
+            (id, process) = (rows.GetValue(0) as Guid?, rows.GetInt32(1));
+            await rows.NextResultAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (PostgresException error) when (error.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.InvalidSchemaName)
         {
@@ -133,6 +151,8 @@ internal sealed class PostgresApplicationTables(PostgresDatabase database, Postg
                 + $"state in {database.Id?.Name}. Use one database for both, or write to the other database in the method of a message."
                 + (id is null ? $" {PostgresFaults.ResetAdvice}." : ""));
         }
+
+        return process;
     }
 
     private sealed record Location(string Schema, string SearchPath, int MaxConnections);

@@ -27,6 +27,13 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     /// <summary>The search path that finds Mesh's tables.</summary>
     public required string SearchPath { get; init; }
 
+    /// <summary>The commit statements that are prepared on the connection; null to run the last batch unprepared.</summary>
+    public required HashSet<string>? Prepared { get; init; }
+
+    public required Action OnStatementLost { get; init; }
+
+    public required Action OnCommitted { get; init; }
+
     public required Action OnDisposed { get; init; }
 
     /// <inheritdoc/>
@@ -141,9 +148,18 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
     {
         PostgresErrorCodes.InFailedSqlTransaction =>
             "a statement has failed, and the method has continued. Let the method throw, or roll back to a savepoint",
-        PostgresErrorCodes.InvalidCursorName => "the method has ended the transaction. Do not commit it or roll it back",
+        PostgresErrorCodes.InvalidCursorName or PostgresErrorCodes.NoActiveSqlTransaction =>
+            "the method has ended the transaction. Do not commit it or roll it back",
         PostgresErrorCodes.InsufficientPrivilege => $"{error.MessageText}. {PostgresApplicationTables.PrivilegeAdvice.TrimEnd('.')}",
         _ => $"PostgreSQL returned an error: {error.MessageText} ({error.SqlState})",
+    };
+
+    /// <summary>After <c>UnprepareAll</c>, Npgsql prepares again with the application's search path, and finds no table.</summary>
+    private static bool IsStatementLost(PostgresException error) => error is
+    {
+        Where: null,
+        SqlState: PostgresErrorCodes.InvalidSqlStatementName or PostgresErrorCodes.DuplicatePreparedStatement
+            or PostgresErrorCodes.UndefinedTable,
     };
 
     private async Task<CommitResult> SendAsync(KeyCommit commit)
@@ -153,8 +169,15 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
         try
         {
             await using var batch = CreateLastBatch(commit);
+            await PrepareAsync(batch).ConfigureAwait(false);
             await _connections.RunOnAsync(_connection, batch).ConfigureAwait(false);
             result = new(CommitOutcome.Committed);
+            OnCommitted();
+        }
+        catch (PostgresException error) when (Prepared is not null && IsStatementLost(error))
+        {
+            OnStatementLost();
+            result = RolledBack(commit, $"the connection has lost Mesh's prepared statements ({error.MessageText})");
         }
         catch (Exception exception) // the application configures this connection, so it may throw anything
         {
@@ -169,6 +192,35 @@ internal sealed class PostgresApplicationTransaction : IApplicationTransaction
 
         commit.MayBeSeen = result.Outcome is CommitOutcome.Committed or CommitOutcome.InDoubt;
         return result;
+    }
+
+    /// <summary>Prepares the last batch. That takes round trips only once for each connection and kind of commit.</summary>
+    private async ValueTask PrepareAsync(NpgsqlBatch batch)
+    {
+        if (Prepared is null)
+        {
+            return;
+        }
+
+        var statement = batch.BatchCommands[^2].CommandText;
+        if (Prepared.Contains(statement))
+        {
+            await batch.PrepareAsync().ConfigureAwait(false);
+            return;
+        }
+
+        // The rollback restores the application's search path, which its deferred triggers need.
+        var settings = ApplicationStatements.Create(ApplicationStatements.ApplySettingsToPrepare, SearchPath);
+        await RunAsync(new("savepoint mesh_prepare"), settings).ConfigureAwait(false);
+        await batch.PrepareAsync().ConfigureAwait(false);
+        await RunAsync(new("rollback to savepoint mesh_prepare"), new("release savepoint mesh_prepare")).ConfigureAwait(false);
+        Prepared.Add(statement);
+    }
+
+    private async Task RunAsync(NpgsqlBatchCommand first, NpgsqlBatchCommand second)
+    {
+        await using var batch = new NpgsqlBatch(_connection) { BatchCommands = { first, second } };
+        await _connections.RunOnAsync(_connection, batch).ConfigureAwait(false);
     }
 
     /// <summary>Mesh's rows are locked only while the server runs this one message, so a frozen node cannot delay a takeover.</summary>

@@ -159,7 +159,8 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
     {
         var key = stock.Scripts.Add(async run =>
         {
-            await run.SaveLineAsync();
+            run.AddLine();
+            await (run.Attempt < 6 ? run.Db.SaveChangesAsync() : Task.CompletedTask); // later, Mesh's save is the first write
             Assert.NotEqual(2, run.Attempt);
             await (run.Attempt == 3 ? run.Db.Database.ExecuteSqlRawAsync(TableFailureTests.RaiseDeadlock) : Task.CompletedTask);
         });
@@ -167,9 +168,9 @@ public sealed class TableSetupTests(SharedPostgres postgres) : IClassFixture<Sha
         await stock.Get(key).Change();
         await Assert.ThrowsAsync<MeshException>(async () => await stock.Get(key).Change());
         await stock.Get(key).Change();
-        await stock.Get(key).SendChanges(2);
+        await stock.Get(key).SendChanges(4);
 
-        await stock.AssertEventuallyStoredAsync(key, 4);
+        await stock.AssertEventuallyStoredAsync(key, 6);
     }
 
     private static Task<MeshConfigurationException> RefuseAsync(Action<MeshBuilder> configure, string hocon) =>

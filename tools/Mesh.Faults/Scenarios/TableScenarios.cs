@@ -18,8 +18,8 @@ internal static class TableScenarios
     private const int Keys = 60;
     private const int Callers = 12;
 
-    /// <summary>A text that only the last batch of a transaction contains.</summary>
-    private const string LastBatch = "close mesh_commit";
+    /// <summary>A part of the key's state, which only the last batch contains. The SQL of a prepared batch is not sent.</summary>
+    private const string LastBatch = "\"all\":[";
 
     private const string InState = """
         select service, key, number::int from mesh_state,

@@ -340,11 +340,21 @@ public sealed class MeshTestCluster : IAsyncDisposable
     /// <inheritdoc cref="MeshTestExtensions.ResetMeshAsync" path="/summary"/>
     /// <param name="resetDatabase">Resets the application's tables while no work of Mesh runs. The function must not use Mesh.</param>
     /// <remarks>The reset does not restart nodes, repair the network or change the test's clock.</remarks>
-    /// <exception cref="InvalidOperationException">No node is running, or another cluster uses the same database.</exception>
+    /// <exception cref="InvalidOperationException">No node is running, or the store does not belong to the test alone.</exception>
     /// <exception cref="TimeoutException">A method or a step has ignored its cancellation. The message names the service.</exception>
-    public Task ResetAsync(Func<Task>? resetDatabase = null) => Nodes.Count > 0
-        ? ClusterReset.RunAsync(Running.Select(node => node.Services), resetDatabase, _options.Timeout)
-        : throw new InvalidOperationException("Cannot reset Mesh, because no node is running. Call StartNode first.");
+    public Task ResetAsync(Func<Task>? resetDatabase = null)
+    {
+        if (Nodes.Count == 0)
+        {
+            throw new InvalidOperationException("Cannot reset Mesh, because no node is running. Call StartNode first.");
+        }
+
+        return Running.All(_factory.HasStoreOfTest)
+            ? ClusterReset.RunAsync(Running.Select(node => node.Services), resetDatabase, _options.Timeout)
+            : throw new InvalidOperationException(
+                "Cannot reset Mesh in what may be a development database: the test has not chosen the store. In MeshTestOptions.Hocon, "
+                + "set mesh.cluster.postgres, mesh.state.postgres or mesh.state.directory, or remove all mesh.state settings.");
+    }
 
     /// <summary>
     /// Advances the cluster clock, which drives heartbeats, leases and elections. The test's clock does not change. You need this method

@@ -24,17 +24,21 @@ public static class MeshTestExtensions
     /// <exception cref="TimeoutException">A method or a step has ignored its cancellation. The message names the service.</exception>
     public static async Task ResetMeshAsync(this IServiceProvider services, Func<Task>? resetDatabase = null, TimeSpan? timeout = null)
     {
-        if (GetTestDatabase(services, "reset Mesh").Doubt is { } doubt)
+        var database = GetTestDatabase(services, "reset Mesh");
+        var (state, store) = (services.GetRequiredService<IMeshState>(), services.GetRequiredService<NodeStore>());
+        if (database.FindResetRefusal(store.Connection.Provider) is { } refusal)
         {
-            throw new InvalidOperationException(
-                $"Cannot reset Mesh in what may be a development database: {doubt}. {TestDatabase.Remedy}.");
+            throw new InvalidOperationException($"Cannot reset Mesh in what may be a development database: {refusal}.");
         }
 
-        var (state, store) = (services.GetRequiredService<IMeshState>(), services.GetRequiredService<NodeStore>());
         var limit = timeout ?? DefaultTimeout;
-        if (resetDatabase is not null && store.Connection is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
+        if (resetDatabase is { } createDatabase && store.Connection is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
         {
-            await resetDatabase().ConfigureAwait(false); // creates the database that the node is waiting for
+            await TestDeadline.RunAsync(
+                limit,
+                deadline => Task.Run(createDatabase).WaitAsync(deadline.Token),
+                _ => $"Failed to reset Mesh within {limit}: still waiting for the function resetDatabase, which must not use Mesh.")
+                .ConfigureAwait(false);
             resetDatabase = null;
         }
 

@@ -12,6 +12,7 @@ using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit;
 
@@ -49,6 +50,15 @@ internal sealed class NodeFactory(
 
     /// <summary>Creates the node that sends the test's requests.</summary>
     public MeshTestNode CreateClient() => Create(ClientName, ClientNumber, hasServices: false);
+
+    /// <summary>Whether a node's store is in memory, or the test's options supply its connection string or directory.</summary>
+    public bool HasStoreOfTest(MeshTestNode node)
+    {
+        var settings = HoconParser.Parse(new("the test's options", options.Hocon)).Values;
+        return TestDatabase.IsInMemoryOrNamed(
+            node.Services.GetRequiredService<NodeStore>().Connection.Provider,
+            ProgramUnderTest.Stores.Where(settings.HasPath).Select(key => settings.GetString(key)));
+    }
 
     private MeshTestNode Create(string name, int number, bool hasServices)
     {

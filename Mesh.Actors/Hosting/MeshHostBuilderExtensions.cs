@@ -55,7 +55,7 @@ public static class MeshHostBuilderExtensions
         var program = RunningProgram.Current;
         if (program.IsBuildTool || ProgramUnderTest.IsRunning())
         {
-            builder.Services.AddSingleton(new TestDatabase(builder.Configuration, builder.Services));
+            builder.Services.AddSingleton(new TestDatabase(TestOverrides.Watch(builder)));
             ProgramUnderTest.AddMesh(builder.Services, deployment, mesh, program);
         }
         else

@@ -42,7 +42,7 @@ public static class MeshOutboxHosting
 
         if (ProgramUnderTest.IsRunning())
         {
-            services.AddSingleton(new TestDatabase(builder.Configuration, services));
+            services.AddSingleton(new TestDatabase(TestOverrides.Watch(builder)));
         }
 
         var hocon = ProgramConfig.Load(mesh, builder).Hocon;

@@ -42,7 +42,7 @@ internal static class ProgramUnderTest
     private const string QuickLeader = "akka.cluster { leader-actions-interval = 20ms, periodic-tasks-initial-delay = 20ms }";
 
     /// <summary>Settings that name a store.</summary>
-    private static readonly string[] Stores =
+    public static readonly string[] Stores =
         ["mesh.state.directory", "mesh.state.postgres", "mesh.state.local-directory", ClusterOptionsReader.Postgres];
 
     /// <summary>Whether a test runs the program that calls this.</summary>

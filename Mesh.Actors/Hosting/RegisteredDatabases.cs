@@ -10,12 +10,23 @@ internal static class RegisteredDatabases
 {
     private static readonly PostgresAccess Access = new() { IsForTest = true };
 
-    public static IEnumerable<PostgresTarget> Find(IServiceCollection registrations, IServiceProvider services) => registrations
+    public static IEnumerable<RegisteredDatabase> Find(TestOverrides test, IServiceProvider services) => test.Registrations
         .Select(registration => registration.ServiceType)
         .Where(type => type == typeof(NpgsqlDataSource) || type is { Name: "DbContextOptions`1", IsConstructedGenericType: true })
         .Distinct()
-        .Select(type => TryResolve(services, type))
-        .OfType<PostgresTarget>();
+        .Select(type => TryResolve(services, type) is { } target ? new RegisteredDatabase(type, target, IsReplaced(test, type)) : null)
+        .OfType<RegisteredDatabase>();
+
+    /// <summary>Whether the test has replaced a service, or all configurations of a context. An addition may keep the database.</summary>
+    private static bool IsReplaced(TestOverrides test, Type type)
+    {
+        var configurations = test.Registrations
+            .Where(registration => registration.ServiceType.Name == "IDbContextOptionsConfiguration`1"
+                && registration.ServiceType.GenericTypeArguments.SequenceEqual(type.GenericTypeArguments))
+            .ToArray();
+        var effective = test.Registrations.LastOrDefault(registration => registration.ServiceType == type && !registration.IsKeyedService);
+        return (effective is not null && test.HasAdded(effective)) || (configurations.Length > 0 && configurations.All(test.HasAdded));
+    }
 
     private static PostgresTarget? TryResolve(IServiceProvider services, Type type)
     {
@@ -41,3 +52,6 @@ internal static class RegisteredDatabases
 
     private static object? Read(object? target, string property) => target?.GetType().GetProperty(property)?.GetValue(target);
 }
+
+/// <summary>The database of a context's options or of a data source.</summary>
+internal sealed record RegisteredDatabase(Type Service, PostgresTarget Target, bool IsFromTest);

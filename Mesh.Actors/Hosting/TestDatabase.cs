@@ -1,9 +1,10 @@
 using System.Data.Common;
 using Mesh.Storage;
+using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;
+using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Configuration.CommandLine;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Npgsql;
@@ -15,37 +16,71 @@ namespace Mesh.Hosting;
 /// The factory applies most overrides while the host is built, which is after the application has read its connection string. This class
 /// therefore compares the configuration at <c>AddMesh</c> with the final configuration and container.
 /// </remarks>
-internal sealed class TestDatabase(IConfiguration configuration, IServiceCollection registrations)
+internal sealed class TestDatabase(TestOverrides test)
 {
-    public const string Remedy = "Set the connection string in the factory, with builder.UseSetting(\"ConnectionStrings:NAME\", value)";
+    private const string Remedy = "Set the connection string in the factory, with builder.UseSetting(\"ConnectionStrings:NAME\", value)";
 
     private static readonly string[] OwnKeys = ["Mesh:Cluster:Postgres", "Mesh:State:Postgres"];
 
-    private readonly Dictionary<string, string?> _original = configuration.AsEnumerable()
-        .DistinctBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)
-        .ToDictionary(StringComparer.OrdinalIgnoreCase);
+    private readonly Dictionary<string, string?> _original = test.CopySettings();
 
-    /// <summary>Why the node's database may be the developer's; null if nothing suggests that. Set by <see cref="Choose"/>.</summary>
-    public string? Doubt { get; private set; }
+    /// <summary>Why a PostgreSQL database may be the developer's; null only if the test has chosen every database.</summary>
+    private string? _doubt = "the node has not chosen its database";
 
-    /// <summary>Returns the database that the node opens.</summary>
-    /// <exception cref="StoreRefusedException">The test has overridden the connection string in a way that Mesh cannot follow.</exception>
+    /// <summary>Whether a store is in memory, or one of the values is exactly its directory or connection string.</summary>
+    public static bool IsInMemoryOrNamed(IStoreProvider? store, IEnumerable<string> values) => store switch
+    {
+        null or MemoryStoreProvider => true,
+        SqliteStoreProvider sqlite => values.Contains(sqlite.Directory),
+        PostgresStoreProvider postgres => values.Contains(postgres.ConnectionString),
+        _ => false,
+    };
+
+    /// <summary>Returns why a store must not be reset, with the remedy; null if the test has chosen the store.</summary>
+    public string? FindResetRefusal(IStoreProvider? store)
+    {
+        if (store is PostgresStoreProvider postgres)
+        {
+            _ = postgres.ConnectionString; // calls Choose, if the node has not opened the store yet
+            return _doubt is null ? null : $"{_doubt}. {Remedy}";
+        }
+
+        return IsInMemoryOrNamed(store, test.Values)
+            ? null
+            : $"the test has not chosen the store in {store!.DisplayName}. Set the directory in the factory, with "
+                + "builder.UseSetting(\"Mesh:State:Directory\", value)";
+    }
+
+    /// <summary>Returns the database that the node opens. The node stays on its database if an override is ambiguous.</summary>
     public PostgresTarget Choose(PostgresTarget configured, IServiceProvider services)
     {
         var log = services.GetRequiredService<ILoggerFactory>().CreateLogger("Mesh");
         var final = services.GetRequiredService<IConfiguration>();
-        var moved = FollowConfiguration(configured, final) ?? FollowContainer(configured, final, services);
+        var registered = RegisteredDatabases.Find(test, services).ToArray();
+        var replacements = FindReplacements(registered, final);
+        var moved = FollowConfiguration(configured, final) ?? FollowContainer(configured, final, registered, replacements);
+        var target = moved ?? configured;
         if (moved is not null)
         {
             log.TestDatabaseChosen(Describe(moved)!);
         }
-        else if (Doubt is not null)
+
+        var chosen = test.Values.Select(Describe).Concat(replacements.Select(Describe)).ToHashSet();
+        var (database, others) = (Describe(target), registered.Select(other => Describe(other.Target)).OfType<string>());
+        var doubted = others.Prepend(database ?? "an unknown database").FirstOrDefault(name => !chosen.Contains(name));
+        _doubt = doubted is null ? null
+            : doubted != database ? $"a DbContext or data source uses {doubted}, which the test has not chosen"
+            : FindDevelopmentFile(final, database) is { } file ? $"its connection string comes from {file}"
+            : $"no setting of the test names {database}. Code, files and variables such as MESH_CLUSTER_POSTGRES do not count";
+        if (_doubt is not null && !IsMissing(target))
         {
-            log.TestDatabaseNotOverridden(Describe(configured)!, Doubt, Remedy);
+            log.TestDatabaseNotOverridden(doubted!, _doubt, Remedy);
         }
 
-        return moved ?? configured;
+        return target;
     }
+
+    private static bool IsMissing(PostgresTarget target) => target.ConnectionString == PostgresRegistration.MissingPlaceholder;
 
     private static string? Describe(PostgresTarget target) =>
         Describe(target.Access.DataSource?.ConnectionString ?? target.ConnectionString);
@@ -89,88 +124,62 @@ internal sealed class TestDatabase(IConfiguration configuration, IServiceCollect
         return result.ConnectionString;
     }
 
-    /// <summary>Returns the settings file that names a database; null if no such file does, or if another source does too.</summary>
-    private static string? FindApplicationFile(IConfiguration final, string? database)
+    /// <summary>Returns the development file that names a database; null if no such file does, or if another source does too.</summary>
+    private string? FindDevelopmentFile(IConfiguration final, string? database)
     {
         var files = final.AsEnumerable()
             .Where(setting => Describe(setting.Value) == database)
-            .Select(setting => (final as IConfigurationRoot)?.Providers.LastOrDefault(provider => provider.TryGet(setting.Key, out _)))
-            .Select(provider => Path.GetFileName((provider as FileConfigurationProvider)?.Source.Path))
-            .ToArray();
-        return files.All(file => file is "appsettings.json" or "appsettings.Development.json" or "secrets.json")
-            ? files.FirstOrDefault()
-            : null;
+            .Select(setting => test.FindDevelopmentFile(setting.Key))
+            .ToList();
+        return files.Contains(null) ? null : files.FirstOrDefault();
     }
 
+    /// <summary>Follows the test if it has changed all possible sources of Mesh's connection string to one PostgreSQL database.</summary>
     private PostgresTarget? FollowConfiguration(PostgresTarget configured, IConfiguration final)
     {
-        var keys = FindOverriddenKeys(configured, final);
-        if (keys.Length == 0)
+        var keys = FindSourceKeys(configured, final);
+        if (!keys.All(test.HasChanged) || keys.Select(key => Describe(final[key])).Distinct().ToArray() is not [not null])
         {
             return null;
-        }
-
-        if (keys.Select(key => Describe(final[key])).Distinct().ToArray() is not [not null])
-        {
-            throw new StoreRefusedException(
-                $"Cannot choose the test's database: the test overrides {string.Join(" and ", keys)}, but not with one PostgreSQL "
-                + "database. Set Mesh:Cluster:Postgres in the test, or Mesh:State:Postgres if the application calls UsePostgres.");
         }
 
         var connectionString = KeepAdditions(configured.ConnectionString, _original.GetValueOrDefault(keys[0]), final[keys[0]]!);
         return new(connectionString, configured.Access with { DataSource = null });
     }
 
-    /// <summary>Returns the changed settings that Mesh's connection string has most likely come from.</summary>
-    private string[] FindOverriddenKeys(PostgresTarget configured, IConfiguration final)
+    /// <summary>Returns the settings that Mesh's connection string has most likely come from.</summary>
+    private string[] FindSourceKeys(PostgresTarget configured, IConfiguration final)
     {
-        var changed = final.AsEnumerable().Select(setting => setting.Key).Where(key => final[key] != GetOriginal(key)).ToArray();
-        var (database, isMissing) = (Describe(configured), configured.ConnectionString == PostgresRegistration.MissingPlaceholder);
+        var all = final.AsEnumerable().Select(setting => setting.Key).ToArray();
+        var database = Describe(configured);
         Predicate<string>[] rules =
         [
             key => OwnKeys.Contains(key, StringComparer.OrdinalIgnoreCase) && !string.IsNullOrEmpty(final[key]),
             key => GetOriginal(key) == configured.ConnectionString,
             key => Describe(GetOriginal(key)) == database,
-            key => isMissing && GetOriginal(key) is null && Describe(final[key]) is not null,
+            key => IsMissing(configured) && GetOriginal(key) is null && Describe(final[key]) is not null,
         ];
-        return rules.Select(rule => Array.FindAll(changed, rule)).FirstOrDefault(keys => keys.Length > 0) ?? [];
+        return rules.Select(rule => Array.FindAll(all, rule)).FirstOrDefault(keys => keys.Length > 0) ?? [];
 
         string? GetOriginal(string key) => _original.GetValueOrDefault(key);
     }
 
-    /// <summary>Follows a context or a data source whose database is in no setting, because the test has registered it in code.</summary>
-    private PostgresTarget? FollowContainer(PostgresTarget configured, IConfiguration final, IServiceProvider services)
+    /// <summary>Returns the databases that the test has registered, except those of a setting or the application's data source.</summary>
+    private PostgresTarget[] FindReplacements(RegisteredDatabase[] registered, IConfiguration final)
     {
-        var file = FindApplicationFile(final, Describe(configured));
-        var registered = RegisteredDatabases.Find(registrations, services).ToArray();
-        var known = final.AsEnumerable().Select(setting => Describe(setting.Value)).Append(null);
-        var isStillUsed = registered.Any(target => Describe(target) == Describe(configured));
-        var replaced = isStillUsed ? [] : registered.ExceptBy(known, Describe).ToArray();
-        if (configured.ConnectionString == PostgresRegistration.MissingPlaceholder)
-        {
-            return replaced.Length == 1 ? replaced[0] : null;
-        }
-
-        if (file is not null && replaced.Length == 1)
-        {
-            return replaced[0];
-        }
-
-        if (file is not null)
-        {
-            Doubt = $"its connection string comes from {file}";
-        }
-        else if (replaced.Length > 0 && !IsSetByFactory(final, Describe(configured)))
-        {
-            Doubt = $"a DbContext or data source of the test uses {Describe(replaced[0])} instead";
-        }
-
-        return null;
+        var sources = registered.Where(database => !database.IsFromTest && database.Service == typeof(NpgsqlDataSource));
+        var known = final.AsEnumerable().Concat(_original).Select(setting => Describe(setting.Value))
+            .Concat(sources.Select(source => Describe(source.Target)))
+            .Append(null);
+        return [.. registered.Where(database => database.IsFromTest).Select(database => database.Target).ExceptBy(known, Describe)];
     }
 
-    /// <summary>Whether <c>UseSetting</c> names a database. The factory passes such settings as command-line arguments.</summary>
-    private bool IsSetByFactory(IConfiguration final, string? database) =>
-        final is IConfigurationRoot root
-        && root.Providers.OfType<CommandLineConfigurationProvider>()
-            .Any(provider => _original.Keys.Any(key => provider.TryGet(key, out var value) && Describe(value) == database));
+    /// <summary>Follows the test's only replacement, if Mesh has no database, or a development database that nothing else uses.</summary>
+    private PostgresTarget? FollowContainer(
+        PostgresTarget configured, IConfiguration final, RegisteredDatabase[] registered, PostgresTarget[] replacements)
+    {
+        var database = Describe(configured);
+        var isAbandoned = FindDevelopmentFile(final, database) is not null && registered.All(other => Describe(other.Target) != database);
+        return (isAbandoned || IsMissing(configured)) && replacements is [var replacement] ? replacement : null;
+    }
 }

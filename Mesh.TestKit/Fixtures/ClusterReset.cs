@@ -1,5 +1,6 @@
 using Mesh.Membership;
 using Mesh.Storage;
+using Mesh.Storage.Postgres;
 using Mesh.TypedServices;
 
 namespace Mesh.TestKit.Fixtures;
@@ -8,7 +9,7 @@ namespace Mesh.TestKit.Fixtures;
 internal static class ClusterReset
 {
     private static readonly Lock SuspensionLock = new();
-    private static readonly TimeSpan NodeTableInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     /// <summary>A running node renews its row within this time.</summary>
     private static readonly TimeSpan MaxRowAge = NodeListing.QuietWriteInterval + SharingMonitor.NoticeTime;
@@ -35,9 +36,14 @@ internal static class ClusterReset
             if (storing?.Store is { Connection.Provider.SupportsApplicationTables: true, Health: var health }
                 && !await health.CheckAsync(CancellationToken.None).ConfigureAwait(false))
             {
-                await store!.ResetAsync(ResetDatabaseAsync, deadline.Token).ConfigureAwait(false);
+                if (await TryUseStoreAsync(() => store!.Archive.PingAsync(deadline.Token), deadline).ConfigureAwait(false) is { } missing)
+                {
+                    // Only the test can create a database. Its function runs again when the work has stopped.
+                    Func<Task> create = PostgresFaults.IsDatabaseMissing(missing) ? ResetDatabaseAsync : () => Task.CompletedTask;
+                    await store!.ResetAsync(create, deadline.Token).ConfigureAwait(false);
+                }
+
                 await health.CheckAsync(deadline.Token).ConfigureAwait(false);
-                resetDatabase = null;
             }
 
             // The last commit of a key may start a step after the first pass has checked the steps.
@@ -62,7 +68,8 @@ internal static class ClusterReset
         async Task ResetDatabaseAsync()
         {
             deadline.Awaited = "the function resetDatabase, which must not use Mesh";
-            await (resetDatabase?.Invoke() ?? Task.CompletedTask).WaitAsync(deadline.Token).ConfigureAwait(false);
+            await (resetDatabase is null ? Task.CompletedTask : Task.Run(resetDatabase))
+                .WaitAsync(deadline.Token).ConfigureAwait(false);
             deadline.Awaited = "the store";
         }
     }
@@ -85,7 +92,7 @@ internal static class ClusterReset
     private static async Task ThrowIfSharedAsync(INodeTable table, string? cluster, TestDeadline deadline)
     {
         var ages = new Dictionary<string, TimeSpan>();
-        while (await ListOthersAsync(table, cluster).ConfigureAwait(false) is { Length: > 0 } others)
+        while (await ListOthersAsync(table, cluster, deadline).ConfigureAwait(false) is { Length: > 0 } others)
         {
             if (Array.Find(others, row => row.Age < ages.GetValueOrDefault(row.Id)) is { } running)
             {
@@ -96,20 +103,36 @@ internal static class ClusterReset
 
             ages = others.ToDictionary(row => row.Id, row => row.Age);
             deadline.Awaited = $"the node {others[0].Id}, which has used the same database";
-            await Task.Delay(NodeTableInterval, deadline.Token).ConfigureAwait(false);
+            await Task.Delay(PollInterval, deadline.Token).ConfigureAwait(false);
         }
     }
 
-    private static async Task<NodeRow[]> ListOthersAsync(INodeTable table, string? cluster)
+    private static async Task<NodeRow[]> ListOthersAsync(INodeTable table, string? cluster, TestDeadline deadline)
     {
-        try
+        IReadOnlyList<NodeRow> rows = [];
+        await TryUseStoreAsync(async () => rows = await table.ListAsync().ConfigureAwait(false), deadline).ConfigureAwait(false);
+        return [.. rows.Where(row => row.Cluster != cluster && row.Age < MaxRowAge)];
+    }
+
+    /// <summary>Retries a statement until the deadline. Returns null on success, or the error if the test has removed the store.</summary>
+    private static async Task<DatabaseException?> TryUseStoreAsync(Func<Task> statement, TestDeadline deadline)
+    {
+        while (true)
         {
-            var rows = await table.ListAsync().ConfigureAwait(false);
-            return [.. rows.Where(row => row.Cluster != cluster && row.Age < MaxRowAge)];
-        }
-        catch (DatabaseException)
-        {
-            return []; // the test has already dropped or emptied the tables, or the reset will report the failure
+            try
+            {
+                await statement().ConfigureAwait(false);
+                return null;
+            }
+            catch (DatabaseException exception) when (PostgresFaults.IsStoreMissing(exception))
+            {
+                return exception;
+            }
+            catch (DatabaseException exception)
+            {
+                deadline.Awaited = $"the store ({exception.Message})";
+                await Task.Delay(PollInterval, deadline.Token).ConfigureAwait(false);
+            }
         }
     }
 }

@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Services;
 using Mesh.Storage;
@@ -66,8 +67,8 @@ internal static class IdleWait
         var (store, keys) = (storing.Store, new List<DurableKey>());
         foreach (var service in await store.FindServicesWithMailAsync(services, cancellationToken).ConfigureAwait(false))
         {
-            var found = await store.FindMailAsync(service, from: null, cancellationToken).ConfigureAwait(false);
-            keys.AddRange(found.Keys.Select(mail => mail.Key));
+            var isStrict = hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
+            keys.AddRange(await FindReadyMailAsync(store, service, isStrict, cancellationToken).ConfigureAwait(false));
         }
 
         var due = storing.HoldsReminders ? [] : await store.FindServicesWithDueWorkAsync(services, cancellationToken).ConfigureAwait(false);
@@ -78,5 +79,27 @@ internal static class IdleWait
 
         keys.ForEach(key => storing.Notices?.TryAdd(key, isNewMessage: false));
         return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
+    }
+
+    /// <summary>Returns keys whose messages can run. Under strict order, a postponed or parked message blocks its mailbox.</summary>
+    private static async Task<List<DurableKey>> FindReadyMailAsync(
+        StateStore store, string service, bool isStrict, CancellationToken cancellationToken)
+    {
+        var (keys, now) = (new List<DurableKey>(), store.DueClock.GetUtcNow());
+        for (var next = ""; next is not null && keys.Count == 0;)
+        {
+            var page = await store.FindMailAsync(service, next, cancellationToken).ConfigureAwait(false);
+            foreach (var (key, _) in page.Keys)
+            {
+                if (!isStrict || await store.FindPostponedAsync(key, now, cancellationToken).ConfigureAwait(false) is null)
+                {
+                    keys.Add(key);
+                }
+            }
+
+            next = page.Next;
+        }
+
+        return keys;
     }
 }

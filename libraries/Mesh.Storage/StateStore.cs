@@ -102,7 +102,7 @@ internal sealed class StateStore : IAsyncDisposable
     public bool IsBusy => _claims.IsBusy || _commits.IsBusy || _takes.IsBusy || _comparisons.IsBusy || _sends.IsBusy || _reads.IsBusy
         || _releases.IsBusy || ApplicationTables is { IsBusy: true };
 
-    private TimeProvider DueClock => _options.DueClock ?? _options.Clock;
+    public TimeProvider DueClock => _options.DueClock ?? _options.Clock;
 
     /// <summary>Opens a database, and makes or updates its tables. The store owns it from then on.</summary>
     /// <exception cref="StoreRefusedException">It can't be used: the message says what to do.</exception>

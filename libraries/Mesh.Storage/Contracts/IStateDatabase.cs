@@ -214,4 +214,7 @@ internal sealed class DatabaseException(DatabaseFault fault, string message, Exc
 {
     /// <summary>The effect of the transaction.</summary>
     public DatabaseFault Fault { get; } = fault;
+
+    /// <summary>Whether the database has lost the ID that it had when it was opened.</summary>
+    public bool IsRecreated { get; init; }
 }

@@ -63,6 +63,15 @@ internal static class PostgresFaults
     public static bool IsDatabaseMissing(Exception exception) =>
         exception.GetBaseException() is PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName };
 
+    /// <summary>Whether the cause of an exception is that the database, a table or the row of <c>mesh_schema</c> is gone.</summary>
+    public static bool IsStoreMissing(Exception exception) => exception.GetBaseException() switch
+    {
+        PostgresException { SqlState: PostgresErrorCodes.InvalidCatalogName or PostgresErrorCodes.UndefinedTable } => true,
+        PostgresException { SqlState: PostgresErrorCodes.CheckViolation } error =>
+            error.MessageText.Contains("mesh_reply", StringComparison.Ordinal),
+        var cause => cause is DatabaseException { IsRecreated: true },
+    };
+
     /// <summary>Whether a connection was refused because the server allows no more.</summary>
     public static bool IsFull(DatabaseException fault) =>
         fault.InnerException is PostgresException { SqlState: PostgresErrorCodes.TooManyConnections };
@@ -109,7 +118,10 @@ internal static class PostgresFaults
     /// <summary>The database has another id than when it was opened, or none.</summary>
     public static DatabaseException Recreated(DatabaseId known) => new(
         DatabaseFault.NotReached,
-        $"the database {known.Name} was re-created, and no longer contains the stored data. {RecoveryAdvice}. {ResetAdvice}");
+        $"the database {known.Name} was re-created, and no longer contains the stored data. {RecoveryAdvice}. {ResetAdvice}")
+    {
+        IsRecreated = true,
+    };
 
     /// <summary>Says what operators have to do where the error alone doesn't.</summary>
     private static string Advice(PostgresException error) => error.SqlState switch

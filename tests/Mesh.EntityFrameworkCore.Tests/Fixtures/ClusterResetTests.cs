@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
@@ -77,6 +78,35 @@ public sealed class ClusterResetTests(SharedPostgres postgres, ITestOutputHelper
         });
 
         Assert.Equal(1, await cluster.Get<IDesk>("a").Add());
+    }
+
+    [PostgresFact]
+    public async Task Reset_StoreFromTheConfigureMethod_IsRefused()
+    {
+        var development = await postgres.CreateDatabaseAsync();
+        await using var cluster = await StartAsync(
+            mesh => OfficeApp.AddServices(mesh.UsePostgresCluster(development)), "mesh.state.store = auto");
+        await cluster.Get<IDesk>("a").Add();
+
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => cluster.ResetAsync());
+
+        Mentions.All(refusal.Message, "MeshTestOptions.Hocon");
+        Assert.Equal(2, await cluster.Get<IDesk>("a").Add());
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(5)]
+    public async Task WaitUntilIdle_ParkedOrPostponedMessageBlocksAStrictMailbox_Completes(int attempts)
+    {
+        await using var cluster = await StartAsync(mesh => mesh.AddService<IDesk, DeskService>(
+            desk => (desk.MessageOrder, desk.MessageAttempts) = (MessageOrder.Strict, attempts)));
+        await cluster.SendAsync(messages => messages.To<IDesk>("a").Send(desk => desk.Fail()));
+        await cluster.SendAsync(messages => messages.To<IDesk>("a").Send(desk => desk.Note("blocked")));
+
+        await cluster.WaitUntilIdleAsync();
+
+        Assert.Equal(["failure"], _effects.All);
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure, string hocon = "") => MeshTestCluster.StartAsync(

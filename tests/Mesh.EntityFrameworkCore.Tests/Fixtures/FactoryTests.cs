@@ -30,7 +30,7 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
 
     [PostgresFact]
     public Task Override_MeshSetting_MovesTheNode() =>
-        AssertMovesAsync((web, database) => Override(web, database, "Mesh:Cluster:Postgres"));
+        AssertMovesAsync((web, database) => Override(web, database, "Mesh:Cluster:Postgres"), hasOwnString: false);
 
     [PostgresFact]
     public Task Override_ApplicationHasNoString_MovesTheNode() =>
@@ -64,28 +64,44 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
     }
 
     [PostgresFact]
-    public async Task Override_NotPostgres_FailsBeforeTouchingTheDatabase()
+    public async Task Override_ContextKeepsTheOldDatabase_WarnsAndRefusesTheReset()
     {
-        var development = await postgres.CreateDatabaseAsync();
-        await using var factory = new OfficeFactory(development, web => Override(web, "Data Source=:memory:"));
+        var (development, test) = (await postgres.CreateDatabaseAsync(), await postgres.CreateDatabaseAsync());
+        await using var factory = new OfficeFactory(development, web => Override(web.UseSetting("ReadsEarly", "true"), test));
 
-        Assert.ThrowsAny<Exception>(() => factory.Services); // the factory may find the failed host already disposed of
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(
+            () => factory.Services.ResetMeshAsync(() => throw new NotSupportedException()));
 
-        Assert.Empty(await QueryAsync(development, ListTables));
+        Mentions.All(refusal.Message, "DbContext", "builder.UseSetting");
+        Assert.Contains(2354, factory.LogEvents);
     }
 
-    [Fact]
-    public void Override_CodeHasAddedSettings_KeepsThem()
+    [PostgresFact]
+    public async Task Reset_NodeTableIsUnreadable_DeletesNothing()
     {
-        using var configuration = new ConfigurationManager { [OfficeApp.Setting] = "Host=dev;Database=a;Password=dev" };
-        var registrations = new ServiceCollection().AddLogging().AddSingleton<IConfiguration>(configuration);
-        using var services = registrations.BuildServiceProvider();
-        var database = new TestDatabase(configuration, registrations);
-        configuration[OfficeApp.Setting] = "Host=test;Database=b";
+        var database = await postgres.CreateDatabaseAsync();
+        await using var factory = new OfficeFactory(database);
+        await factory.Mesh.Get<IDesk>("a").Add();
+        await QueryAsync(database, "alter table mesh_node rename column address to hidden");
 
-        var chosen = database.Choose(new("Host=dev;Database=a;Password=dev;Search Path=mesh", new()), services);
+        var timeout = await Assert.ThrowsAsync<TimeoutException>(() => factory.Services.ResetMeshAsync(timeout: TimeSpan.Zero));
 
-        Assert.Equal("Host=test;Database=b;Search Path=mesh", chosen.ConnectionString);
+        Mentions.All(timeout.Message, PostgresErrorCodes.UndefinedColumn);
+        Assert.Equal(["a"], await QueryAsync(database, "select key from mesh_state where service = 'desk'"));
+    }
+
+    [PostgresFact]
+    public async Task Reset_SchemaEmptiedWhileAMethodRuns_StopsTheMethodFirst()
+    {
+        var database = await postgres.CreateDatabaseAsync();
+        await using var factory = new OfficeFactory(database);
+        var running = factory.Mesh.Get<IDesk>("a").Hold(observesToken: true).AsTask();
+        await factory.Effects.WaitForAsync("holding");
+        await QueryAsync(database, "delete from mesh_schema");
+
+        await factory.Services.ResetMeshAsync(() => Assert.ThrowsAnyAsync<Exception>(() => running));
+
+        Assert.Equal(1, await factory.Mesh.Get<IDesk>("a").Add());
     }
 
     [PostgresFact]
@@ -142,6 +158,8 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
     {
         await using var factory = new OfficeFactory($"{await postgres.CreateDatabaseAsync()};Database=missing");
 
+        await Assert.ThrowsAsync<TimeoutException>(
+            () => factory.Services.ResetMeshAsync(() => factory.Effects.Released.Task, TimeSpan.Zero));
         await factory.Services.ResetMeshAsync(() => RecreateAsync(factory));
 
         await AssertIsNewAsync(factory);

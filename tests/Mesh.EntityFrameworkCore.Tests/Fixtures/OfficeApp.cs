@@ -19,7 +19,8 @@ internal static class OfficeApp
     {
         var builder = WebApplication.CreateBuilder(args);
         builder.Services.AddSingleton<Effects>();
-        builder.Services.AddDbContext<OfficeDb>(options => options.UseNpgsql(builder.Configuration[Setting]).UseMeshOutbox());
+        var early = builder.Configuration["ReadsEarly"] is null ? null : builder.Configuration[Setting];
+        builder.Services.AddDbContext<OfficeDb>(options => options.UseNpgsql(early ?? builder.Configuration[Setting]).UseMeshOutbox());
         _ = builder.Configuration["OnlySends"] is null ? builder.AddMesh(Configure) : builder.AddMeshOutbox(Configure);
         builder.Build().Run();
 

@@ -1,0 +1,73 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Configuration.CommandLine;
+using Microsoft.Extensions.Configuration.EnvironmentVariables;
+using Microsoft.Extensions.Configuration.Memory;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace Mesh.Hosting;
+
+/// <summary>Distinguishes a test's settings and registrations from the application's. An unknown origin is never the test.</summary>
+internal sealed class TestOverrides(IConfiguration configuration, IServiceCollection registrations)
+{
+    /// <summary>Every factory passes these settings.</summary>
+    private static readonly string[] HostKeys = [HostDefaults.ApplicationKey, HostDefaults.ContentRootKey, HostDefaults.EnvironmentKey];
+
+    private Dictionary<string, string?>? _applicationSettings;
+    private HashSet<IConfigurationProvider>? _applicationProviders;
+    private HashSet<ServiceDescriptor>? _applicationServices;
+
+    public IServiceCollection Registrations => registrations;
+
+    /// <summary>The values of the effective settings that the test has supplied.</summary>
+    public IEnumerable<string> Values => configuration.AsEnumerable()
+        .Where(setting => !string.IsNullOrWhiteSpace(setting.Value) && HasSupplied(setting.Key))
+        .Select(setting => setting.Value!);
+
+    private IEnumerable<IConfigurationProvider> Providers => (configuration as IConfigurationRoot)?.Providers ?? [];
+
+    public static TestOverrides Watch(IHostApplicationBuilder builder)
+    {
+        var overrides = new TestOverrides(builder.Configuration, builder.Services);
+        new HostBuildObserver(builder, overrides.OnApplicationConfigured).Start();
+        return overrides;
+    }
+
+    public Dictionary<string, string?> CopySettings() => configuration.AsEnumerable()
+        .DistinctBy(setting => setting.Key, StringComparer.OrdinalIgnoreCase)
+        .ToDictionary(StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Records what the application has configured. Later changes are the test's.</summary>
+    public void OnApplicationConfigured()
+    {
+        _applicationSettings = CopySettings();
+        _applicationProviders = [.. Providers];
+        _applicationServices = [.. registrations];
+    }
+
+    public bool HasAdded(ServiceDescriptor registration) => _applicationServices?.Contains(registration) == false;
+
+    public bool HasChanged(string key) => _applicationSettings is { } before && before.GetValueOrDefault(key) != configuration[key];
+
+    /// <summary>Returns the development file that supplies a setting; null for any other source.</summary>
+    public string? FindDevelopmentFile(string key)
+    {
+        var file = Path.GetFileName((FindProvider(key) as FileConfigurationProvider)?.Source.Path);
+        return file is "appsettings.json" or "appsettings.Development.json" or "secrets.json" ? file : null;
+    }
+
+    private IConfigurationProvider? FindProvider(string key) => Providers.LastOrDefault(provider => provider.TryGet(key, out _));
+
+    private bool HasSupplied(string key) => IsArgument(key) || FindProvider(key) switch
+    {
+        MemoryConfigurationProvider provider when _applicationProviders?.Contains(provider) == false => true,
+        EnvironmentVariablesConfigurationProvider => false,
+        _ => HasChanged(key) && FindDevelopmentFile(key) is null,
+    };
+
+    /// <summary>Whether a value comes from <c>UseSetting</c>, which the factory passes on the command line.</summary>
+    private bool IsArgument(string key) =>
+        !HostKeys.Contains(key, StringComparer.OrdinalIgnoreCase)
+        && Providers.OfType<CommandLineConfigurationProvider>().Any(line => line.TryGet(key, out var value) && value == configuration[key])
+        && !Providers.First().TryGet(key, out _); // an assignment in the application's code writes to every provider
+}

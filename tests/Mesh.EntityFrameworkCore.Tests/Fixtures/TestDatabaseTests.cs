@@ -1,0 +1,109 @@
+using Mesh.Hosting;
+using Mesh.Storage.Postgres;
+using Mesh.Storage.Sqlite;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.EntityFrameworkCore.Tests.Fixtures;
+
+/// <summary>Checks the choice of the database and the guard of the reset. No test opens a connection.</summary>
+public sealed class TestDatabaseTests : IDisposable
+{
+    private const string Development = "Host=localhost;Database=development";
+    private const string Test = "Host=localhost;Database=test";
+
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("mesh-settings-");
+    private readonly ConfigurationManager _settings = new();
+    private readonly ServiceCollection _services = new();
+
+    public void Dispose()
+    {
+        _settings.Dispose();
+        _directory.Delete(recursive: true);
+    }
+
+    [Fact]
+    public void Choose_CodeHasAddedSettings_KeepsThem()
+    {
+        AddFile("shop", $"{Development};Password=dev");
+
+        Assert.Equal(($"{Test};Search Path=mesh", true), Choose($"{Development};Password=dev;Search Path=mesh", ("shop", Test)));
+    }
+
+    [Fact]
+    public void Choose_LiteralOrVariableBeatsUseSetting_RefusesTheReset()
+    {
+        _settings.AddCommandLine([$"--shop={Test}"]);
+
+        Assert.Equal((Development, false), Choose(Development));
+    }
+
+    [Fact]
+    public void Choose_ApplicationSuppliesTheSetting_RefusesTheReset()
+    {
+        AddFile("file", Development, "appsettings.Production.json");
+        _settings.AddInMemoryCollection([new("memory", Development)]).AddCommandLine([]);
+        _settings["assigned"] = Development;
+
+        Assert.Equal((Development, false), Choose(Development));
+    }
+
+    [Fact]
+    public void Choose_ApplicationHasAContextWithALiteral_Stays()
+    {
+        AddFile("shop", Development);
+        _services.AddDbContext<OfficeDb>(options => options.UseNpgsql("Host=localhost;Database=reports"));
+
+        Assert.Equal((Development, false), Choose(Development));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("Data Source=:memory:")]
+    public void Choose_OverrideIsNotPostgres_StaysAndResetsOnlyWithUseSetting(string value)
+    {
+        AddFile("shop", Development);
+        Assert.Equal((Development, false), Choose(Development, ("shop", value)));
+
+        _settings.AddCommandLine([$"--shop={Test}", $"--Mesh:Cluster:Postgres={Test}"]);
+        Assert.Equal((Test, true), Choose(Test, ("shop", value)));
+    }
+
+    [Fact]
+    public void Choose_OneOfTwoEqualSettingsIsOverridden_Stays()
+    {
+        _settings.AddInMemoryCollection([new("shop", Development), new("reports", Development)]);
+
+        Assert.Equal((Development, false), Choose(Development, ("reports", Test)));
+    }
+
+    [Fact]
+    public void FindResetRefusal_Sqlite_AllowsOnlyTheDirectoryOfTheTest()
+    {
+        AddFile("Mesh:State:Directory", "data");
+        var database = new TestDatabase(new(_settings, _services));
+        Mentions.All(database.FindResetRefusal(new SqliteStoreProvider("data"))!, "Mesh:State:Directory");
+
+        _settings.AddCommandLine(["--Mesh:State:Directory=test"]);
+        Assert.Null(database.FindResetRefusal(new SqliteStoreProvider("test")));
+    }
+
+    private void AddFile(string key, string value, string name = "appsettings.json")
+    {
+        var path = Path.Combine(_directory.FullName, name);
+        File.WriteAllText(path, $$"""{ "{{key}}": "{{value}}" }""");
+        _settings.AddJsonFile(path);
+    }
+
+    private (string Database, bool CanReset) Choose(string configured, params (string Key, string? Value)[] overrides)
+    {
+        var test = new TestOverrides(_settings, _services.AddLogging().AddSingleton<IConfiguration>(_settings));
+        var database = new TestDatabase(test);
+        test.OnApplicationConfigured();
+        _settings.AddInMemoryCollection(overrides.ToDictionary());
+        using var services = _services.BuildServiceProvider();
+        var store = new PostgresStoreProvider(() => database.Choose(new(configured, new()), services));
+        return (store.ConnectionString, database.FindResetRefusal(store) is null);
+    }
+}

@@ -15,6 +15,8 @@
     href: benchmarks/busy-key.md
   - name: The application's tables
     href: benchmarks/outbox.md
+  - name: CPU profiles
+    href: benchmarks/profiles.md
   - name: Soak test
     href: benchmarks/soak.md
   - name: Replica mode

@@ -26,7 +26,7 @@ jobs:
       fail-fast: false
       matrix:
         steps:
-          - format secrets words recipes github fast sbom
+          - format secrets words recipes manual github fast sbom
           - slow
           - compat faults
           - packages previous

@@ -56,7 +56,11 @@
   href: http.md
 - name: Client
   href: client.md
-- name: Forwarding to HTTP servers
-  href: forwarding.md
-- name: Byte-level API
-  href: byte-level-api.md
+- name: Seed mode, forwarding and the byte-level API
+  items:
+  - name: Services in seed mode
+    href: seed-mode.md
+  - name: Forwarding to HTTP servers
+    href: forwarding.md
+  - name: Byte-level API
+    href: byte-level-api.md

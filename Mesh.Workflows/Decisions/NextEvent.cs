@@ -70,8 +70,9 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             }
 
             var at = definition.Applies(WorkflowRule.EventOrder) ? instance.Signals[arrival].At : default;
-            var candidate = new Candidate(at, Rank: 1, wait, arrival, position);
-            if (candidate.IsBefore(first) && (holds ??= new(execution)).Find(receive) is { } hold)
+            var wasHeld = execution.Now > instance.Signals[arrival].At && execution.Now > receive.AskedAt;
+            var candidate = new Candidate(at, Rank: 1, wait, arrival, position) { WasHeld = wasHeld };
+            if (candidate.IsBefore(first) && (holds ??= new(execution)).Find(receive, isFirstSignal: arrival == 0) is { } hold)
             {
                 (held ??= new()).Push((candidate, hold));
             }
@@ -103,7 +104,11 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
     /// <summary>Signals of one millisecond keep the order of their arrival. Of several receives for one signal, the oldest wins.</summary>
     private readonly record struct Candidate(DateTimeOffset At, int Rank, OpenOperation? Operation, int Arrival = -1, int Position = 0)
     {
-        public bool IsBefore(Candidate? other) =>
-            other is not { } best || (At, Rank, Arrival, Position).CompareTo((best.At, best.Rank, best.Arrival, best.Position)) < 0;
+        /// <summary>Whether later events have overtaken a signal while its receive was open. Such a signal comes first.</summary>
+        public bool WasHeld { get; init; }
+
+        private (bool, DateTimeOffset, int, int, int) Order => (!WasHeld, At, Rank, Arrival, Position);
+
+        public bool IsBefore(Candidate? other) => other is not { } best || Order.CompareTo(best.Order) < 0;
     }
 }

@@ -123,6 +123,9 @@ internal sealed class Execution : IDisposable
 
     public WorkflowObject Workflow => _workflow!;
 
+    /// <summary>The token that the method gets.</summary>
+    public CancellationToken Token => _cancellation.Token;
+
     public bool IsCancellationRequested => _cancellation.IsCancellationRequested;
 
     /// <summary>Runs the method until it first waits.</summary>
@@ -198,6 +201,7 @@ internal sealed class Execution : IDisposable
         operation.Withdrawal = operation.IsWork ? default : operation.Token.Register(() => Withdraw(operation, completion));
         operation.Task = completion.Task;
         operation.Run = Runs;
+        operation.AskedAt = Now;
         operation.After = Recorded.Position;
         operation.Complete = entry =>
         {
@@ -300,7 +304,8 @@ internal sealed class Execution : IDisposable
     }
 
     /// <summary>Returns the async methods of the workflow that have not ended.</summary>
-    public IEnumerable<SuspendedMethod> FindMethods() => SuspendedMethod.FindAll(Result, Open.Values.Select(open => open.Task));
+    public IEnumerable<SuspendedMethod> FindMethods() =>
+        SuspendedMethod.FindAll(Result, Open.Values.SelectMany(open => open.FirstWaiters ?? [open.Task]).Where(task => !task.IsCompleted));
 
     /// <summary>Forgets the failures of a round or a method that has ended, and notes those that no code has seen.</summary>
     public void CloseFailures(string prefix)
@@ -388,9 +393,9 @@ internal sealed class Execution : IDisposable
 
         foreach (var operation in Open.Values)
         {
-            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false })
+            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false } && TaskInterest.IsAwaited(operation.Task))
             {
-                operation.WasAwaited = TaskInterest.IsAwaited(operation.Task);
+                operation.FirstWaiters = [.. TaskInternals.GetWithWaiters(operation.Task)];
             }
         }
     }

@@ -39,7 +39,13 @@ internal sealed class Operation(string name, WorkflowOperationKind kind, Cancell
     public string? Request { get; set; }
 
     /// <summary>Whether code has awaited a receive. If no code awaits it any longer, the receive has lost a race.</summary>
-    public bool WasAwaited { get; set; }
+    public bool WasAwaited => FirstWaiters is not null;
+
+    /// <summary>The tasks that waited for a receive, directly or indirectly, when code first awaited the receive.</summary>
+    public Task[]? FirstWaiters { get; set; }
+
+    /// <summary>The <see cref="Execution.Now"/> at which the method asked.</summary>
+    public DateTimeOffset AskedAt { get; set; }
 
     /// <summary>Ends a wait when its token is cancelled.</summary>
     public CancellationTokenRegistration Withdrawal { get; set; }

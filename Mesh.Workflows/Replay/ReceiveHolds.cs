@@ -10,8 +10,14 @@ internal sealed class ReceiveHolds(Execution execution)
     private readonly Dictionary<string, long> _latestAwaited = [];
     private ILookup<Task, (Task Method, TaskUse Use)>? _uses;
 
+    private ILookup<Task, (Task Method, TaskUse Use)> Uses => _uses ??= execution.FindMethods()
+        .SelectMany(method => method.GetUses().Select(found => (Method: method.Task, found.Task, found.Use)))
+        .ToLookup(found => found.Task, found => (found.Method, found.Use));
+
     /// <summary>Returns null if the receive takes its signal now.</summary>
-    public ReceiveHold? Find(Operation receive)
+    /// <param name="receive">The receive.</param>
+    /// <param name="isFirstSignal">Whether the signal is the oldest in the queue.</param>
+    public ReceiveHold? Find(Operation receive, bool isFirstSignal)
     {
         if (!execution.Definition.Applies(WorkflowRule.SignalsWaitForAnAwait) || TaskInterest.FindUnawaited(receive.Task) is not { } tasks)
         {
@@ -19,35 +25,38 @@ internal sealed class ReceiveHolds(Execution execution)
         }
 
         var isReplaced = GetLatestAwaited(receive.Target!) > receive.Run;
-        if (receive.WasAwaited && isReplaced)
+        if (receive.WasAwaited && isReplaced && tasks.Count == 1)
         {
             return ReceiveHold.Abandoned;
         }
 
-        var uses = tasks.SelectMany(GetUses).Where(found => found.Use != TaskUse.None).ToArray();
+        var uses = tasks.SelectMany(task => Uses[task]).ToArray();
         if (uses.Length == 0)
         {
             // A receive that has never lost a race may be polled from a place that the search does not reach.
-            return receive.WasAwaited || isReplaced ? ReceiveHold.Abandoned : null;
+            return isReplaced || receive.FirstWaiters?.All(waiter => waiter == receive.Task || IsUnderstood(waiter)) == true
+                ? ReceiveHold.Abandoned
+                : null;
         }
 
-        if (uses.Any(found => found.Use.HasFlag(TaskUse.Inspect)))
+        // A delay would be visible to a helper that reads the time or a variable, and to code that cancels the receive before its await.
+        var hasOwnToken = receive.Token.CanBeCanceled && receive.Token != execution.Token;
+        if (tasks.Count > 1 || hasOwnToken || uses.Any(found => found.Use.HasFlag(TaskUse.Inspect)))
         {
             return null;
         }
 
-        var mayBeInRace = tasks.Count > 1;
-        return new(receive, [.. uses.Where(found => mayBeInRace || found.Use.HasFlag(TaskUse.Race)).Select(found => found.Method)]);
+        // Of several completed tasks, Task.WhenAny returns its first argument. A delay must not let a competitor win instead.
+        Task[] racers = [.. uses.Where(found => found.Use.HasFlag(TaskUse.Race)).Select(found => found.Method)];
+        return racers.Length > 0 && (!isFirstSignal || HasCompetitor(receive, racers)) ? null : new(receive, racers);
     }
 
-    private IEnumerable<(Task Method, TaskUse Use)> GetUses(Task task)
-    {
-        _uses ??= execution.FindMethods()
-            .SelectMany(method => method.GetTasks().Select(variable => (Method: method, variable.Field, variable.Task)))
-            .Where(found => !found.Task.IsCompleted)
-            .ToLookup(found => found.Task, found => (found.Method.Task, found.Method.Code.GetUse(found.Field)));
-        return _uses[task];
-    }
+    /// <summary>Whether a task cannot belong to a suspended method whose variables are hidden from Mesh.</summary>
+    private static bool IsUnderstood(Task waiter) =>
+        waiter.IsCompleted || TaskInternals.IsCombinator(waiter) || TaskInternals.FindStateMachine(waiter) is not null;
+
+    private bool HasCompetitor(Operation receive, Task[] racers) => Uses.Any(uses =>
+        uses.Key != receive.Task && uses.Any(found => found.Use != TaskUse.Inspect && racers.Contains(found.Method)));
 
     /// <summary>Returns the <see cref="Operation.Run"/> of the latest awaited receive of a signal; 0 if there is none.</summary>
     private long GetLatestAwaited(string signal)

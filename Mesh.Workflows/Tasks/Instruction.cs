@@ -27,6 +27,16 @@ internal sealed record Instruction(int Offset, OpCode Code)
     public bool IsComparison => Code == OpCodes.Ceq || Code == OpCodes.Beq || Code == OpCodes.Beq_S
         || Code == OpCodes.Bne_Un || Code == OpCodes.Bne_Un_S;
 
+    /// <summary>The number of values that the instruction takes from the evaluation stack.</summary>
+    public int Pops => Code.StackBehaviourPop == StackBehaviour.Varpop && Member is MethodBase method
+        ? method.GetParameters().Length + (method.IsStatic || Code == OpCodes.Newobj ? 0 : 1)
+        : CountValues(Code.StackBehaviourPop);
+
+    /// <summary>The number of values that the instruction puts on the evaluation stack.</summary>
+    public int Pushes => Code.StackBehaviourPush == StackBehaviour.Varpush
+        ? (Member is MethodInfo method && method.ReturnType != typeof(void) ? 1 : 0)
+        : CountValues(Code.StackBehaviourPush);
+
     /// <summary>Decodes a method. Returns no instructions if the method has no IL, or names a member that cannot be loaded.</summary>
     public static Instruction[] ReadAll(MethodInfo method)
     {
@@ -55,6 +65,10 @@ internal sealed record Instruction(int Offset, OpCode Code)
     public bool Loads(FieldInfo field) => (Code == OpCodes.Ldfld || Code == OpCodes.Ldflda) && Member!.HasSameMetadataDefinitionAs(field);
 
     public bool Stores(FieldInfo field) => Code == OpCodes.Stfld && Member!.HasSameMetadataDefinitionAs(field);
+
+    /// <summary>Counts the parts of a name such as <c>Popref_popi_pop1</c>, which has one part for each value.</summary>
+    private static int CountValues(StackBehaviour behavior) =>
+        behavior is StackBehaviour.Pop0 or StackBehaviour.Push0 ? 0 : behavior.ToString().Split('_').Length;
 
     private static int ToInt32(ReadOnlySpan<byte> bytes) =>
         bytes.Length == 1 ? (sbyte)bytes[0] : BinaryPrimitives.ReadInt32LittleEndian(bytes);

@@ -4,21 +4,6 @@ using System.Reflection.Emit;
 
 namespace Mesh.Workflows;
 
-/// <summary>What code may do next with a task.</summary>
-[Flags]
-internal enum TaskUse
-{
-    None = 0,
-
-    Await = 1,
-
-    /// <summary>The code passes the task to <c>Task.WhenAny</c>.</summary>
-    Race = 2,
-
-    /// <summary>The code reads a property such as <c>IsCompleted</c>, or passes the task to unknown code.</summary>
-    Inspect = 4,
-}
-
 /// <summary>The code that an async method can still run after one of its awaits. Thread-safe.</summary>
 /// <remarks>This is a live-variable analysis of the IL that the C# compiler generates. Unknown code counts as an inspection.</remarks>
 internal sealed class RemainingCode
@@ -38,14 +23,19 @@ internal sealed class RemainingCode
     private readonly IList<ExceptionHandlingClause> _handlers;
     private readonly int _start; // negative if the await was not found
 
-    private RemainingCode(Type machine, int? state)
+    /// <summary>Describes a method from its beginning.</summary>
+    private RemainingCode(Type owner, MethodInfo? method)
     {
-        var moveNext = machine.GetMethod("MoveNext", Declared);
-        _machine = machine;
-        _code = moveNext is null || state is null ? [] : Decode(moveNext);
-        _handlers = _code.Length == 0 ? [] : moveNext!.GetMethodBody()!.ExceptionHandlingClauses;
+        _machine = owner;
+        _code = method is null ? [] : Decode(method);
+        _handlers = _code.Length == 0 ? [] : method!.GetMethodBody()!.ExceptionHandlingClauses;
+    }
+
+    private RemainingCode(Type machine, int? state)
+        : this(machine, state is null ? null : machine.GetMethod("MoveNext", Declared))
+    {
         _start = FindResumption(state);
-        OnlyReturns = _start >= 0 && !FindReachable(endsPath: _ => false).Any(index => HasEffect(_code[index]));
+        OnlyReturns = _start >= 0 && !FindReachable(endsPath: _ => false).Any(index => HasEffect(_code[index]) || ClearsField(index));
     }
 
     /// <summary>Whether the method only computes its result, so that nothing happens unless other code uses the method's task.</summary>
@@ -65,60 +55,40 @@ internal sealed class RemainingCode
     private static Type GetSourceType(Type type) => ApplicationObjects.IsClosure(type) ? type.DeclaringType! : type;
 
     private static IEnumerable<Type> GetWithNestedTypes(Type type) =>
-        type.GetNestedTypes(BindingFlags.NonPublic).SelectMany(GetWithNestedTypes).Append(type);
+        type.GetNestedTypes(Declared).SelectMany(GetWithNestedTypes).Append(type);
 
-    /// <summary>Returns what happens to a task that has just been loaded. A comparison with the winner of a race is no use.</summary>
-    private static TaskUse Classify(ReadOnlySpan<Instruction> following)
+    private TaskUse FindUse(FieldInfo variable) =>
+        _start < 0 || (variable.DeclaringType != _machine && IsUsedByOtherCalls(variable)) ? TaskUse.Inspect : FindOwnUse(variable);
+
+    private TaskUse FindOwnUse(FieldInfo variable)
     {
-        if (following[0].Member is MethodInfo { Name: not ("WhenAny" or "WhenAll" or "op_Implicit") } direct)
-        {
-            return direct.Name is "GetAwaiter" or "ConfigureAwait" or "get_Result" ? TaskUse.Await : TaskUse.Inspect;
-        }
-
-        var hasCalled = false;
-        foreach (var instruction in following)
-        {
-            var called = (instruction.Member as MethodBase)?.Name;
-            if (called is "WhenAny" or "WhenAll")
-            {
-                return called == "WhenAny" ? TaskUse.Race : TaskUse.Await;
-            }
-
-            if (instruction.IsComparison && !hasCalled)
-            {
-                return TaskUse.None;
-            }
-
-            if (called == "GetAwaiter" || instruction.Targets.Length > 0 || !instruction.FallsThrough || instruction.Code == OpCodes.Stfld)
-            {
-                break;
-            }
-
-            hasCalled |= called is not null;
-        }
-
-        return TaskUse.Inspect;
-    }
-
-    private TaskUse FindUse(FieldInfo variable)
-    {
-        if (_start < 0 || (variable.DeclaringType != _machine && IsInspectedElsewhere(variable)))
-        {
-            return TaskUse.Inspect;
-        }
-
         return FindReachable(index => _code[index].Stores(variable) || GetUseAt(index) != TaskUse.None)
             .Aggregate(TaskUse.None, (use, index) => use | GetUseAt(index));
 
-        TaskUse GetUseAt(int index) => _code[index].Loads(variable) ? Classify(_code.AsSpan(index + 1)) : TaskUse.None;
+        TaskUse GetUseAt(int index) => _code[index].Loads(variable) ? TaskUses.Classify(_code.AsSpan(index + 1)) : TaskUse.None;
     }
 
-    /// <summary>Whether a lambda or another method inspects a captured variable or a field. Such code can run at any time.</summary>
-    private bool IsInspectedElsewhere(FieldInfo variable) => GetWithNestedTypes(GetSourceType(variable.DeclaringType!))
-        .Where(type => !type.HasSameMetadataDefinitionAs(_machine))
-        .SelectMany(type => type.GetMethods(Declared))
-        .Select(Decode)
-        .Any(code => code.Where((load, index) => load.Loads(variable) && Classify(code.AsSpan(index + 1)) == TaskUse.Inspect).Any());
+    /// <summary>
+    /// Whether a lambda, another method or another call of this method may use a captured variable or a field. Such code can run at any
+    /// time.
+    /// </summary>
+    private bool IsUsedByOtherCalls(FieldInfo variable)
+    {
+        var owner = variable.DeclaringType!;
+        var isCaptured = ApplicationObjects.IsClosure(owner);
+        if (!isCaptured && !variable.IsPrivate)
+        {
+            return true;
+        }
+
+        var isLocal = isCaptured
+            && (owner.IsValueType || Array.Exists(_code, call => call.Code == OpCodes.Newobj && call.Member!.DeclaringType == owner));
+        return GetWithNestedTypes(GetSourceType(owner))
+            .Where(type => !isLocal || !type.HasSameMetadataDefinitionAs(_machine))
+            .SelectMany(type => type.GetMethods(Declared))
+            .Where(method => Array.Exists(Decode(method), instruction => instruction.Loads(variable)))
+            .Any(method => new RemainingCode(method.DeclaringType!, method).FindOwnUse(variable) is not (TaskUse.None or TaskUse.Result));
+    }
 
     /// <summary>An await stores its number (<c>ldc, dup, stloc, stfld</c>), and later continues with <c>GetResult</c>.</summary>
     private int FindResumption(int? state)
@@ -176,6 +146,10 @@ internal sealed class RemainingCode
         MethodInfo method => method.DeclaringType != typeof(string) && method.Name.Split('_')[0] is not ("get" or "op" or "Empty"),
         _ => instruction.Code.Name!.Split('.')[0] is "stelem" or "stind" or "stobj" && !IsLogArgument(instruction),
     };
+
+    /// <summary>Whether an instruction assigns null or <c>default</c> to a struct outside the method.</summary>
+    private bool ClearsField(int index) =>
+        _code[index].Code == OpCodes.Initobj && _code[index - 1].Member is FieldInfo field && field.DeclaringType != _machine;
 
     /// <summary>Whether an instruction fills the <c>params</c> array of a log method.</summary>
     private bool IsLogArgument(Instruction store) => store.Code == OpCodes.Stelem_Ref

@@ -38,26 +38,58 @@ internal sealed class SuspendedMethod
         return TaskInternals.GetWithWaiters(operations.Concat(called)).Select(Find).OfType<SuspendedMethod>();
     }
 
-    /// <summary>Returns the variables that hold a task, or a collection of tasks.</summary>
-    public IEnumerable<(FieldInfo Field, Task Task)> GetTasks() =>
-        GetVariables().SelectMany(variable => GetTasks(variable.Value).Select(task => (variable.Field, task)));
-
-    /// <summary>Returns the method's variables, including captured variables and the fields of the application's objects.</summary>
-    public IEnumerable<(FieldInfo Field, object Value)> GetVariables()
+    /// <summary>Returns the tasks that the method may still use. A task inside another value counts as inspected.</summary>
+    public IEnumerable<(Task Task, TaskUse Use)> GetUses()
     {
         var visited = new HashSet<object>(ReferenceEqualityComparer.Instance);
+        foreach (var (field, value) in GetVariables(visited, IsDeadLocal).ToArray())
+        {
+            var tasks = GetTasks(value);
+            var isVariable = field.DeclaringType == _machine.GetType() || ApplicationObjects.IsClosure(field.DeclaringType!);
+            var use = isVariable || tasks.Length > 0 ? Code.GetUse(field) : TaskUse.Inspect;
+            if (use == TaskUse.None)
+            {
+                continue;
+            }
+
+            foreach (var task in tasks)
+            {
+                yield return (task, use);
+            }
+
+            foreach (var task in NestedTasks.Find(value, visited).Except(tasks))
+            {
+                yield return (task, TaskUse.Inspect);
+            }
+        }
+    }
+
+    /// <summary>Returns the method's variables, including captured variables and the fields of the application's objects.</summary>
+    public IEnumerable<(FieldInfo Field, object Value)> GetVariables() =>
+        GetVariables(new(ReferenceEqualityComparer.Instance), skip: _ => false);
+
+    /// <summary>A Debug build keeps local variables that an optimized build has dropped.</summary>
+    private bool IsDeadLocal(FieldInfo field) => field.DeclaringType == _machine.GetType()
+        && field.Name.Contains(">5__", StringComparison.Ordinal) && Code.GetUse(field) == TaskUse.None;
+
+    private IEnumerable<(FieldInfo Field, object Value)> GetVariables(HashSet<object> visited, Func<FieldInfo, bool> skip)
+    {
         var owners = new Queue<(object Owner, int Depth)>([(_machine, 0)]);
         while (owners.TryDequeue(out var next))
         {
             foreach (var field in ApplicationObjects.GetFields(next.Owner.GetType()))
             {
-                var isData = field.FieldType.IsValueType && !ApplicationObjects.IsClosure(field.FieldType);
-                if (isData || field.GetValue(next.Owner) is not { } value)
+                if (!NestedTasks.IsSearched(field) || skip(field) || field.GetValue(next.Owner) is not { } value)
                 {
                     continue;
                 }
 
                 yield return (field, value);
+                if (value is ValueType && !ApplicationObjects.IsClosure(value.GetType()))
+                {
+                    continue;
+                }
+
                 value = (value as Delegate)?.Target ?? value; // in optimized code, only a lambda may refer to its captured variables
                 if (next.Depth < ApplicationObjects.MaxDepth && ApplicationObjects.IsTransparent(value.GetType()) && visited.Add(value))
                 {
@@ -74,6 +106,7 @@ internal sealed class SuspendedMethod
             return value switch
             {
                 Task task => [task],
+                ValueType => [], // a default ImmutableArray cannot be enumerated
                 IReadOnlyCollection<Task> tasks => [.. tasks.OfType<Task>()],
                 IDictionary map when Array.Exists(map.GetType().GenericTypeArguments, typeof(Task).IsAssignableFrom) =>
                     [.. map.Keys.OfType<Task>(), .. map.Values.OfType<Task>()],

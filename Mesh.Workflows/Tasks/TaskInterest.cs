@@ -14,7 +14,7 @@ internal static class TaskInterest
         {
             foreach (var waiter in TaskInternals.GetWaiters(tasks[index]))
             {
-                if (waiter is null || SuspendedMethod.Find(waiter) is { Code.OnlyReturns: false })
+                if (waiter is null || !(SuspendedMethod.Find(waiter)?.Code.OnlyReturns ?? TaskInternals.IsCombinator(waiter)))
                 {
                     return null;
                 }

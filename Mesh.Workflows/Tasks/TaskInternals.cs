@@ -48,6 +48,12 @@ internal static class TaskInternals
     /// <summary>Returns the state machine of an unfinished async method; null for any other task.</summary>
     public static object? FindStateMachine(Task task) => task.IsCompleted ? null : Read(task, "StateMachine");
 
+    /// <summary>Whether a task belongs to <c>WhenAll</c>, <c>WhenAny</c>, <c>Unwrap</c> or <c>WaitAsync</c>.</summary>
+    public static bool IsCombinator(Task task) => task.GetType().Name.Split('`')[0]
+        is "WhenAllPromise" or "TwoTaskWhenAnyPromise" or "CompleteOnInvokePromise" or "UnwrapPromise" or "CancellationPromise";
+
+    public static object? FindResult(Task task) => Read(task, "m_result");
+
     public static Task? FindTaskOfAwaiter(object? awaiter) => Read(awaiter, "m_task") as Task;
 
     /// <summary>Whether a task has failed, and no code has awaited it or read its exception.</summary>

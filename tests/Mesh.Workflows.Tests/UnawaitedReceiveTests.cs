@@ -91,6 +91,219 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
             var (first, second) = (Receive(context), context.ReceiveAsync<Payment>("second", 2 * Day));
             return await second is null && await first is not null;
         },
+        ["tuple"] = async context =>
+        {
+            var pair = (Payment: Receive(context), Count: 1);
+            await LoseAsync(context, pair.Payment);
+            return pair.Payment.IsCompleted;
+        },
+        ["list of records"] = async context =>
+        {
+            List<Slot> slots = [new(Receive(context))];
+            await LoseAsync(context, slots[0].Payment);
+            return slots[0].Payment.IsCompleted;
+        },
+        ["dictionary of lists"] = async context =>
+        {
+            var map = new Dictionary<int, List<Task>> { [1] = [Receive(context)] };
+            await LoseAsync(context, map[1][0]);
+            return map[1][0].IsCompleted;
+        },
+        ["lazy"] = async context =>
+        {
+            var lazy = new Lazy<Task>(() => Receive(context));
+            await LoseAsync(context, lazy.Value);
+            return lazy.Value.IsCompleted;
+        },
+        ["value task"] = async context =>
+        {
+            var payment = new ValueTask<Payment>(Receive(context));
+            await LoseAsync(context, payment.AsTask());
+            return payment.IsCompleted;
+        },
+        ["list of lambdas"] = async context =>
+        {
+            var payment = Receive(context);
+            List<Func<bool>> checks = [() => payment.IsCompleted];
+            await LoseAsync(context, payment);
+            return checks[0]();
+        },
+        ["query"] = async context =>
+        {
+            var payment = Receive(context);
+            var paid = Enumerable.Repeat(payment, 1).Where(task => task.IsCompleted);
+            await LoseAsync(context, payment);
+            return paid.Any();
+        },
+        ["field of another class"] = async context =>
+        {
+            var box = new Box { Payment = Receive(context) };
+            await LoseAsync(context, box.Payment);
+            return IsPaid(box);
+
+            static bool IsPaid(Box box) => box.Payment.IsCompleted;
+        },
+        ["local function awaits after the timeout"] = async context =>
+        {
+            var payment = context.ReceiveAsync<Payment>("payment", 2 * Day);
+            await LoseAsync(context, payment);
+            return await IsPaidAsync();
+
+            async Task<bool> IsPaidAsync() => await payment is not null;
+        },
+        ["local function races after the deadline"] = async context =>
+        {
+            var (payment, deadline) = (Receive(context), context.SleepAsync("deadline", 2 * Day));
+            await LoseAsync(context, payment);
+            return await IsPaidAsync();
+
+            async Task<bool> IsPaidAsync() => await Task.WhenAny(payment, deadline) == payment;
+        },
+        ["argument before a comparison"] = async context =>
+        {
+            var payment = Receive(context);
+            await LoseAsync(context, payment);
+            return IsPaid(payment, context == null);
+
+            static bool IsPaid(Task task, bool isFree) => isFree ^ task.IsCompleted;
+        },
+        ["argument before a race"] = async context =>
+        {
+            var payment = Receive(context);
+            await LoseAsync(context, payment);
+            return await Task.WhenAny(Check(payment, 1), Task.CompletedTask) is Task<int> { Result: 1 };
+
+            static Task<int> Check(Task task, int value) => Task.FromResult(task.IsCompleted ? value : 0);
+        },
+        ["race with a completed task"] = async context =>
+        {
+            var payment = Receive(context);
+            await Busy(context);
+            return await Task.WhenAny(payment, Task.CompletedTask) == payment;
+        },
+        ["race with finished work"] = async context =>
+        {
+            var (payment, work) = (Receive(context), Busy(context));
+            await work;
+            return await Task.WhenAny(payment, work) == payment;
+        },
+        ["race with a helper that has no work"] = async context =>
+        {
+            var payment = Receive(context);
+            await Busy(context);
+            return await Task.WhenAny(payment, WorkAsync(0)) == payment;
+
+            Task WorkAsync(int items) => items == 0 ? Task.CompletedTask : Timer(context);
+        },
+        ["abandons a tuple and a record"] = async context =>
+        {
+            var pair = (Payment: Receive(context), Count: 1);
+            var slot = new Slot(pair.Payment);
+            await LoseAsync(context, slot.Payment);
+            return await context.ReceiveAsync<Payment>("late", TimeSpan.Zero) is not null;
+        },
+        ["polled combinator"] = async context =>
+        {
+            var payment = Receive(context);
+            await Busy(context);
+            return Task.WhenAll(payment, payment).IsCompleted;
+        },
+        ["await after a cancellation"] = async context =>
+        {
+            using var source = new CancellationTokenSource();
+            var payment = context.ReceiveAsync<Payment>("payment", source.Token);
+            await Busy(context);
+            source.Cancel();
+            return await payment is not null;
+        },
+        ["helper reads the time"] = async context =>
+        {
+            var paidAt = WaitAsync();
+            await Busy(context);
+            return await paidAt < context.Now;
+
+            async Task<DateTimeOffset> WaitAsync() => await Receive(context) is null ? default : context.Now;
+        },
+        ["helper clears a nullable"] = async context =>
+        {
+            int? debt = 1;
+            await LoseAsync(context, ListenAsync());
+            return debt is null;
+
+            async Task ListenAsync()
+            {
+                await Receive(context);
+                debt = null;
+            }
+        },
+        ["next round"] = async context =>
+        {
+            var payment = Receive(context);
+            return await context.LoopAsync("rounds", 0, count => count < 2, async (round, count) =>
+            {
+                var next = payment.IsCompleted ? 10 : count + 1;
+                await (count == 0 ? LoseAsync(round, payment) : Task.CompletedTask);
+                return next;
+            }) == 10;
+        },
+        ["condition of a loop"] = async context =>
+        {
+            var payment = Receive(context);
+            await Task.WhenAny(payment, Timer(context));
+            return await context.LoopAsync("rounds", 0, count => count < 2 && !payment.IsCompleted, async (round, count) =>
+            {
+                await Busy(round);
+                return count + 1;
+            }) == 1;
+        },
+        ["branch behind a gate"] = async context =>
+        {
+            var gate = new TaskCompletionSource();
+            var branch = RunAsync(context, gate.Task);
+            await Busy(context);
+            gate.SetResult();
+            return await branch;
+
+            static async Task<bool> RunAsync(IWorkflowContext context, Task gate)
+            {
+                var payment = Receive(context);
+                await Task.WhenAny(payment, Timer(context));
+                await gate;
+                return payment.IsCompleted;
+            }
+        },
+        ["async iterator"] = async context =>
+        {
+            await using var states = WatchAsync(context).GetAsyncEnumerator();
+            await states.MoveNextAsync();
+            await Busy(context);
+            return await states.MoveNextAsync() && states.Current;
+
+            static async IAsyncEnumerable<bool> WatchAsync(IWorkflowContext context)
+            {
+                var payment = Receive(context);
+                yield return await Task.WhenAny(payment, Timer(context)) == payment;
+                yield return payment.IsCompleted;
+            }
+        },
+        ["race with a past time"] = async context =>
+        {
+            var (payment, due) = (Receive(context), context.Now + Day);
+            await Busy(context);
+            return await Task.WhenAny(payment, context.SleepUntilAsync("due", due)) == payment;
+        },
+        ["result of a task"] = async context =>
+        {
+            var outer = Task.FromResult(Receive(context));
+            await LoseAsync(context, await outer);
+            return (await outer).IsCompleted;
+        },
+        ["array of objects"] = async context =>
+        {
+            object[] items = [Receive(context)];
+            await LoseAsync(context, (Task)items[0]);
+            return items[0] is Task { IsCompleted: true };
+        },
     };
 
     [Fact]
@@ -106,6 +319,42 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
         {
             Assert.Equal($"{name}: True", (await Cluster.RunToEnd(Cluster.Get<ICase>(name))).Result);
         }
+    }
+
+    [Fact]
+    public async Task Race_WithABacklogOfOtherSignals_IsWonByTheOpenReceive()
+    {
+        var work = new TaskCompletionSource();
+        await StartAsync(async run =>
+        {
+            var approval = run.Context.ReceiveAsync<Approval>("approval");
+            await run.Context.StepAsync("work", _ => work.Task);
+            return $"{await Task.WhenAny(approval, Receive(run.Context)) == approval}";
+        });
+        await Job.Pay(new(1));
+        await Job.Approve(new());
+
+        work.SetResult();
+
+        Assert.Equal("True", await CompleteAsync());
+    }
+
+    [Fact]
+    public async Task Receive_BehindACombinatorThatIsAwaitedAgain_GetsTheFirstSignal()
+    {
+        await StartAsync(async run =>
+        {
+            var all = Task.WhenAll([Receive(run.Context), Task.FromResult(new Payment(0))]);
+            await Task.WhenAny(all, Timer(run.Context));
+            var second = await run.Context.ReceiveAsync<Payment>("second");
+            return $"{(await all)[0].Cents} {second.Cents}";
+        });
+        Clock.Advance(1.5 * Day);
+
+        await Job.Pay(new(1));
+        await Job.Pay(new(2));
+
+        Assert.Equal("1 2", await CompleteAsync());
     }
 
     [Fact]
@@ -149,11 +398,20 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
 
     private static Task<Payment> Receive(IWorkflowContext context) => context.ReceiveAsync<Payment>("payment");
 
+    private static Task Timer(IWorkflowContext context) => context.SleepAsync("day", Day);
+
     private static Task Busy(IWorkflowContext context) => context.SleepAsync("busy", 3 * Day);
 
     private static async Task LoseAsync(IWorkflowContext context, Task loser)
     {
-        await Task.WhenAny(loser, context.SleepAsync("day", Day));
+        await Task.WhenAny(loser, Timer(context));
         await Busy(context);
+    }
+
+    private sealed record Slot(Task Payment);
+
+    private sealed class Box
+    {
+        internal Task Payment = Task.CompletedTask;
     }
 }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using System.Text;
+using Mesh.EntityFrameworkCore.Tables;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Microsoft.EntityFrameworkCore;
@@ -18,7 +19,7 @@ namespace Mesh.EntityFrameworkCore.Outbox;
 /// </remarks>
 internal sealed class OutboxModel : IConventionSetPlugin, IModelFinalizingConvention
 {
-    public const string EntityName = "MeshOutboxMessage";
+    public const string EntityName = RolledBackChanges.MessageEntity;
 
     /// <summary>The view as EF Core writes it. The schema is a placeholder, because a model can be built before a node starts.</summary>
     private const string PlaceholderName = $"\"{PlaceholderSchema}\".{PostgresInboxSchema.View}";

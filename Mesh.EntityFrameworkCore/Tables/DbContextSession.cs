@@ -159,7 +159,13 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         await Transactions.CloseAsync().ConfigureAwait(false);
-        var hasRolledBack = Transactions.RolledBack.Discard();
+        if (!Transactions.RolledBack.TryDiscard())
+        {
+            throw Part.Refuse(
+                "Cannot save the context of IMeshDb, because it mixes unsaved changes with the entities of a transaction that was rolled "
+                + "back. Call SaveChanges before BeginTransaction, and ChangeTracker.Clear() after the rollback.");
+        }
+
         var hasChanges = HasChanges;
         if (hasChanges && !OverridesAsyncSave() && OverridesSyncSave())
         {
@@ -169,7 +175,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         // An override or an interceptor can publish the domain events of an unchanged entity, and can add rows after a save.
-        var mustSave = hasChanges || (Part.CanWrite && !hasRolledBack && context.ChangeTracker.Entries().Any());
+        var mustSave = hasChanges || (Part.CanWrite && context.ChangeTracker.Entries().Any());
         for (var saves = 0; mustSave; saves++)
         {
             if (_unacceptedInsert is { State: EntityState.Added })
@@ -271,7 +277,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         var usesSavepoints = context.Database.AutoSavepointsEnabled;
         var isOverridden = OverridesAsyncSave();
         context.Database.AutoSavepointsEnabled = usesSavepoints && isOverridden;
-        _beginsWithCommand = Transaction is null && Part.CanWrite && !isOverridden && !ApplicationInterceptors.CanSeeBegin(context);
+        _beginsWithCommand = Transaction is null && Part.CanWrite && !isOverridden && !ApplicationInterceptors.CanSeeBegin(context)
+            && context.Database.AutoTransactionBehavior == AutoTransactionBehavior.Never;
         try
         {
             await context.SaveChangesAsync(cancellationToken).ConfigureAwait(false);

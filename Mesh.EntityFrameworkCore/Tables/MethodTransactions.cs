@@ -1,5 +1,6 @@
 using System.Data;
 using System.Data.Common;
+using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
@@ -95,6 +96,11 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     {
         Current?.Abandon();
         Current = null;
+        if (_undecided.Count > 0 && RunningCall.CurrentChain is { } chain)
+        {
+            RunningCall.Inherit(chain); // the commit is over, so an interceptor can send as it does in an endpoint
+        }
+
         foreach (var events in outcome == CommitOutcome.InDoubt ? [] : _undecided)
         {
             await (outcome == CommitOutcome.Committed ? events.OnCommittedAsync() : events.OnRolledBackAsync()).ConfigureAwait(false);

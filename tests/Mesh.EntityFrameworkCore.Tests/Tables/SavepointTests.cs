@@ -57,54 +57,55 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     [PostgresFact]
-    public async Task Rollback_WithUnsavedChanges_MeshSavesOnlyTheChangesBeforeAndAfter()
+    public async Task Rollback_WithUnsavedChanges_FinalSaveSeesOnlyTheMessagesBeforeAndAfter()
     {
-        var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
+        var (receiver, seen) = (Stock.Scripts.Add(run => run.SaveLineAsync()), -1);
         var key = Stock.Scripts.Add(async run =>
         {
             await run.SaveLineAsync();
-            var saved = run.Db.ChangeTracker.Entries<Line>().Single();
-            var added = run.Db.Add(new Line { Key = run.Key });
+            await run.SaveLineAsync();
             Send(run.Db.Messages(), receiver);
             await using (await run.Db.Database.BeginTransactionAsync())
             {
+                run.Db.ChangeTracker.Entries<Line>().First().Property(line => line.Key).CurrentValue = "changed";
                 run.AddLine();
-                added.Property(line => line.Key).CurrentValue = "changed";
-                saved.Property(line => line.Key).CurrentValue = "changed";
                 Send(run.Db.Messages(), receiver);
                 await Assert.ThrowsAnyAsync<Exception>(() => run.Db.Database.ExecuteSqlRawAsync("select 1 / 0"));
             }
 
-            saved.Property(line => line.Code).CurrentValue = run.Key;
-            run.AddLine();
-        });
-
-        await Stock.Get(key).Change();
-
-        await Stock.AssertStoredAsync(key, count: 1, rows: 3);
-        Assert.Equal(key, await Stock.QueryAsync<string>("select key from lines where code = @key", new { key }));
-        await AssertReceivedAsync(receiver, 1);
-    }
-
-    [PostgresFact]
-    public async Task Rollback_EntityWasChanged_FinalSaveDoesNotSeeTheEntity()
-    {
-        var seen = 0;
-        var key = Stock.Scripts.Add(async run =>
-        {
-            await run.SaveLineAsync();
-            await using (await run.Db.Database.BeginTransactionAsync())
-            {
-                run.Db.ChangeTracker.Entries<Line>().Single().Property(line => line.Key).CurrentValue = "changed";
-            }
-
-            run.AddLine();
+            Send(run.Db.Messages(), receiver);
             run.Db.SavingChanges += (_, _) => seen = run.Db.Lines.Local.Count;
         });
 
         await Stock.Get(key).Change();
 
-        Assert.Equal((1, 2), (seen, await Stock.CountRowsAsync(key)));
+        Assert.Equal((0, 2), (seen, await Stock.CountRowsAsync(key)));
+        await AssertReceivedAsync(receiver, 2);
+    }
+
+    [PostgresFact]
+    public async Task Rollback_WithOtherUnsavedChanges_IsRefusedUnlessTheTrackerIsCleared()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                run.AddLine();
+            }
+
+            if (run.Attempt == 2)
+            {
+                run.Db.ChangeTracker.Clear();
+            }
+
+            run.AddLine();
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).Change();
+
+        Mentions.All(failure.Message, "rolled back", "ChangeTracker.Clear()");
+        await Stock.AssertStoredAsync(key, count: 1, rows: 1);
     }
 
     [PostgresFact]

@@ -74,7 +74,7 @@ public sealed class TransactionInterceptorTests(SharedPostgres postgres) : IClas
 
         public override Task TransactionCommittedAsync(
             DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>
-            RecordAsync("committed");
+            RecordAsync(Contracts.RunningCall.Own is null ? "committed" : "committed, and SendAsync would be refused");
 
         public override Task TransactionRolledBackAsync(
             DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default) =>

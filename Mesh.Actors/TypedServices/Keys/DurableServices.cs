@@ -5,8 +5,8 @@ namespace Mesh.TypedServices;
 /// <summary>Lets services keep their state in a store.</summary>
 internal static class DurableServices
 {
-    /// <summary>Such methods often use a connection that Mesh does not see, so a backlog must leave most of a default pool free.</summary>
-    private const int StatelessBackgroundLimit = 32;
+    /// <summary>Such methods often use a connection that Mesh does not see, and three replicas must fit a default PostgreSQL.</summary>
+    private const int StatelessBackgroundLimit = 16;
 
     /// <summary>A stateless service may allow no waiting calls, but its notifications and mailbox turns need places.</summary>
     private const int MinQueueLimit = 4_096;

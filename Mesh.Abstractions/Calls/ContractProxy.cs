@@ -15,7 +15,12 @@ namespace Mesh.TypedServices;
 internal class ContractProxy : DispatchProxy
 {
     private FrozenDictionary<MethodInfo, ClientMethod> _methods = null!; // set in the prototype
-    private RequestOptions _options;
+
+    // Most proxies make one call, so a proxy keeps only the options that a caller can set.
+    private TimeSpan? _deadline;
+    private bool? _isIdempotent;
+    private string? _requestId;
+    private RequestContext? _context;
 
     public ICallSender Sender { get; private set; } = null!;
 
@@ -24,7 +29,9 @@ internal class ContractProxy : DispatchProxy
     public string Key { get; private set; } = null!;
 
     /// <summary>The context of a call that starts now.</summary>
-    public RequestContext? CurrentContext => RequestContext.Merge(AmbientContext.Current, _options.Context);
+    public RequestContext? CurrentContext => RequestContext.Merge(AmbientContext.Current, _context);
+
+    private RequestOptions Options => new() { Deadline = _deadline, Idempotent = _isIdempotent, RequestId = _requestId };
 
     /// <summary>Returns a proxy for a key.</summary>
     /// <param name="sender">Sends the calls.</param>
@@ -37,7 +44,8 @@ internal class ContractProxy : DispatchProxy
     {
         ArgumentNullException.ThrowIfNull(key);
         var proxy = (ContractProxy)Prototypes<T>.ByJson.GetValue(sender.Json, CreatePrototype<T>).MemberwiseClone();
-        (proxy.Sender, proxy.Service, proxy.Key, proxy._options) = (sender, service ?? proxy.Service, key, options);
+        (proxy.Sender, proxy.Service, proxy.Key, proxy._context) = (sender, service ?? proxy.Service, key, options.Context);
+        (proxy._deadline, proxy._isIdempotent, proxy._requestId) = (options.Deadline, options.Idempotent, options.RequestId);
         return (T)(object)proxy;
     }
 
@@ -50,7 +58,7 @@ internal class ContractProxy : DispatchProxy
     public ValueTask<RequestResult> SendAsync(
         byte[] payload, bool isReadOnly, RequestContext? context, CallAttempts? attempts, CancellationToken cancellationToken)
     {
-        var options = isReadOnly ? _options with { IsReadOnly = true, Idempotent = true } : _options with { Attempts = attempts };
+        var options = isReadOnly ? Options with { IsReadOnly = true, Idempotent = true } : Options with { Attempts = attempts };
         return Sender.SendAsync(Service, Key, payload, options with { Context = context }, cancellationToken);
     }
 
@@ -58,7 +66,7 @@ internal class ContractProxy : DispatchProxy
     public ValueTask<RequestResult> ContinueAsync(
         string method, StreamRequest request, RequestContext? context, CancellationToken cancellationToken)
     {
-        var options = _options with { IsReadOnly = true, Idempotent = false, RequestId = null, PinnedTo = request.Node, Context = context };
+        var options = Options with { IsReadOnly = true, Idempotent = false, RequestId = null, PinnedTo = request.Node, Context = context };
         return Sender.SendAsync(Service, Key, request.ToPayload(method), options, cancellationToken);
     }
 

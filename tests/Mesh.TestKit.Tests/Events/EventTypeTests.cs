@@ -35,11 +35,12 @@ public sealed class EventTypeTests(ITestOutputHelper output) : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Publish_AsInterfaceWithoutDerivedTypes_NamesTheAttribute()
+    public async Task Publish_AsInterfaceWithoutDerivedTypes_UsesTheTopicOfTheValue()
     {
-        var refusal = await Assert.ThrowsAsync<MeshException>(() => Desk.Publish("interface").AsTask());
+        await Desk.Publish("interface");
+        await _test.AdvanceUntilAsync(() => _test.Calls.Received.Count == 1, TimeSpan.FromSeconds(1));
 
-        Mentions.All(refusal.Message.Split('\n').First(line => line.Contains("published")), "IDomainEvent", "JsonDerivedType");
+        Assert.Equal(["17 4"], _test.Calls.Received);
     }
 
     [Theory]

@@ -150,7 +150,7 @@ public sealed class SubscriberTests(ITestOutputHelper output) : NewspaperTests(o
         Action<MeshBuilder> services = AddAll;
         await using var cluster = await StartAsync(isStored: true, nodes: 1, mesh => services(mesh));
         await cluster.StopNode("node1");
-        services = mesh => mesh.AddService<IPaper, PaperService>().AddService<IEmptyArchive, EmptyArchive>();
+        services = mesh => mesh.AddService<IPaper, PaperService>().AddService<IEmptyArchive, EmptyArchive>(empty => empty.State = "memory");
         await cluster.StartNode();
 
         await cluster.Get<IPaper>("times").Print("one");

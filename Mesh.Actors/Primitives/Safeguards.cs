@@ -48,6 +48,9 @@ internal sealed record Safeguards
     /// <summary>A method sees the entries of collections only together with the state of the same commit.</summary>
     public bool ReadsOneCommit { get; init; } = true;
 
+    /// <summary>A key that stops waits for a take behind a claim or commit, and releases the messages of that take.</summary>
+    public bool ReleasesTakesAhead { get; init; } = true;
+
     /// <summary>The safeguards of the store. Only table transactions, simulations and the fault suite read them.</summary>
     public StoreSafeguards Store { get; init; } = StoreSafeguards.All;
 

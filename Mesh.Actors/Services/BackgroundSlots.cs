@@ -67,6 +67,22 @@ internal sealed class BackgroundSlots(int limit, Action<IThreadPoolWorkItem> sch
         }
     }
 
+    /// <summary>Tries to take a slot for work that is still being stored. After a success, <see cref="Release"/> must follow.</summary>
+    /// <remarks>Half of the slots stay free, so that a commit that hangs cannot stop the service's other keys.</remarks>
+    public bool TryReserve()
+    {
+        lock (_lock)
+        {
+            if (_running >= limit / 2)
+            {
+                return false;
+            }
+
+            _running++;
+            return true;
+        }
+    }
+
     /// <summary>Passes a slot to the key that has waited longest.</summary>
     public void Release()
     {

@@ -1,4 +1,5 @@
 using Mesh.Contracts;
+using Mesh.Storage;
 
 namespace Mesh.Services;
 
@@ -32,6 +33,12 @@ internal interface IKeyHandler
     void Prefetch()
     {
     }
+
+    /// <summary>
+    /// Reserves a mailbox turn for the messages of another key's commit. Returns the take to send behind that commit, or null if this key
+    /// could not start the messages at once. Any thread may call it.
+    /// </summary>
+    MailboxTake? TryReserveTake() => null;
 
     /// <summary>Answers a request that timed out behind one that waits for the store.</summary>
     Reply RefuseForStore() => throw new NotSupportedException("There is no store.");

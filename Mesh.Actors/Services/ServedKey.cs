@@ -11,6 +11,12 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>The name of its service.</summary>
     public string Service => host.Definition.Name;
 
+    /// <summary>The host of its service.</summary>
+    public KeyedHost Host => host;
+
+    /// <summary>Whether a request that changes the key would start at once.</summary>
+    public bool IsIdle => activation.GetRunning() is null && !activation.IsClosed;
+
     /// <summary>The settings of its service.</summary>
     public ServiceDefinition Definition => host.Definition;
 

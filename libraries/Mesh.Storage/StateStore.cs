@@ -47,9 +47,11 @@ internal sealed class StateStore : IAsyncDisposable
         _sends = new GroupRunner(
             group => SendEntry.RunAsync(Inbox, group, DueClock), Math.Min(Senders, database.Writers), options.MaxWaiting, options.Clock);
         _claims = new GroupRunner(
-            group => ClaimEntry.RunAsync(database, group), Math.Min(Claimers, database.Writers), options.MaxWaiting, options.Clock);
+            group => ClaimEntry.RunAsync(database, group, DueClock),
+            Math.Min(Claimers, database.Writers), options.MaxWaiting, options.Clock);
         _commits = new GroupRunner(
-            group => CommitEntry.RunAsync(database, group, options.Together), database.Writers, options.MaxWaiting, options.Clock);
+            group => CommitEntry.RunAsync(database, group, options.Together, DueClock),
+            database.Writers, options.MaxWaiting, options.Clock);
         _takes = new GroupRunner(
             group => TakeEntry.RunAsync(database, group, DueClock),
             Math.Min(Takers, database.Writers), options.MaxWaiting, options.Clock);
@@ -130,14 +132,14 @@ internal sealed class StateStore : IAsyncDisposable
     /// <summary>Makes the caller the only one who may write a key, and loads it. Waits for a commit of the key that is under way.</summary>
     /// <exception cref="StoreRefusedException">The key can't be stored: it is too long, or not valid Unicode.</exception>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time, or too many wait for it.</exception>
-    public async Task<ClaimedKey> ClaimAsync(DurableKey key, CancellationToken giveUp)
+    public async Task<ClaimedKey> ClaimAsync(DurableKey key, CancellationToken giveUp, TakeOffer? firstBatch = null)
     {
         if (key.Fault() is { } fault)
         {
             throw new StoreRefusedException(fault);
         }
 
-        var entry = new ClaimEntry(key, _options.NewClaim(), _options.Resumption, giveUp);
+        var entry = new ClaimEntry(key, _options.NewClaim(), _options.Resumption, giveUp) { FirstBatch = firstBatch };
         return await RunAsync(_claims, entry, entry.Result).ConfigureAwait(false);
     }
 

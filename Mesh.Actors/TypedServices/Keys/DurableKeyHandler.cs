@@ -20,6 +20,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
         _mailbox = new(_context);
         _requests = new(_context, _mailbox);
         _reads = new(_context);
+        store.Receivers.Add(served.Host);
     }
 
     /// <inheritdoc/>
@@ -71,6 +72,9 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
 
         return true;
     }
+
+    /// <inheritdoc/>
+    public MailboxTake? TryReserveTake() => _mailbox.TryReserveTake();
 
     /// <inheritdoc/>
     public Reply RefuseForStore()

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.Services;
+using Mesh.Storage;
 
 namespace Mesh.TypedServices;
 
@@ -26,6 +27,8 @@ internal sealed class LiveKeyHandler(ActiveKey key, IKeyHandler inner, ServedKey
     public bool TryRunDueReminders() => key.IsKept && ((IReminderWatch)inner).TryRunDueReminders();
 
     public void Prefetch() => inner.Prefetch();
+
+    public MailboxTake? TryReserveTake() => inner.TryReserveTake();
 
     public Reply RefuseForStore() => inner.RefuseForStore();
 

@@ -1,3 +1,4 @@
+using Mesh.Configuration;
 using Mesh.Storage;
 
 namespace Mesh.TypedServices;
@@ -19,6 +20,20 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     private NodeStore Store => context.Store;
 
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
+
+    /// <summary>Under strict order, a failed message may block the batch, so such a key takes only in its turn.</summary>
+    private bool MayTakeAhead => context.Served.Definition.MessageOrder != MessageOrder.Strict;
+
+    /// <inheritdoc cref="Services.IKeyHandler.TryReserveTake"/>
+    /// <remarks>A key that uses tables may have to wait for a connection, so its messages are not taken before its turn.</remarks>
+    public MailboxTake? TryReserveTake()
+    {
+        var canStart = MayTakeAhead && !context.UsesTables && !IsWaiting && context.Served.IsIdle && context.Served.IsHere
+            && Store.Connection.Sharing.RunsMail(context.Key.Service);
+        return canStart && context.StoredKey.Loaded is { } loaded
+            ? Turns.TryReserve(loaded.Version.Claim, _processors?.Messages.Limit ?? MailboxBatch.FirstLimit)
+            : null;
+    }
 
     /// <summary>Schedules a mailbox turn without waiting for it. Thread-safe.</summary>
     public void RequestTurn() => _ = Turns.RequestAsync();
@@ -66,14 +81,22 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
                 }
 
-                if (turn.IsTimeUp)
+                // A batch that was taken ahead is marked as started, so it must not wait for another turn.
+                if (turn.IsTimeUp && !Turns.Ahead.HasBatch)
                 {
-                    RequestTurn();
+                    if (!turn.HasEmptiedMailbox || context.StoredKey.LastKnown?.Column.NextDue <= Store.Clock.GetUtcNow())
+                    {
+                        RequestTurn();
+                    }
+
                     break;
                 }
 
-                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
-                var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
+                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping, Store.Deadlines);
+                var firstBatch = MayTakeAhead && !foundWork && context.StoredKey.LastKnown is null
+                    ? Turns.Ahead.Offer(messages.Limit)
+                    : null;
+                var (loaded, rejection) = await context.LoadAsync(request, deadline, firstBatch).ConfigureAwait(false);
                 if (loaded is null)
                 {
                     return rejection;
@@ -93,6 +116,11 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 if (result.Value.Outcome is not (CommitOutcome.Committed or CommitOutcome.Refused))
                 {
                     return StoreReplies.FromCommit(result.Value, Reply.Empty);
+                }
+
+                if (isReminderStep)
+                {
+                    Turns.Ahead.Expire(); // the reminder may have used up the turn's time limit
                 }
 
                 foundWork = true;
@@ -115,10 +143,22 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         {
             return await HandleUnreadableKeyAsync(messages, exception).ConfigureAwait(false);
         }
+        finally
+        {
+            Turns.Ahead.Expire();
+        }
     }
 
     /// <summary>Hands unprocessed messages back to the store. Called after the key's last turn.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) => _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
+    public Task StopAsync(CancellationToken cancellationToken)
+    {
+        if (Volatile.Read(ref _turns) is { Ahead.IsPending: true })
+        {
+            _processors ??= CreateProcessors();
+        }
+
+        return _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
+    }
 
     /// <summary>Deletes the key if it has expired, or moves its expiry. Returns null if there is nothing to do.</summary>
     private async Task<CommitResult?> ExpireAsync(LoadedState<TState> loaded, StoreDeadline deadline)
@@ -157,6 +197,8 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
         var created = new MailboxTurns(context.Key, context.Served, Store.Clock, Store.Log)
         {
             Budget = context.UsesTables ? Store.ConnectionBudget : null,
+            Ahead = new(context.Key, context.Served, Store.Store.Resumption),
+            Notices = Store.Notices,
         };
         return Interlocked.CompareExchange(ref _turns, created, null) ?? created;
     }
@@ -164,7 +206,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     private Processors CreateProcessors()
     {
         var suspectGate = new SuspectGate(Store.Suspects, Turns.RequestAsync, Store.Clock, Store.Store.Resumption, context.Stopping);
-        return new(new(context, suspectGate), new(context, suspectGate), suspectGate);
+        return new(new(context, suspectGate, Turns.Ahead), new(context, suspectGate), suspectGate);
     }
 
     private sealed record Processors(MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders, SuspectGate SuspectGate);

@@ -60,6 +60,8 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     public FailingReminders FailingReminders { get; }
 
+    public LocalReceivers Receivers { get; } = new();
+
     public SendCounts Sends { get; } = new();
 
     public UnclaimedReads UnclaimedReads { get; } = new();
@@ -144,6 +146,9 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
     public bool ReadsAwaitCommits => _node.Safeguards.ReadsAwaitCommits;
+
+    /// <inheritdoc cref="Safeguards.ReleasesTakesAhead"/>
+    public bool ReleasesTakesAhead => _node.Safeguards.ReleasesTakesAhead;
 
     /// <inheritdoc cref="Safeguards.LiveObjects"/>
     public bool GuardsLiveObjects => _node.Safeguards.LiveObjects;

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
 using Mesh.Services;
+using Mesh.Storage;
 
 namespace Mesh.Tests.Simulation.Bank;
 
@@ -11,6 +12,8 @@ internal sealed class GuardedKey(IKeyHandler key, Func<bool> serves) : IKeyHandl
     public bool IsStored => key.IsStored;
 
     public bool AwaitsStore => key.AwaitsStore;
+
+    public MailboxTake? TryReserveTake() => key.TryReserveTake();
 
     public Reply RefuseForStore() => key.RefuseForStore();
 

@@ -4,7 +4,7 @@ using Mesh.Storage;
 namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>The connections of one process to the database.</summary>
-internal sealed class StoreConnection(World world, StoreServer server, WorldProcess process) : IStateDatabase
+internal sealed class StoreConnection(World world, StoreServer server, WorldProcess process) : IStateDatabase, IPipelinedTakes
 {
     private static readonly TimeSpan ConnectTime = TimeSpan.FromMilliseconds(5);
 
@@ -28,17 +28,26 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public IIndexTables Indexes => new StoreRows(this, server);
 
+    public IPipelinedTakes? PipelinedTakes => server.Safeguards is { OneTransaction: true, RowsInCommit: true } ? this : null;
+
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
-    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => RunAsync(database =>
+    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => RunAsync(database => ClaimAsync(database, keys));
+
+    public Task<(IReadOnlyList<StoredState> Result, IReadOnlyList<IReadOnlyList<StoredMessage>> Batches)> ClaimAndTakeAsync(
+        IReadOnlyList<KeyClaim> keys, IReadOnlyList<MailboxTake> takes, DateTimeOffset now) =>
+        RunAndTakeAsync(database => ClaimAsync(database, keys), isSynced: false, takes, now);
+
+    public Task<(IReadOnlyList<bool> Result, IReadOnlyList<IReadOnlyList<StoredMessage>> Batches)> CommitAndTakeAsync(
+        IReadOnlyList<KeyCommit> commits, IReadOnlyList<MailboxTake> takes, DateTimeOffset now)
     {
-        keys.ToList().ForEach(key => world.Trace.Add($"claimed for {process.Name}: {key.Key.Key}"));
-        return database.ClaimAsync(keys);
-    });
+        commits = AsSentByBuild(commits);
+        return RunAndTakeAsync(database => CommitAsync(database, commits), isSynced: server.Safeguards.SeparateTakes, takes, now);
+    }
 
     public async Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
     {
-        commits = server.LacksIndexes(process) ? [.. commits.Select(commit => commit with { IndexValues = [] })] : commits;
+        commits = AsSentByBuild(commits);
         if (server.Safeguards.OneTransaction)
         {
             var committed = await RunAsync(database => CommitAsync(database, commits), isSynced: true);
@@ -96,6 +105,42 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
         }
 
         _underWay.Clear();
+    }
+
+    private IReadOnlyList<KeyCommit> AsSentByBuild(IReadOnlyList<KeyCommit> commits) =>
+        server.LacksIndexes(process) ? [.. commits.Select(commit => commit with { IndexValues = [] })] : commits;
+
+    /// <summary>Other transactions and faults can come between the two transactions.</summary>
+    private async Task<(T, IReadOnlyList<IReadOnlyList<StoredMessage>>)> RunAndTakeAsync<T>(
+        Func<IStateDatabase, Task<T>> first, bool isSynced, IReadOnlyList<MailboxTake> takes, DateTimeOffset now)
+    {
+        var result = await RunAsync(first, isSynced);
+        if (!server.IsUp)
+        {
+            _isCut = true;
+            throw new DatabaseException(DatabaseFault.InDoubt, "the connection was cut");
+        }
+
+        return (result, await RunAsync(async database =>
+        {
+            var batches = new List<IReadOnlyList<StoredMessage>>();
+            foreach (var take in takes)
+            {
+                var row = server.Tables.Read(take.Key);
+                var isSkipped = row is null || row.Claim != take.Claim || row.Stored.Wake <= now;
+                batches.Add(isSkipped ? [] : (await database.TakeAsync([take.Key], now, [take.Limit]))[0]);
+                world.Trace.Add($"taken ahead for {process.Name}: {take.Key.Key} {batches[^1].Count}");
+                server.OnTakenAhead(take, batches[^1]);
+            }
+
+            return batches;
+        }));
+    }
+
+    private Task<IReadOnlyList<StoredState>> ClaimAsync(IStateDatabase database, IReadOnlyList<KeyClaim> keys)
+    {
+        keys.ToList().ForEach(key => world.Trace.Add($"claimed for {process.Name}: {key.Key.Key}"));
+        return database.ClaimAsync(keys);
     }
 
     private async Task<IReadOnlyList<bool>> CommitAsync(IStateDatabase database, IReadOnlyList<KeyCommit> commits)

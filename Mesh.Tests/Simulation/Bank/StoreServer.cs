@@ -26,6 +26,9 @@ internal sealed class StoreServer(World world, StoreSafeguards safeguards)
     /// <summary>Whether a process currently commits as a build without indexes would.</summary>
     public Func<WorldProcess, bool> LacksIndexes { get; set; } = _ => false;
 
+    /// <summary>Called when a take behind a claim or commit has run, before its answer arrives.</summary>
+    public Action<MailboxTake, IReadOnlyList<StoredMessage>> OnTakenAhead { get; set; } = (_, _) => { };
+
     /// <summary>The wrong results that queries have returned.</summary>
     public List<string> Violations { get; } = [];
 

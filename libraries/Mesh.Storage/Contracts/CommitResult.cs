@@ -33,6 +33,9 @@ internal readonly record struct CommitResult(CommitOutcome Outcome, string? Deta
     /// <summary>Whether the commit was not sent, because the mailbox of a receiver is full.</summary>
     public bool IsMailboxFull { get; init; }
 
+    /// <summary>The keys that a take behind this commit has woken, and that need no notification; null for none.</summary>
+    public IReadOnlySet<DurableKey>? WokenKeys { get; init; }
+
     /// <summary>
     /// The application's transaction was rolled back (<see cref="CommitOutcome.Unavailable"/>), for example after a deadlock, or its
     /// outcome is unknown (<see cref="CommitOutcome.InDoubt"/>). The store may be healthy, and running the method again can succeed.

@@ -34,6 +34,9 @@ internal interface IStateDatabase : IAsyncDisposable
     /// <summary>The inbox for messages from outside a key's commit; null if the database has none. Available once it is open.</summary>
     IInboxTable? Inbox => null;
 
+    /// <summary>Takes that share a round trip with a claim or a commit; null if the database is in this process.</summary>
+    IPipelinedTakes? PipelinedTakes => null;
+
     /// <summary>The collections of keys. Available once the database is open.</summary>
     ICollectionTables Collections { get; }
 

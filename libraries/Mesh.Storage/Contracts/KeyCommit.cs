@@ -54,6 +54,12 @@ internal sealed record KeyCommit
     /// <summary>The open transaction with the changes to the application's tables; null for none. Such a commit joins no group.</summary>
     public IApplicationTransaction? Transaction { get; init; }
 
+    /// <summary>Offers to take the key's next batch behind this commit; null for no offer.</summary>
+    public TakeOffer? NextBatch { get; init; }
+
+    /// <summary>Called for the receivers of <see cref="Sent"/> just before the commit is sent. Returns a take for an idle key.</summary>
+    public Func<DurableKey, MailboxTake?>? ReserveReceiver { get; init; }
+
     /// <summary>
     /// Whether the commit was sent to the database and may have been stored. Other readers can then see its changes before the key's owner
     /// knows the outcome.

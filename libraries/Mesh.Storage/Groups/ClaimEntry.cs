@@ -9,14 +9,30 @@ internal sealed class ClaimEntry(DurableKey key, long claim, TaskCreationOptions
     /// <summary>What the caller waits for.</summary>
     public Task<ClaimedKey> Result => _result.Task;
 
+    /// <summary>Only the first attempt uses the offer, so that a take that keeps failing cannot fail the claim.</summary>
+    public TakeOffer? FirstBatch { private get; set; }
+
     /// <inheritdoc/>
     public override bool IsDone => _result.Task.IsCompleted;
 
     /// <summary>Claims a group in one transaction. To claim a key twice does no harm, so a lost connection leaves no doubt.</summary>
-    public static async Task RunAsync(IStateDatabase database, IReadOnlyList<GroupEntry> group)
+    public static async Task RunAsync(IStateDatabase database, IReadOnlyList<GroupEntry> group, TimeProvider clock)
     {
         var entries = group.Cast<ClaimEntry>().ToList();
-        var stored = await database.ClaimAsync(entries.ConvertAll(entry => entry.Claim)).ConfigureAwait(false);
+        var claims = entries.ConvertAll(entry => entry.Claim);
+        var takes = new GroupTakes();
+        if (database.PipelinedTakes is not null)
+        {
+            foreach (var entry in entries)
+            {
+                takes.Add(entry.FirstBatch?.Invoke(entry.Claim.Claim));
+                entry.FirstBatch = null;
+            }
+        }
+
+        var stored = takes.IsEmpty
+            ? await database.ClaimAsync(claims).ConfigureAwait(false)
+            : await takes.RunAsync(all => database.PipelinedTakes!.ClaimAndTakeAsync(claims, all, clock.GetUtcNow())).ConfigureAwait(false);
         for (var index = 0; index < entries.Count; index++)
         {
             entries[index]._result.TrySetResult(new ClaimedKey(entries[index].Claim.Claim, stored[index]));

@@ -5,6 +5,7 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
     : GroupEntry(commit.Before.Key, commit.Bytes, giveUp)
 {
     private readonly TaskCompletionSource<CommitResult> _result = new(resumption);
+    private bool _wasAttempted;
 
     /// <summary>What the caller waits for.</summary>
     public Task<CommitResult> Result => _result.Task;
@@ -23,14 +24,25 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
     /// <param name="database">The database.</param>
     /// <param name="group">The group.</param>
     /// <param name="together">See <see cref="StoreOptions.Together"/>.</param>
-    public static async Task RunAsync(IStateDatabase database, IReadOnlyList<GroupEntry> group, Action<Action> together)
+    /// <param name="clock">Decides which messages are due.</param>
+    public static async Task RunAsync(IStateDatabase database, IReadOnlyList<GroupEntry> group, Action<Action> together, TimeProvider clock)
     {
         var entries = group.Cast<CommitEntry>().ToList();
         IReadOnlyList<bool> stored;
         entries.ForEach(entry => entry.Commit.MayBeSeen = true);
+        var commits = entries.ConvertAll(entry => entry.Commit);
+        var takes = new GroupTakes();
+        if (database.PipelinedTakes is not null)
+        {
+            entries.ForEach(entry => entry.ReserveTakes(takes));
+        }
+
         try
         {
-            stored = await database.CommitAsync(entries.ConvertAll(entry => entry.Commit)).ConfigureAwait(false);
+            var attempt = takes.IsEmpty
+                ? database.CommitAsync(commits)
+                : takes.RunAsync(all => database.PipelinedTakes!.CommitAndTakeAsync(commits, all, clock.GetUtcNow()));
+            stored = await attempt.ConfigureAwait(false);
         }
         catch (DatabaseException failure)
         {
@@ -43,9 +55,13 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
         {
             for (var index = 0; index < entries.Count; index++)
             {
-                if (stored[index] || !entries[index].IsInDoubt)
+                if (stored[index])
                 {
-                    entries[index].End(stored[index] ? CommitOutcome.Committed : CommitOutcome.ClaimLost);
+                    entries[index]._result.TrySetResult(new(CommitOutcome.Committed) { WokenKeys = takes.WokenKeys });
+                }
+                else if (!entries[index].IsInDoubt)
+                {
+                    entries[index].End(CommitOutcome.ClaimLost);
                 }
             }
         });
@@ -79,6 +95,26 @@ internal sealed class CommitEntry(KeyCommit commit, TaskCreationOptions resumpti
     public override void Fail(Exception mistake) => _result.TrySetException(mistake);
 
     private KeyCommit Commit { get; } = commit;
+
+    /// <summary>Only the first attempt has takes, so that a take that keeps failing cannot fail the commit.</summary>
+    private void ReserveTakes(GroupTakes takes)
+    {
+        if (_wasAttempted)
+        {
+            return;
+        }
+
+        _wasAttempted = true;
+        if (takes.HasRoom)
+        {
+            takes.Add(Commit.NextBatch?.Invoke(Commit.Before.Claim));
+        }
+
+        for (var index = 0; index < Commit.Sent.Count && takes.HasRoom; index++)
+        {
+            takes.Add(Commit.ReserveReceiver?.Invoke(Commit.Sent[index].To));
+        }
+    }
 
     private void End(CommitOutcome outcome, string? why = null) =>
         _result.TrySetResult(new CommitResult(outcome, why is null ? null : $"Failed to store {Key}: {why}."));

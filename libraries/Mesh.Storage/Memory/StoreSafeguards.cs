@@ -30,6 +30,9 @@ internal sealed record StoreSafeguards
     /// <summary>Messages are returned in the order in which they were sent.</summary>
     public bool Order { get; init; } = true;
 
+    /// <summary>A take behind a commit has its own transaction, so that the commit still waits for the disk.</summary>
+    public bool SeparateTakes { get; init; } = true;
+
     /// <summary>The entries of collections and the values of indexes are stored in the same transaction as the state.</summary>
     public bool RowsInCommit { get; init; } = true;
 

@@ -70,43 +70,17 @@ internal sealed class PostgresConnections : IAsyncDisposable
     /// <summary>Runs a statement, and returns what is read from its rows.</summary>
     /// <inheritdoc cref="PostgresSession.RunAsync{T}"/>
     /// <exception cref="DatabaseException">It failed.</exception>
-    public async Task<T> RunAsync<T>(
-        string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds = 0)
-    {
-        using var untraced = _source.SuppressBackgroundSpans();
-        await using var session = await _sessions.TakeAsync(default).ConfigureAwait(false);
-        try
-        {
-            var result = await (_source.IsPooled
-                ? session.RunPooledAsync(sql, parameters, read, seconds)
-                : session.RunAsync(sql, parameters, read, seconds))
-                .ConfigureAwait(false);
-            Interlocked.Increment(ref _answers);
-            OnAnswered();
-            return result;
-        }
-        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException
-            || (failure is InvalidOperationException && !session.IsOpen)) // Npgsql's keepalive closed it after it was taken
-        {
-            var fault = session.IsOpen && failure is not PostgresException
-                ? PostgresFaults.Cancelled(failure)
-                : PostgresFaults.Explain(failure, session.IsOpen);
-            if (fault.Fault == DatabaseFault.InDoubt)
-            {
-                OnCut();
-                await _sessions.ClearAsync().ConfigureAwait(false);
-                throw fault;
-            }
+    public Task<T> RunAsync<T>(
+        string sql, Action<NpgsqlParameterCollection> parameters, Func<NpgsqlDataReader, Task<T>> read, int seconds = 0) => UseSessionAsync(
+        session => IsPooled ? session.RunPooledAsync(sql, parameters, read, seconds) : session.RunAsync(sql, parameters, read, seconds));
 
-            Interlocked.Increment(ref _answers);
-            if (failure is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
-            {
-                await ClearAsync().ConfigureAwait(false); // it is a replica by now: look for the primary
-            }
+    /// <summary>Runs a statement, and returns what is read from its rows.</summary>
+    /// <exception cref="DatabaseException">The statement failed.</exception>
+    public Task<T> RunAsync<T>(SqlStatement<T> statement) => RunAsync(statement.Sql, statement.AddParameters, statement.ReadAsync);
 
-            throw fault;
-        }
-    }
+    /// <inheritdoc cref="PostgresSession.RunPipelineAsync"/>
+    public Task<(TFirst, TSecond)> RunPipelineAsync<TFirst, TSecond>(SqlStatement<TFirst> first, SqlStatement<TSecond> second) =>
+        UseSessionAsync(session => session.RunPipelineAsync(first, second, IsPooled));
 
     /// <summary>Runs a batch on a connection of the application, with the same rules for overdue statements and standbys.</summary>
     /// <exception cref="DatabaseException">The server stopped waiting for a standby.</exception>
@@ -193,6 +167,40 @@ internal sealed class PostgresConnections : IAsyncDisposable
         await _reserved.DisposeAsync().ConfigureAwait(false);
         await _reserve.DisposeAsync().ConfigureAwait(false);
         await _source.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private async Task<T> UseSessionAsync<T>(Func<PostgresSession, Task<T>> run)
+    {
+        using var untraced = _source.SuppressBackgroundSpans();
+        await using var session = await _sessions.TakeAsync(default).ConfigureAwait(false);
+        try
+        {
+            var result = await run(session).ConfigureAwait(false);
+            Interlocked.Increment(ref _answers);
+            OnAnswered();
+            return result;
+        }
+        catch (Exception failure) when (failure is NpgsqlException or TimeoutException or IOException or OperationCanceledException
+            || (failure is InvalidOperationException && !session.IsOpen)) // Npgsql's keepalive closed it after it was taken
+        {
+            var fault = session.IsOpen && failure is not PostgresException
+                ? PostgresFaults.Cancelled(failure)
+                : PostgresFaults.Explain(failure, session.IsOpen);
+            if (fault.Fault == DatabaseFault.InDoubt)
+            {
+                OnCut();
+                await _sessions.ClearAsync().ConfigureAwait(false);
+                throw fault;
+            }
+
+            Interlocked.Increment(ref _answers);
+            if (failure is PostgresException { SqlState: PostgresErrorCodes.ReadOnlySqlTransaction })
+            {
+                await ClearAsync().ConfigureAwait(false); // it is a replica by now: look for the primary
+            }
+
+            throw fault;
+        }
     }
 
     private void OnCut() => Volatile.Write(ref _isCut, true);

@@ -4,7 +4,7 @@ using NpgsqlTypes;
 namespace Mesh.Storage.Postgres;
 
 /// <summary>Durable keys in PostgreSQL, which any number of processes may share.</summary>
-internal sealed class PostgresDatabase : IStateDatabase
+internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
 {
     private const int MinWriters = 2, MaxWriters = 4;
     private const int ConnectionsForOtherWork = 7; // two each for claims, mailboxes and reads or comparisons, and one for background jobs
@@ -61,6 +61,9 @@ internal sealed class PostgresDatabase : IStateDatabase
     public IInboxTable Inbox => _inbox;
 
     /// <inheritdoc/>
+    public IPipelinedTakes PipelinedTakes => this;
+
+    /// <inheritdoc/>
     public ICollectionTables Collections => new PostgresCollections(_connections);
 
     /// <inheritdoc/>
@@ -101,31 +104,20 @@ internal sealed class PostgresDatabase : IStateDatabase
         cancellationToken);
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => _connections.RunAsync<IReadOnlyList<StoredState>>(
-        PostgresStatements.Claim,
-        parameters =>
-        {
-            CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Service);
-            CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Key);
-            CommitArrays.Add(parameters, NpgsqlDbType.Bigint, keys, key => key.Claim);
-        },
-        async rows =>
-        {
-            var stored = new Dictionary<DurableKey, StoredState>(keys.Count);
-            while (await rows.ReadAsync().ConfigureAwait(false))
-            {
-                stored[new DurableKey(rows.GetString(0), rows.GetString(1))] = ReadState(rows, 2);
-            }
-
-            return [.. keys.Select(key => stored[key.Key])];
-        });
+    public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys) => _connections.RunAsync(CreateClaim(keys));
 
     /// <inheritdoc/>
-    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
-    {
-        var group = CommitArrays.Of(commits);
-        return RunAsync(StatementOf(group), commits, group);
-    }
+    public Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits) => _connections.RunAsync(CreateCommit(commits));
+
+    /// <inheritdoc/>
+    public Task<(IReadOnlyList<StoredState> Result, IReadOnlyList<IReadOnlyList<StoredMessage>> Batches)> ClaimAndTakeAsync(
+        IReadOnlyList<KeyClaim> keys, IReadOnlyList<MailboxTake> takes, DateTimeOffset now) =>
+        _connections.RunPipelineAsync(CreateClaim(keys), PostgresMailboxes.CreateTake(takes, now));
+
+    /// <inheritdoc/>
+    public Task<(IReadOnlyList<bool> Result, IReadOnlyList<IReadOnlyList<StoredMessage>> Batches)> CommitAndTakeAsync(
+        IReadOnlyList<KeyCommit> commits, IReadOnlyList<MailboxTake> takes, DateTimeOffset now) =>
+        _connections.RunPipelineAsync(CreateCommit(commits), PostgresMailboxes.CreateTake(takes, now));
 
     /// <summary>Returns the statement for one commit, as part of a batch.</summary>
     /// <param name="commit">The commit.</param>
@@ -285,6 +277,29 @@ internal sealed class PostgresDatabase : IStateDatabase
             : null,
         seconds);
 
-    private Task<IReadOnlyList<bool>> RunAsync(string sql, IReadOnlyList<KeyCommit> commits, CommitGroup group) =>
-        _connections.RunAsync(sql, parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
+    private static SqlStatement<IReadOnlyList<StoredState>> CreateClaim(IReadOnlyList<KeyClaim> keys) => new(
+        PostgresStatements.Claim,
+        parameters =>
+        {
+            CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Service);
+            CommitArrays.Add(parameters, NpgsqlDbType.Text, keys, key => key.Key.Key);
+            CommitArrays.Add(parameters, NpgsqlDbType.Bigint, keys, key => key.Claim);
+        },
+        async rows =>
+        {
+            var stored = new Dictionary<DurableKey, StoredState>(keys.Count);
+            while (await rows.ReadAsync().ConfigureAwait(false))
+            {
+                stored[new DurableKey(rows.GetString(0), rows.GetString(1))] = ReadState(rows, 2);
+            }
+
+            return [.. keys.Select(key => stored[key.Key])];
+        });
+
+    private SqlStatement<IReadOnlyList<bool>> CreateCommit(IReadOnlyList<KeyCommit> commits)
+    {
+        var group = CommitArrays.Of(commits);
+        return new(
+            StatementOf(group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
+    }
 }

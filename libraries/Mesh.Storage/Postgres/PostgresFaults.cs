@@ -47,6 +47,10 @@ internal static class PostgresFaults
     public static DatabaseException Cancelled(Exception failure) =>
         new(DatabaseFault.Delayed, "PostgreSQL did not answer in time", failure);
 
+    /// <summary>A pipeline failed during or after the commit of its first statement.</summary>
+    public static DatabaseException PipelineFailed(Exception failure) =>
+        new(DatabaseFault.InDoubt, $"PostgreSQL failed during a commit, or while reading messages after it: {Words(failure)}", failure);
+
     /// <summary>No connection could be made.</summary>
     public static DatabaseException ExplainConnecting(Exception failure)
     {

@@ -11,24 +11,15 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     /// Each search can use only one index. With <c>key = k.key</c>, the primary key would also have the order of the ready messages.
     /// With <c>due &lt;= $3</c>, the index of the whole service's due messages would apply; the planner cannot infer that from a pair.
     /// </remarks>
-    public const string Take = """
-        with unsynced as (select set_config('synchronous_commit', 'off', true)), found as materialized (
-          select k.n, m.seq, m.method, m.body, m.tries, m.id
-            from unsynced, unnest($1, $2, $4) with ordinality as k(service, key, most, n) cross join lateral (
-              select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
-                from ((select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key between k.key and k.key and not parked order by key, seq limit k.most)
-                      union all
-                      (select * from (select seq, method, body, tries, id from mesh_message
-                        where service = k.service and key = k.key and parked and (due, 0) <= ($3, 0) order by due limit 256) as postponed
-                        order by seq limit k.most)) as waiting
-            ) m
-           where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
-        ), counted as (
-          update mesh_message m set tries = m.tries - 100 from found
-           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])
-        )
-        select n, seq, method, body, tries::integer, id from found order by n, seq
+    public const string Take = $"{TakeFrom} unnest($1, $2, $4) with ordinality as k(service, key, most, n) {TakeBatches}";
+
+    /// <summary>The take of <see cref="IPipelinedTakes"/>. The scalar subquery can use only the primary key.</summary>
+    public const string TakeIfClaimed = $"""
+        {TakeFrom} (
+          select * from unnest($1, $2, $4, $5) with ordinality as i(service, key, most, claim, n)
+           where (select s.claim = i.claim and (s.wake is null or s.wake > $3)
+                    from mesh_state s where s.service = i.service and s.key = i.key)
+        ) as k {TakeBatches}
         """;
 
     public const string Postpone = """
@@ -90,6 +81,29 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             or (select due from mesh_message where service = s.name and due between $2 and $3 order by due, key limit 1) is not null
         """;
 
+    private const string TakeFrom = $"""
+        {PostgresStatements.Unsynced}, found as materialized (
+          select k.n, m.seq, m.method, m.body, m.tries, m.id from unsynced,
+        """;
+
+    private const string TakeBatches = """
+            cross join lateral (
+              select *, row_number() over (order by seq) as place, sum(octet_length(body::text)) over (order by seq) as bytes
+                from ((select seq, method, body, tries, id from mesh_message
+                        where service = k.service and key between k.key and k.key and not parked order by key, seq limit k.most)
+                      union all
+                      (select * from (select seq, method, body, tries, id from mesh_message
+                        where service = k.service and key = k.key and parked and (due, 0) <= ($3, 0) order by due limit 256) as postponed
+                        order by seq limit k.most)) as waiting
+            ) m
+           where m.place <= k.most and m.bytes - octet_length(m.body::text) < 262144
+        ), counted as (
+          update mesh_message m set tries = m.tries - 100 from found
+           where found.tries >= 0 and m.tries >= 0 and m.seq = any (array[found.seq])
+        )
+        select n, seq, method, body, tries::integer, id from found order by n, seq
+        """;
+
     /// <summary>Reads the columns <c>seq</c>, <c>method</c>, <c>body</c>, <c>tries</c> and <c>id</c>.</summary>
     public static StoredMessage ReadMessage(NpgsqlDataReader row, int column) =>
         new(row.GetInt64(column), row.GetString(column + 1), row.GetFieldValue<byte[]>(column + 2), row.GetInt32(column + 3))
@@ -100,7 +114,7 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
     /// <inheritdoc cref="IStateDatabase.TakeAsync"/>
     public Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> TakeAsync(
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits) =>
-        connections.RunAsync<IReadOnlyList<IReadOnlyList<StoredMessage>>>(
+        connections.RunAsync(
             Take,
             parameters =>
             {
@@ -109,17 +123,21 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
                 Add(parameters, now);
                 CommitArrays.Add(parameters, NpgsqlDbType.Bigint, limits, limit => (long)limit);
             },
-            async rows =>
-            {
-                var messages = mailboxes.Select(_ => new List<StoredMessage>()).ToList();
-                while (await rows.ReadAsync().ConfigureAwait(false))
-                {
-                    messages[(int)rows.GetInt64(0) - 1].Add(
-                        ReadMessage(rows, 1));
-                }
+            rows => ReadBatchesAsync(rows, mailboxes.Count));
 
-                return messages;
-            });
+    /// <summary>Returns <see cref="TakeIfClaimed"/> with its parameters.</summary>
+    public static SqlStatement<IReadOnlyList<IReadOnlyList<StoredMessage>>> CreateTake(
+        IReadOnlyList<MailboxTake> takes, DateTimeOffset now) => new(
+        TakeIfClaimed,
+        parameters =>
+        {
+            CommitArrays.Add(parameters, NpgsqlDbType.Text, takes, take => take.Key.Service);
+            CommitArrays.Add(parameters, NpgsqlDbType.Text, takes, take => take.Key.Key);
+            Add(parameters, now);
+            CommitArrays.Add(parameters, NpgsqlDbType.Bigint, takes, take => (long)take.Limit);
+            CommitArrays.Add(parameters, NpgsqlDbType.Bigint, takes, take => take.Claim);
+        },
+        rows => ReadBatchesAsync(rows, takes.Count));
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
     public Task PostponeAsync(DurableKey key, MessageName message, int tries, DateTimeOffset? due) => connections.RunAsync(
@@ -215,6 +233,17 @@ internal sealed class PostgresMailboxes(PostgresConnections connections)
             Add(parameters, until);
         },
         ReadServicesAsync);
+
+    private static async Task<IReadOnlyList<IReadOnlyList<StoredMessage>>> ReadBatchesAsync(NpgsqlDataReader rows, int count)
+    {
+        var batches = Enumerable.Range(0, count).Select(_ => new List<StoredMessage>()).ToList();
+        while (await rows.ReadAsync().ConfigureAwait(false))
+        {
+            batches[(int)rows.GetInt64(0) - 1].Add(ReadMessage(rows, 1));
+        }
+
+        return batches;
+    }
 
     private static async Task<IReadOnlyList<string>> ReadServicesAsync(NpgsqlDataReader rows)
     {

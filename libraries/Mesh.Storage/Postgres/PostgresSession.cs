@@ -77,6 +77,66 @@ internal sealed class PostgresSession : IAsyncDisposable
         }
     }
 
+    /// <summary>Runs two statements in one round trip. The second has its own transaction, and runs only if the first commits.</summary>
+    /// <remarks>
+    /// <c>begin</c> turns the running implicit transaction into one that <c>commit</c> can end. It follows the first statement, so that an
+    /// error in that statement leaves no transaction open. There is only one Sync message, so a pooler sees a single request.
+    /// </remarks>
+    /// <exception cref="DatabaseException">The first statement may have committed, and the session must not be used again.</exception>
+    public async Task<(TFirst, TSecond)> RunPipelineAsync<TFirst, TSecond>(
+        SqlStatement<TFirst> first, SqlStatement<TSecond> second, bool isPooled)
+    {
+        await using var batch = new NpgsqlBatch(Connection) { Timeout = 0 };
+        Add(first);
+        batch.BatchCommands.Add(new NpgsqlBatchCommand("begin"));
+        batch.BatchCommands.Add(new NpgsqlBatchCommand("commit"));
+        Add(second);
+        if (!isPooled)
+        {
+            await batch.PrepareAsync().ConfigureAwait(false);
+        }
+
+        var mayHaveCommitted = false;
+        Begin(batch);
+        try
+        {
+            await using var rows = await batch.ExecuteReaderAsync().ConfigureAwait(false);
+            await SkipSettingsAsync(rows).ConfigureAwait(false);
+            var firstResult = await first.ReadAsync(rows).ConfigureAwait(false);
+            mayHaveCommitted = true;
+            await rows.NextResultAsync().ConfigureAwait(false); // Npgsql skips the statements without columns
+            await SkipSettingsAsync(rows).ConfigureAwait(false);
+            return (firstResult, await ReadAsync(rows, second.ReadAsync).ConfigureAwait(false));
+        }
+        catch (Exception failure) when (mayHaveCommitted && IsOpen && failure is not DatabaseException)
+        {
+            await CloseAsync().ConfigureAwait(false); // a cancellation between begin and commit leaves a failed transaction open
+            throw PostgresFaults.PipelineFailed(failure);
+        }
+        catch (PostgresException failure) when (mayHaveCommitted)
+        {
+            throw new NpgsqlException("an error has closed the connection", failure); // not even "disk full" proves a rollback here
+        }
+        finally
+        {
+            _running = null;
+        }
+
+        void Add<T>(SqlStatement<T> statement)
+        {
+            if (isPooled)
+            {
+                batch.BatchCommands.Add(new NpgsqlBatchCommand(PostgresStatements.SettingsOfTransaction));
+            }
+
+            var command = new NpgsqlBatchCommand(statement.Sql);
+            statement.AddParameters(command.Parameters);
+            batch.BatchCommands.Add(command);
+        }
+
+        Task SkipSettingsAsync(NpgsqlDataReader rows) => isPooled ? rows.NextResultAsync() : Task.CompletedTask;
+    }
+
     /// <summary>Runs a batch whose rows are not needed.</summary>
     public async Task RunAsync(NpgsqlBatch batch)
     {

@@ -14,6 +14,7 @@ namespace Mesh.EntityFrameworkCore.Tests.Fixtures;
 internal static class OfficeApp
 {
     public const string Setting = "ConnectionStrings:office";
+    public const string CountsSetting = "CountsRoundTrips";
 
     public static void Main(string[] args)
     {
@@ -24,7 +25,12 @@ internal static class OfficeApp
         _ = builder.Configuration["OnlySends"] is null ? builder.AddMesh(Configure) : builder.AddMeshOutbox(Configure);
         builder.Build().Run();
 
-        void Configure(MeshBuilder mesh) => AddServices(mesh.UsePostgresCluster(builder.Configuration.GetConnectionString("office")!));
+        void Configure(MeshBuilder mesh)
+        {
+            mesh.UsePostgresCluster(builder.Configuration.GetConnectionString("office")!);
+            Action<MeshBuilder> addServices = builder.Configuration[CountsSetting] is null ? AddServices : AddCountedServices;
+            addServices(mesh);
+        }
     }
 
     public static void AddServices(MeshBuilder mesh) => mesh
@@ -32,6 +38,13 @@ internal static class OfficeApp
         .AddService<IPorter, PorterService>()
         .AddWorkflow<ILetter, LetterJob>(letter => letter.MaxConcurrentSteps = 1)
         .AddLimit("post", limit => limit.Concurrency = 2);
+
+    private static void AddCountedServices(MeshBuilder mesh) => mesh
+        .UseDbContext<OfficeDb>()
+        .AddService<IClerk, ClerkService>()
+        .AddService<IRecruiter, RecruiterService>()
+        .AddWorkflow<IErrand, ErrandJob>()
+        .AddLimit("errands", limit => limit.Concurrency = 2);
 }
 
 public sealed record Employee(int Id);

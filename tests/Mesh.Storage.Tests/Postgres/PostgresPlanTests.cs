@@ -55,6 +55,10 @@ public sealed partial class PostgresPlanTests : StoreTest
                 "mesh_message_key mesh_message_parked mesh_message_pkey",
                 PostgresMailboxes.Take,
                 "text[], text[], timestamptz, bigint[]");
+            await AssertAsync(
+                "mesh_message_key mesh_message_parked mesh_message_pkey mesh_state_pkey",
+                PostgresMailboxes.TakeIfClaimed,
+                "text[], text[], timestamptz, bigint[], bigint[]");
             await AssertAsync("mesh_message_pkey", PostgresMailboxes.Postpone, "bigint, smallint, timestamptz, uuid, text, text");
             await AssertAsync("mesh_message_key mesh_message_parked", PostgresMailboxes.Count, "text, text, bigint");
             await AssertAsync("mesh_message_parked", PostgresMailboxes.FindPostponed, "text, text, timestamptz");

@@ -94,6 +94,8 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await RunKeyAsync(new("cart", $"new{_round}"), (name, operation) => measure($"{name} (cart)", operation));
 
         await measure("Take of a backlog", () => database.TakeAsync([Busy], Now, [16]));
+        await measure(
+            "Claim and take of a backlog", () => database.ClaimAndTakeAsync([new(Busy, 1)], [new(Busy, 1, 16, _ => { })], Now));
         await measure("Take behind parked messages", () => database.TakeAsync([new("job", "broken")], Now, [16]));
         await measure("CountMail of a backlog", () => database.CountMailAsync(Busy, 100));
         await measure("FindPostponed of a backlog", () => database.FindPostponedAsync(Busy, Now));

@@ -29,6 +29,12 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>The budget in which a turn needs a place after it has got its slot; null if the service uses no tables.</summary>
     public ConnectionBudget? Budget { get; init; }
 
+    /// <summary>The key's take behind a claim or a commit. Its batch expires when a turn ends.</summary>
+    public required TakeAhead Ahead { get; init; }
+
+    /// <summary>Notifies the key's owner if a reserved turn fails, because the sender has sent no notification.</summary>
+    public MailNotices? Notices { get; init; }
+
     private TimeSpan Now => clock.Monotonic();
 
     private TimeSpan Timeout => MailRules.GetTurnTimeout(served.Definition.BackgroundTimeout);
@@ -61,6 +67,30 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         return turn.End;
     }
 
+    /// <summary>Reserves a turn and its slot for a take behind a sender's commit; returns null if that turn would have to wait.</summary>
+    /// <remarks>No notification shares a reserved turn, because the take may have run before that message was stored.</remarks>
+    public MailboxTake? TryReserve(long claim, int limit)
+    {
+        MailboxTurn turn;
+        lock (_gate)
+        {
+            if (_current is not null || !served.Background.TryReserve())
+            {
+                return null;
+            }
+
+            _current = turn = new MailboxTurn(this) { IsReserved = true };
+        }
+
+        var take = Ahead.TryBeginIfIdle(claim, limit, hasMessages => EndReservation(turn, hasMessages));
+        if (take is null)
+        {
+            EndReservation(turn, hasMessages: false);
+        }
+
+        return take;
+    }
+
     /// <summary>Called when a turn starts. Later notifications need another turn.</summary>
     public void OnTurnStarted()
     {
@@ -71,6 +101,22 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
                 _next?.Begin();
                 _next = null;
             }
+            else if (_current is { IsReserved: true })
+            {
+                _current.Begin();
+            }
+        }
+    }
+
+    private void EndReservation(MailboxTurn turn, bool hasMessages)
+    {
+        if (hasMessages)
+        {
+            served.Schedule(turn); // this is the store's thread
+        }
+        else
+        {
+            OnReplied(turn, AttemptReply.Replied(ReadOnlyMemory<byte>.Empty));
         }
     }
 
@@ -126,9 +172,14 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     /// <summary>Called when a turn that had a slot has ended, possibly without having begun.</summary>
     private void OnReplied(MailboxTurn turn, in AttemptReply answer)
     {
+        Ahead.Expire();
         turn.Place?.Dispose();
         served.Background.Release();
         OnEnded(turn, answer);
+        if (turn.IsReserved && answer.Outcome != Outcome.Replied)
+        {
+            Notices?.TryAdd(key, isNewMessage: true);
+        }
     }
 
     private void OnEnded(MailboxTurn turn, in AttemptReply answer)
@@ -160,6 +211,8 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         public Task<AttemptReply> End => _end.Task;
 
         public BudgetPlace? Place { get; private set; }
+
+        public bool IsReserved { get; init; }
 
         public bool HasAskedForConnection { get; set; }
 

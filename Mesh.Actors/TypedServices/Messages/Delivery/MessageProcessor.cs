@@ -7,16 +7,22 @@ namespace Mesh.TypedServices;
 /// Runs the messages of a stored key, including the events that it subscribes to. Several messages share one commit. A message that fails
 /// contributes nothing to that commit, and is retried later. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate)
+internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate, TakeAhead ahead)
     where TState : class, new()
 {
     private readonly StoredMailbox _mailbox =
-        new(context.Store.Connection, context.Key, context.Served, context.Store.Clock, context.Store.Log, context.Stopping);
+        new(context.Store.Connection, context.Key, context.Served, context.Store.Clock, context.Store.Log, context.Stopping)
+        {
+            Ahead = ahead,
+        };
 
     // After the store has refused a shared commit, each message up to this sequence number gets its own commit, to find the cause.
     private long _commitSeparatelyUpTo = long.MinValue;
     private MessageName? _suspect; // the suspect that the current batch has run
     private RetryState? _retry;
+
+    /// <inheritdoc cref="StoredMailbox.Limit"/>
+    public int Limit => _mailbox.Limit;
 
     private NodeStore Store => context.Store;
 
@@ -30,7 +36,12 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return null;
         }
 
-        var messages = await _mailbox.TakeAsync(deadline).ConfigureAwait(false);
+        if (ahead.HasBatch)
+        {
+            turn.BeginBatchTakenAhead();
+        }
+
+        var messages = await _mailbox.TakeAsync(loaded.Version.Claim, deadline).ConfigureAwait(false);
 
         // The store has counted a start for each message, including those that this batch does not reach.
         foreach (var message in messages)
@@ -63,7 +74,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Records a failure for each ready message without running it. Under strict order, only the first message fails.</summary>
     public async Task FailWaitingAsync(string detail, StoreDeadline deadline)
     {
-        var messages = await _mailbox.TakeAsync(deadline).ConfigureAwait(false);
+        var messages = await _mailbox.TakeAsync(claim: null, deadline).ConfigureAwait(false);
         foreach (var message in _mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
             var failure = new DeliveryFailure(detail, NeedsOtherVersion: Store.Versions.HasNewerVersion(Key.Service));
@@ -72,7 +83,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     }
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
-    public Task StopAsync(CancellationToken cancellationToken) => _mailbox.ReleaseTakenAsync(cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken) => _mailbox.ReleaseTakenAsync(Store.ReleasesTakesAhead, cancellationToken);
 
     /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
@@ -130,14 +141,21 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         // A full mailbox of a receiver is not a failure of these messages. They wait, and keep their order.
         var outgoing = changes.GetOutgoing();
+        var hasRunAll = messages.Count > 0 && changes.Consumed.Count == messages.Count;
+        var hasMore = !MailboxBatch.IsComplete(messages, _mailbox.Limit)
+            || outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
+        var nextBatch = hasRunAll && hasMore ? OfferNextBatch(turn, messages.Count, isSlow) : null;
         var result = changes.DiffersFrom(loaded)
-            ? await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable).ConfigureAwait(false)
+            ? await context.Committer.CommitBackgroundAsync(loaded, changes, CommitOutcome.Unavailable, nextBatch).ConfigureAwait(false)
             : new(CommitOutcome.Committed);
+        if (result.Outcome != CommitOutcome.Committed)
+        {
+            ahead.Expire(); // the next batch would repeat this one
+        }
+
         if (result.Outcome == CommitOutcome.Committed)
         {
-            turn.HasEmptiedMailbox = messages.Count > 0 && changes.Consumed.Count == messages.Count
-                && MailboxBatch.IsComplete(messages, _mailbox.Limit)
-                && !outgoing.Any(message => message.To == Key); // a key that sends to itself continues in this turn
+            turn.HasEmptiedMailbox = hasRunAll && !hasMore;
             _mailbox.OnConsumed(changes.Consumed, isSlow);
         }
         else if (result.Outcome == CommitOutcome.Refused)
@@ -166,6 +184,12 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         return messages.Count == 0 ? null : result;
     }
+
+    /// <summary>Returns null unless the next batch can start right after the commit, without delaying a caller that waits.</summary>
+    private TakeOffer? OfferNextBatch(RunningTurn turn, int consumed, bool isSlow) =>
+        turn.IsTimeUp || turn.IsStopping || _suspect is not null || _mailbox.HasStrictOrder || context.Served.WaitingCount > 0
+            ? null
+            : ahead.Offer(MailboxBatch.GetNextLimit(_mailbox.Limit, consumed, isSlow));
 
     private async Task<CommitResult> PlanRetryAsync(
         KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing, CommitResult result, OutageCheck outage)

@@ -14,6 +14,7 @@ internal sealed class RunningTurn(
     Request turnRequest, ServiceDefinition settings, TimeProvider clock, CancellationToken stopping, CancellationToken cancellationToken)
 {
     private readonly TimeSpan _endsAt = clock.Monotonic() + MailRules.TurnTime;
+    private TimeSpan? _batchEndsAt;
     private bool _lastCallTimedOut;
     private bool _lastCallWasHandedOver; // cancelled because the key is moving
 
@@ -36,7 +37,10 @@ internal sealed class RunningTurn(
     public bool IsTimeUp => clock.Monotonic() >= _endsAt;
 
     /// <summary>Whether the calls that have run must be committed before another call starts.</summary>
-    public bool MustCommit => IsTimeUp || IsStopping;
+    public bool MustCommit => clock.Monotonic() >= (_batchEndsAt ?? _endsAt) || IsStopping;
+
+    /// <summary>Gives a batch that was taken ahead the time of a whole turn, so that a slow claim or commit does not split it.</summary>
+    public void BeginBatchTakenAhead() => _batchEndsAt = clock.Monotonic() + MailRules.TurnTime;
 
     /// <summary>Calls the method of a message or a reminder. Returns null if it succeeded, or if it refused a sender that awaits the answer.</summary>
     /// <param name="service">Runs the method.</param>

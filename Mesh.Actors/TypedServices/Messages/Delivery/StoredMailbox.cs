@@ -20,6 +20,9 @@ internal sealed class StoredMailbox(
     private readonly TakenMessages _taken = new();
     private bool _wasBlocked; // under strict order: a failed message blocked the mailbox at the last check
 
+    /// <inheritdoc cref="MailboxTurns.Ahead"/>
+    public required TakeAhead Ahead { private get; init; }
+
     /// <summary>The maximum number of messages that the next take returns.</summary>
     public int Limit { get; private set; } = MailboxBatch.FirstLimit;
 
@@ -28,8 +31,19 @@ internal sealed class StoredMailbox(
     /// <summary>
     /// Takes the messages that are ready. Under strict order, takes none while a failed message awaits a retry or is parked.
     /// </summary>
-    public Task<IReadOnlyList<StoredMessage>> TakeAsync(StoreDeadline deadline) =>
-        HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped, Limit);
+    /// <param name="claim">The key's claim; null if the key is not loaded. Another owner may have run a batch of an earlier claim.</param>
+    /// <param name="deadline">Limits the wait.</param>
+    public async ValueTask<IReadOnlyList<StoredMessage>> TakeAsync(long? claim, StoreDeadline deadline)
+    {
+        var batch = await CollectAheadAsync(() => deadline.OrStopped).ConfigureAwait(false);
+        if (batch is { MayRun: true } taken && taken.Claim == claim && taken.Limit == Limit)
+        {
+            return taken.Messages;
+        }
+
+        var take = HasStrictOrder ? TakeInOrderAsync(deadline) : store.Store.TakeAsync(key, deadline.OrStopped, Limit);
+        return await take.ConfigureAwait(false);
+    }
 
     /// <summary>Returns the retry limits of a message. A reminder that was converted in order to be parked keeps its limit.</summary>
     public MailRetries GetRetries(StoredMessage message) =>
@@ -119,10 +133,15 @@ internal sealed class StoredMailbox(
     }
 
     /// <summary>Releases unprocessed messages, so that the key's next owner does not count them as crashes.</summary>
-    public async Task ReleaseTakenAsync(CancellationToken cancellationToken)
+    public async Task ReleaseTakenAsync(bool includesTakeAhead, CancellationToken cancellationToken)
     {
         try
         {
+            if (includesTakeAhead)
+            {
+                await CollectAheadAsync(() => cancellationToken).ConfigureAwait(false);
+            }
+
             foreach (var (message, tries) in HasStrictOrder ? _taken.Unfinished.Take(MailRules.MaxReturnedInOrder) : _taken.Unfinished)
             {
                 var due = MailRules.GetImmediateDueTime(clock.GetUtcNow());
@@ -133,6 +152,17 @@ internal sealed class StoredMailbox(
         {
             // The next owner treats the remaining messages as suspects.
         }
+    }
+
+    private async ValueTask<TakenBatch?> CollectAheadAsync(Func<CancellationToken> getToken)
+    {
+        var batch = await Ahead.CollectAsync(getToken).ConfigureAwait(false);
+        foreach (var message in batch?.Messages ?? [])
+        {
+            _taken.Track(message);
+        }
+
+        return batch;
     }
 
     /// <summary>A sender without access to the key must not be able to block its mailbox, so strict order ignores this message.</summary>

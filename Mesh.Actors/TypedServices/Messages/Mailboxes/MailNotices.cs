@@ -20,12 +20,15 @@ internal sealed class MailNotices(CheckMailbox checkMailbox)
     private readonly Dictionary<DurableKey, Notice> _notices = []; // one for each key
     private int _workers;
 
-    /// <summary>Notifies the receivers of messages.</summary>
-    public void Add(IReadOnlyList<OutgoingMessage> messages)
+    /// <summary>Notifies the receivers of messages, except the keys that the commit has already woken.</summary>
+    public void Add(IReadOnlyList<OutgoingMessage> messages, IReadOnlySet<DurableKey>? wokenKeys = null)
     {
         foreach (var message in messages)
         {
-            TryAdd(message.To, isNewMessage: true);
+            if (wokenKeys?.Contains(message.To) != true)
+            {
+                TryAdd(message.To, isNewMessage: true);
+            }
         }
     }
 

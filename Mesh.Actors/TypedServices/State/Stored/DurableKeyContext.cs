@@ -94,7 +94,8 @@ internal sealed class DurableKeyContext<TState>
 
     /// <summary>Returns the committed state for a request. If the state is null, the request must not run and gets the rejection.</summary>
     /// <exception cref="IncompatibleStateException">The key's stored reminders cannot be read.</exception>
-    public async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)
+    public async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(
+        Request request, StoreDeadline deadline, TakeOffer? firstBatch = null)
     {
         try
         {
@@ -121,7 +122,7 @@ internal sealed class DurableKeyContext<TState>
                 return (null, StoreReplies.Unavailable(detail));
             }
 
-            var load = isReadOnly ? StoredKey.ReadUnclaimedAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped);
+            var load = isReadOnly ? StoredKey.ReadUnclaimedAsync(deadline.OrStopped) : StoredKey.LoadAsync(deadline.OrStopped, firstBatch);
             loaded = await load.ConfigureAwait(false);
             return loaded is null ? (null, StoreReplies.Moved) : (loaded, default);
         }

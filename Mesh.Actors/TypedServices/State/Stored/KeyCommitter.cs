@@ -26,15 +26,17 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
     /// <param name="before">The state from which the changes began.</param>
     /// <param name="changes">The changes.</param>
     /// <param name="outcomeIfMailboxFull">The outcome if the changes send a message to another key whose mailbox is full.</param>
+    /// <param name="nextBatch">See <see cref="KeyCommit.NextBatch"/>.</param>
     public async Task<CommitResult> CommitBackgroundAsync(
-        LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome outcomeIfMailboxFull)
+        LoadedState<TState> before, KeyChanges<TState> changes, CommitOutcome outcomeIfMailboxFull, TakeOffer? nextBatch = null)
     {
         if (TryBuild(before, changes, replies: [], out var commit) is { } failure)
         {
             return await RefuseAsync(failure).ConfigureAwait(false);
         }
 
-        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping);
+        commit = nextBatch is null ? commit : commit with { NextBatch = nextBatch };
+        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping, Store.Deadlines);
         var result = await StoreAsync(before, changes, commit, isBackground: true, deadline).ConfigureAwait(false);
         if (!result.IsMailboxFull || outcomeIfMailboxFull == CommitOutcome.Refused)
         {
@@ -53,6 +55,7 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
             context.Expirer.Renew(before, changes);
             commit = before.CreateCommit(changes, replies.IsEmpty ? null : replies[0]);
             commit = replies.Length > 1 ? commit with { MoreReplies = [.. replies[1..]] } : commit;
+            commit = commit.Sent.Count > 0 ? commit with { ReserveReceiver = Store.Receivers.TryReserveTake } : commit;
             return null;
         }
         catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
@@ -101,7 +104,8 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
         }
         else if (result.Outcome == CommitOutcome.Committed)
         {
-            OnCommitted(before, changes, outgoing);
+            Store.Notices?.Add(outgoing, result.WokenKeys);
+            OnCommitted(before, changes);
         }
 
         return result;
@@ -136,9 +140,8 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
             changes, commit, joined => key.CommitAsync(before, changes, joined, isBrief: false, cancellationToken), cancellationToken);
     }
 
-    private void OnCommitted(LoadedState<TState> before, KeyChanges<TState> changes, IReadOnlyList<OutgoingMessage> outgoing)
+    private void OnCommitted(LoadedState<TState> before, KeyChanges<TState> changes)
     {
-        Store.Notices?.Add(outgoing);
         changes.OnCommitted();
         if (changes.Reminders != before.Reminders)
         {

@@ -75,7 +75,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Returns the last committed state, and claims the key if necessary; null if this node has lost the key.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
-    public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken)
+    public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken, TakeOffer? firstBatch = null)
     {
         var checksBefore = store.Applies(ReplicaRule.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
         await LockAsync(cancellationToken).ConfigureAwait(false);
@@ -114,7 +114,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 return null;
             }
 
-            var claimed = await store.Store.ClaimAsync(key, cancellationToken).ConfigureAwait(false);
+            var claimed = await store.Store.ClaimAsync(key, cancellationToken, firstBatch).ConfigureAwait(false);
             _isInDoubt = false;
             store.Health.OnReached();
 

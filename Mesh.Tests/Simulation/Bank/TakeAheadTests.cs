@@ -1,0 +1,187 @@
+using System.Text;
+using System.Text.Json;
+using Mesh.Contracts;
+using Mesh.Membership;
+using Mesh.Primitives;
+using Mesh.Storage;
+using Mesh.TypedServices;
+
+namespace Mesh.Tests.Simulation.Bank;
+
+/// <summary>
+/// Two nodes send transfers to one account, and something happens to that account while a take ahead is in flight. No sweep runs, so a
+/// lost notification leaves a message behind.
+/// </summary>
+public sealed class TakeAheadTests
+{
+    private static readonly SeedRange Seeds = new(1, 12);
+
+    public enum Carrier
+    {
+        Claim,
+        OwnCommit,
+        SendersCommit,
+    }
+
+    private enum Incident
+    {
+        None,
+        Move,
+        Passivation,
+        Call,
+        LostConnection,
+        DatabaseCrash,
+    }
+
+    public static TheoryData<Carrier> Carriers { get; } = new(Enum.GetValues<Carrier>());
+
+    [Theory]
+    [MemberData(nameof(Carriers))]
+    public void TakeAhead_GracefulIncident_DeliversOnceInOrderWithoutSuspects(Carrier carrier) => Assert.All(
+        [Incident.None, Incident.Move, Incident.Passivation, Incident.Call],
+        incident => Assert.All(Seeds.All, seed => Assert.Equal(0, RunAndCountSuspects(seed, carrier, incident, Safeguards.All))));
+
+    [Theory]
+    [MemberData(nameof(Carriers))]
+    public void TakeAhead_AnswerIsLost_DeliversOnceInOrder(Carrier carrier) => Assert.All(
+        [Incident.LostConnection, Incident.DatabaseCrash],
+        incident => Assert.All(Seeds.All, seed => RunAndCountSuspects(seed, carrier, incident, Safeguards.All)));
+
+    [Theory]
+    [MemberData(nameof(Carriers))]
+    public void TakeAhead_KeyMovesWithoutReleasingIt_LeavesSuspects(Carrier carrier) => Assert.Contains(
+        Seeds.All, seed => RunAndCountSuspects(seed, carrier, Incident.Move, Safeguards.All with { ReleasesTakesAhead = false }) > 0);
+
+    private static long RunAndCountSuspects(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)
+    {
+        var run = new Scenario(seed, carrier, incident, safeguards);
+        var thread = new Thread(run.Run); // has no synchronization context
+        thread.Start();
+        thread.Join();
+
+        Assert.Empty(run.World.Faults);
+        Assert.True(run.HasOverlapped);
+        var (local, remote, received) = (run.Read("anna").Sent, run.Read("carl").Sent, run.Read("ben").Received);
+        Assert.Equal(2 * Scenario.TransfersOfEachSender, received.Count);
+        Assert.Equal(local, received.Where(local.Contains));
+        Assert.Equal(remote, received.Where(remote.Contains));
+        return run.Nodes.Sum(node => node.Store.Suspects.TotalRuns);
+    }
+
+    private sealed class Scenario(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)
+    {
+        public const int TransfersOfEachSender = 20;
+
+        private StoreServer _server = null!;
+        private BankNode? _owner; // of the receiver
+        private int _takes;
+
+        public World World { get; private set; } = null!;
+
+        public List<BankNode> Nodes { get; } = [];
+
+        public bool HasOverlapped { get; private set; }
+
+        public Account Read(string key) =>
+            JsonSerializer.Deserialize<Account>(_server.Tables.Read(new(BankNode.Service, key))!.Stored.State, ContractJson.Options)!;
+
+        public void Run()
+        {
+            World = new(seed, new Trace(isOn: false));
+            World.Trace.World = World;
+            AccountService.Enter(new Surroundings(World));
+            _server = new(World, StoreSafeguards.All) { OnTakenAhead = OnTakenAhead };
+            World.After(TimeSpan.Zero, () =>
+            {
+                StartSender("anna", firstNumber: 1);
+                StartSender("carl", firstNumber: 3);
+            });
+
+            // A backlog of several batches forms while the receiver has no owner.
+            World.After(TimeSpan.FromMilliseconds(carrier == Carrier.OwnCommit ? 700 : 1), () => GiveReceiverTo(Nodes[0]));
+            World.RunUntil(TimeSpan.FromSeconds(5));
+        }
+
+        private static void Call(BankNode node, string key, string method, string arguments) =>
+            Send(node, key, TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments)), _ => { });
+
+        private static void Send(BankNode node, string key, ReadOnlyMemory<byte> payload, Action<Outcome> onAnswer) => node.Schedule(
+            TimeSpan.Zero, () => node.Accept(new(key, payload, Id: null, MayHaveRun: false, TimeSpan.FromSeconds(5)), new Sink(onAnswer)));
+
+        private void StartSender(string key, int firstNumber)
+        {
+            var member = BankNode.NewMember($"node{Nodes.Count + 1}", 1);
+            var node = new BankNode(World, member, _server, safeguards, () => MeshView.Empty, (sender, _) => NotifyAsync(sender));
+            Nodes.Add(node);
+            node.Renew(TimeSpan.FromMinutes(1));
+            node.Gain(key);
+            Call(node, key, "charge", """{"number":0}"""); // syncs the claim, so that a crash of the database fails no transfer
+            for (var index = 0; index < TransfersOfEachSender; index++)
+            {
+                var arguments = $$"""{"number":{{firstNumber + (20 * index)}},"receiver":"ben","cents":1}""";
+                var time = TimeSpan.FromMilliseconds(50 * (index + 1)) + World.Random.Seconds(0, 0.008);
+                World.After(time, () => Call(node, key, "transfer", arguments));
+            }
+        }
+
+        /// <summary>Retries a notification until the receiver's owner has handled it, as the router does.</summary>
+        private Task NotifyAsync(BankNode sender)
+        {
+            var done = new TaskCompletionSource();
+            Attempt();
+            return done.Task;
+
+            void Attempt() => Send(
+                _owner ?? sender,
+                "ben",
+                KeyCalls.Mail,
+                outcome => sender.Schedule(TimeSpan.FromMilliseconds(2), outcome == Outcome.Replied ? done.SetResult : Attempt));
+        }
+
+        private void GiveReceiverTo(BankNode node)
+        {
+            node.Gain("ben");
+            _owner = node;
+        }
+
+        private void OnTakenAhead(MailboxTake take, IReadOnlyList<StoredMessage> batch)
+        {
+            var ownCarrier = ++_takes == 1 ? Carrier.Claim : Carrier.OwnCommit;
+            if (!HasOverlapped && batch.Count > 0 && carrier == (take.WakesKey ? Carrier.SendersCommit : ownCarrier))
+            {
+                HasOverlapped = true;
+                _server.HoldAnswers(Nodes[0], World.Random.SecondsByScale(0.0001, 1.5));
+                Nodes[0].Schedule(TimeSpan.Zero, () => _ = CauseIncidentAsync());
+            }
+        }
+
+        private async Task CauseIncidentAsync()
+        {
+            switch (incident)
+            {
+                case Incident.Move:
+                    await Nodes[0].LoseAsync("ben");
+                    GiveReceiverTo(Nodes[1]);
+                    break;
+                case Incident.Passivation:
+                    Nodes[0].StopIdle();
+                    break;
+                case Incident.Call:
+                    Call(Nodes[0], "ben", "remind", """{"number":7,"milliseconds":0}""");
+                    break;
+                case Incident.LostConnection:
+                    _server.Cut();
+                    break;
+                case Incident.DatabaseCrash:
+                    _server.Crash();
+                    _server.Start();
+                    break;
+            }
+        }
+    }
+
+    private sealed class Sink(Action<Outcome> onAnswer) : IReplySink
+    {
+        public void Reply(ulong id, in AttemptReply answer) => onAnswer(answer.Outcome);
+    }
+}

@@ -1,0 +1,18 @@
+namespace Mesh.Storage;
+
+/// <summary>A read of a mailbox that is sent behind a claim or a commit.</summary>
+/// <param name="Key">The key.</param>
+/// <param name="Claim">The claim that the key must have.</param>
+/// <param name="Limit">The maximum number of messages.</param>
+/// <param name="End">
+/// A brief action that the store calls exactly once, before it reports the claim or commit. An empty batch does not prove an empty mailbox,
+/// because the take may have failed or skipped the key.
+/// </param>
+internal sealed record MailboxTake(DurableKey Key, long Claim, int Limit, Action<IReadOnlyList<StoredMessage>> End)
+{
+    /// <summary>Whether a batch with messages starts a mailbox turn, so that the key needs no notification.</summary>
+    public bool WakesKey { get; init; }
+}
+
+/// <summary>Called just before a key's claim or commit is sent. Returns the take of the key's own mailbox, or null.</summary>
+internal delegate MailboxTake? TakeOffer(long claim);

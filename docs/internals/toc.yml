@@ -142,3 +142,5 @@
     href: decisions/0046-unreceived-signals.md
   - name: 50. A send belongs to the transaction in which its code runs
     href: decisions/0050-one-rule-for-sending.md
+  - name: 51. A take shares the round trip of a claim or a commit
+    href: decisions/0051-takes-ahead.md

@@ -128,11 +128,12 @@ public abstract class PipelinedTakeContract : StoreTest
 
         Assert.NotEqual("off", configured);
         Assert.Equal(["1", "1 2", "1 2"], _batches);
-        Assert.Equal(string.Join(' ', Enumerable.Repeat(configured, 4)), await Beside.QueryAsync("select string_agg(setting, ' ') from seen"));
+        Assert.Equal(
+            string.Join(' ', Enumerable.Repeat(configured, 4)), await Beside.QueryAsync("select string_agg(setting, ' ') from seen"));
     }
 
-    private MailboxTake CreateTake(long claim) =>
-        new(Key("ben"), claim, MailboxBatch.FirstLimit, batch => _batches.Add(string.Join(' ', batch.Select(message => Text(message.Body)))));
+    private MailboxTake CreateTake(long claim) => new(
+        Key("ben"), claim, MailboxBatch.FirstLimit, batch => _batches.Add(string.Join(' ', batch.Select(message => Text(message.Body)))));
 
     private async Task<CommitResult> SendAsync(string body, KeyVersion? receiver) => await Store.CommitAsync(
         new()

@@ -15,7 +15,8 @@ internal class ServedKey(KeyedHost host, Activation activation)
     public KeyedHost Host => host;
 
     /// <summary>Whether a request that changes the key would start at once.</summary>
-    public bool IsIdle => activation.GetRunning() is null && !activation.IsClosed;
+    public bool IsIdle => activation.GetRunning() is null && !activation.IsClosed
+        && host.RefusalOf(activation.Position, out var isGaining) is null && !isGaining;
 
     /// <summary>The settings of its service.</summary>
     public ServiceDefinition Definition => host.Definition;

@@ -83,10 +83,6 @@ public sealed class BankTests(ITestOutputHelper output)
     public void WithoutComparingTheStateTheBuilderOverwritesANewerValue() =>
         AssertBreaks(StoreSafeguards.All with { IndexComparesState = false }, "a query found");
 
-    [Fact]
-    public void TakeBehindCommit_InTheSameTransaction_LosesAnAcknowledgedTransfer() =>
-        AssertBreaks(StoreSafeguards.All with { SeparateTakes = false }, "it was acknowledged, and took effect 0 times");
-
     private static void AssertBreaks(StoreSafeguards safeguards, string promise) => AssertBreaks(Safeguards.All with { Store = safeguards }, promise);
 
     private static void AssertBreaks(Safeguards safeguards, string promise) => Assert.Contains(

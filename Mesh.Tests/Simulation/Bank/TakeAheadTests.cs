@@ -31,6 +31,7 @@ public sealed class TakeAheadTests
         Call,
         LostConnection,
         DatabaseCrash,
+        DatabaseCrashAfterReply,
     }
 
     public static TheoryData<Carrier> Carriers { get; } = new(Enum.GetValues<Carrier>());
@@ -52,7 +53,19 @@ public sealed class TakeAheadTests
     public void TakeAhead_KeyMovesWithoutReleasingIt_LeavesSuspects(Carrier carrier) => Assert.Contains(
         Seeds.All, seed => RunAndCountSuspects(seed, carrier, Incident.Move, Safeguards.All with { ReleasesTakesAhead = false }) > 0);
 
-    private static long RunAndCountSuspects(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Transfer_DatabaseCrashesAfterTheReply_SurvivesOnlyIfTheTakeIsSeparate(bool separateTakes)
+    {
+        var safeguards = Safeguards.All with { Store = StoreSafeguards.All with { SeparateTakes = separateTakes } };
+
+        var runs = Seeds.All.Select(seed => Run(seed, Carrier.SendersCommit, Incident.DatabaseCrashAfterReply, safeguards));
+
+        Assert.Equal(separateTakes, runs.All(run => run.Acknowledged.All(run.Read("ben").Received.Contains)));
+    }
+
+    private static Scenario Run(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)
     {
         var run = new Scenario(seed, carrier, incident, safeguards);
         var thread = new Thread(run.Run); // has no synchronization context
@@ -61,6 +74,12 @@ public sealed class TakeAheadTests
 
         Assert.Empty(run.World.Faults);
         Assert.True(run.HasOverlapped);
+        return run;
+    }
+
+    private static long RunAndCountSuspects(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)
+    {
+        var run = Run(seed, carrier, incident, safeguards);
         var (local, remote, received) = (run.Read("anna").Sent, run.Read("carl").Sent, run.Read("ben").Received);
         Assert.Equal(2 * Scenario.TransfersOfEachSender, received.Count);
         Assert.Equal(local, received.Where(local.Contains));
@@ -80,6 +99,8 @@ public sealed class TakeAheadTests
 
         public List<BankNode> Nodes { get; } = [];
 
+        public List<int> Acknowledged { get; } = [];
+
         public bool HasOverlapped { get; private set; }
 
         public Account Read(string key) =>
@@ -90,7 +111,7 @@ public sealed class TakeAheadTests
             World = new(seed, new Trace(isOn: false));
             World.Trace.World = World;
             AccountService.Enter(new Surroundings(World));
-            _server = new(World, StoreSafeguards.All) { OnTakenAhead = OnTakenAhead };
+            _server = new(World, safeguards.Store) { OnTakenAhead = OnTakenAhead };
             World.After(TimeSpan.Zero, () =>
             {
                 StartSender("anna", firstNumber: 1);
@@ -102,8 +123,8 @@ public sealed class TakeAheadTests
             World.RunUntil(TimeSpan.FromSeconds(5));
         }
 
-        private static void Call(BankNode node, string key, string method, string arguments) =>
-            Send(node, key, TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments)), _ => { });
+        private static void Call(BankNode node, string key, string method, string arguments, Action<Outcome>? onAnswer = null) =>
+            Send(node, key, TypedCall.ToPayload(method, Encoding.UTF8.GetBytes(arguments)), onAnswer ?? (_ => { }));
 
         private static void Send(BankNode node, string key, ReadOnlyMemory<byte> payload, Action<Outcome> onAnswer) => node.Schedule(
             TimeSpan.Zero, () => node.Accept(new(key, payload, Id: null, MayHaveRun: false, TimeSpan.FromSeconds(5)), new Sink(onAnswer)));
@@ -118,9 +139,10 @@ public sealed class TakeAheadTests
             Call(node, key, "charge", """{"number":0}"""); // syncs the claim, so that a crash of the database fails no transfer
             for (var index = 0; index < TransfersOfEachSender; index++)
             {
-                var arguments = $$"""{"number":{{firstNumber + (20 * index)}},"receiver":"ben","cents":1}""";
+                var number = firstNumber + (20 * index);
+                var arguments = $$"""{"number":{{number}},"receiver":"ben","cents":1}""";
                 var time = TimeSpan.FromMilliseconds(50 * (index + 1)) + World.Random.Seconds(0, 0.008);
-                World.After(time, () => Call(node, key, "transfer", arguments));
+                World.After(time, () => Call(node, key, "transfer", arguments, outcome => OnTransferAnswered(number, outcome)));
             }
         }
 
@@ -138,6 +160,20 @@ public sealed class TakeAheadTests
                 outcome => sender.Schedule(TimeSpan.FromMilliseconds(2), outcome == Outcome.Replied ? done.SetResult : Attempt));
         }
 
+        private void OnTransferAnswered(int number, Outcome outcome)
+        {
+            if (outcome == Outcome.Replied)
+            {
+                Acknowledged.Add(number);
+            }
+
+            if (incident == Incident.DatabaseCrashAfterReply && HasOverlapped && _server.Starts == 0)
+            {
+                _server.Crash();
+                _server.Start();
+            }
+        }
+
         private void GiveReceiverTo(BankNode node)
         {
             node.Gain("ben");
@@ -150,6 +186,11 @@ public sealed class TakeAheadTests
             if (!HasOverlapped && batch.Count > 0 && carrier == (take.WakesKey ? Carrier.SendersCommit : ownCarrier))
             {
                 HasOverlapped = true;
+                if (incident == Incident.DatabaseCrashAfterReply)
+                {
+                    return; // during a delay, the other sender's commit would sync this one
+                }
+
                 _server.HoldAnswers(Nodes[0], World.Random.SecondsByScale(0.0001, 1.5));
                 Nodes[0].Schedule(TimeSpan.Zero, () => _ = CauseIncidentAsync());
             }

@@ -34,7 +34,7 @@ public sealed class RoundTripCountTests(SharedPostgres postgres) : IClassFixture
         [
             ("A change", 1, anna.Note),
             ("A read", 1, ReadAsync),
-            ("A call with IMeshDb", 3, app.Mesh.Get<IRecruiter>("rita").Hire),
+            ("A call with IMeshDb", 2, app.Mesh.Get<IRecruiter>("rita").Hire),
             ("A row and a message", 4, id => SaveAsync("ben", id)),
             ("A row and a message to a new key", 4, id => SaveAsync(id, id)),
             ("A message between keys", 2, id => anna.Tell("ben", id, 1)),

@@ -142,6 +142,11 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
 
             if (signal is not null)
             {
+                if (!definition.Settings.InspectsTasks)
+                {
+                    ForgottenReceives.ThrowIfForgotten(execution, entry.Name);
+                }
+
                 _instance = _instance with { Signals = _instance.Signals.Remove(signal, ReferenceEqualityComparer.Instance) };
             }
 

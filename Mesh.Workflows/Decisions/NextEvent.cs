@@ -70,7 +70,8 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
             }
 
             var at = definition.Applies(WorkflowRule.EventOrder) ? instance.Signals[arrival].At : default;
-            var wasHeld = execution.Now > instance.Signals[arrival].At && execution.Now > receive.AskedAt;
+            var wasHeld = definition.Settings.InspectsTasks
+                && execution.Now > instance.Signals[arrival].At && execution.Now > receive.AskedAt;
             var candidate = new Candidate(at, Rank: 1, wait, arrival, position) { WasHeld = wasHeld };
             if (candidate.IsBefore(first) && (holds ??= new(execution)).Find(receive, isFirstSignal: arrival == 0) is { } hold)
             {

@@ -49,7 +49,7 @@ internal sealed class RetryPlanner(
         var (siblings, planned) = (FindSiblings(cause), plan?.Removed.ToHashSet() ?? [cause.Number]);
         HistoryRow[] all =
             [.. Current.Where(row => CanRunAgain(row.Entry) && (siblings.Contains(row.Entry.Name) || planned.Contains(row.Number)))];
-        if (plan is null || !all.All(row => planned.Contains(row.Number)))
+        if (definition.Settings.InspectsTasks && (plan is null || !all.All(row => planned.Contains(row.Number))))
         {
             plan = Try(all, out _) ?? TryGated(all) ?? plan;
         }

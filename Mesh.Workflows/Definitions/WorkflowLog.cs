@@ -105,4 +105,11 @@ internal static partial class WorkflowLog
         "Failure not awaited: '{Operation}' in key '{Key}' of '{Service}' has failed, and the method has never seen that. Await the "
         + "operation. It failed with {Code}: {Why}")]
     public static partial void FailureNotAwaited(this ILogger log, string operation, string key, string service, string code, string why);
+
+    [LoggerMessage(
+        2561,
+        LogLevel.Warning,
+        "Task inspection is unavailable: Mesh cannot read the tasks of .NET {Runtime}, so a workflow's receive that has lost a race "
+        + "still takes a signal. Cancel such receives with a token, or update Mesh")]
+    public static partial void TaskInspectionUnavailable(this ILogger log, Version runtime);
 }

@@ -35,6 +35,9 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>The rules that a test has switched off.</summary>
     public WorkflowRule DisabledRules { get; init; }
 
+    /// <summary>Whether decisions may depend on what the workflow's code does with its tasks.</summary>
+    public bool InspectsTasks => TaskProbe.IsSupported && Applies(WorkflowRule.SignalsWaitForAnAwait);
+
     /// <exception cref="MeshConfigurationException">A setting is invalid.</exception>
     public static WorkflowSettings Read(Config config)
     {

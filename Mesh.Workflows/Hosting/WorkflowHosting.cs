@@ -138,6 +138,11 @@ internal sealed class WorkflowHosting : IMeshExtension
                 log.SettingHasNoEffect("AddStepFilter", "this node has no workflow.");
             }
 
+            if (engines.Length > 0 && !settings.InspectsTasks)
+            {
+                log.TaskInspectionUnavailable(Environment.Version);
+            }
+
             var meter = provider.GetRequiredService<IMeterFactory>().Create(MeshMeters.Services);
             WorkflowMeter.Create(meter, engines, provider.GetRequiredService<NodeLimits>());
             return Task.CompletedTask;

@@ -213,7 +213,7 @@ internal sealed class Execution : IDisposable
             }
             else if (entry.Error is { } error)
             {
-                Failures.Add(new(entry, TaskInternals.GetWithWaiters(completion.Task)));
+                Failures.Add(new(entry, Definition.Settings.InspectsTasks ? TaskInternals.GetWithWaiters(completion.Task) : []));
                 completion.SetException(error.ToException(Definition.Values.Json));
             }
             else if (entry.IsVoid && !operation.CanCatchUp)
@@ -393,7 +393,8 @@ internal sealed class Execution : IDisposable
 
         foreach (var operation in Open.Values)
         {
-            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false } && TaskInterest.IsAwaited(operation.Task))
+            if (operation is { Kind: WorkflowOperationKind.Receive, WasAwaited: false }
+                && Definition.Settings.InspectsTasks && TaskInterest.IsAwaited(operation.Task))
             {
                 operation.FirstWaiters = [.. TaskInternals.GetWithWaiters(operation.Task)];
             }

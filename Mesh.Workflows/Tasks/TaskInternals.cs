@@ -5,29 +5,27 @@ using System.Reflection;
 namespace Mesh.Workflows;
 
 /// <summary>Reads what no public member of .NET tells about tasks. All knowledge of the runtime's private fields is here.</summary>
-/// <remarks>If a runtime lacks a field, every task counts as awaited, and every exception as observed.</remarks>
+/// <remarks><see cref="TaskProbe"/> must cover every field and type that this class reads.</remarks>
 internal static class TaskInternals
 {
     private const string ContinuationField = "m_continuationObject";
 
     private static readonly ConcurrentDictionary<(Type Type, string Name), FieldInfo?> Fields = new();
 
+    /// <summary>Whether the wrapper that a debugger or an event listener puts around a continuation has its known form.</summary>
+    public static bool CanReadTracedContinuations =>
+        Type.GetType("System.Runtime.CompilerServices.AsyncMethodBuilderCore+ContinuationWrapper") is { } wrapper
+        && FindField(wrapper, "_continuation") is not null;
+
+    /// <summary>Whether anything waits directly for a task. If the runtime lacks the field, every task counts as awaited.</summary>
+    public static bool HasContinuation(Task task) => FindField(typeof(Task), ContinuationField) is null || GetContinuations(task).Any();
+
     /// <summary>
     /// Returns the unfinished tasks that wait directly for a task: those of async methods, and those of combinators such as
     /// <c>Task.WhenAny</c>. Null stands for any other continuation.
     /// </summary>
-    public static IEnumerable<Task?> GetWaiters(Task task)
-    {
-        if (FindField(typeof(Task), ContinuationField) is null)
-        {
-            return [null];
-        }
-
-        // Task.WhenAny removes its continuation from the losers, which leaves null in the field or in its list.
-        var value = Read(task, ContinuationField);
-        var continuations = value as IList ?? new[] { value };
-        return continuations.OfType<object>().Select(FindTask).Where(waiter => waiter is not { IsCompleted: true });
-    }
+    public static IEnumerable<Task?> GetWaiters(Task task) =>
+        GetContinuations(task).Select(FindTask).Where(waiter => waiter is not { IsCompleted: true });
 
     /// <summary>Returns some tasks, and all tasks that wait for them directly or indirectly.</summary>
     public static HashSet<Task> GetWithWaiters(params IEnumerable<Task> tasks)
@@ -63,6 +61,13 @@ internal static class TaskInternals
     /// <summary>Whether the next release of a semaphore continues a method on a scheduler.</summary>
     public static bool HasWaiterOn(SemaphoreSlim semaphore, SynchronizationContext scheduler) =>
         Read(Read(Read(semaphore, "m_asyncHead"), ContinuationField), "m_syncContext") == scheduler;
+
+    private static IEnumerable<object> GetContinuations(Task task)
+    {
+        // Task.WhenAny removes its continuation from the losers, which leaves null in the field or in its list.
+        var value = Read(task, ContinuationField);
+        return (value as IList ?? new[] { value }).OfType<object>();
+    }
 
     private static Task? FindTask(object? continuation) => continuation switch
     {

@@ -46,6 +46,12 @@ internal sealed class ReceiveHolds(Execution execution)
             return null;
         }
 
+        // The await of a delayed receive suspends its method, which would let a parallel branch overtake the method.
+        if (!receive.WasAwaited && uses.Any(found => HasParallelBranch(found.Method)))
+        {
+            return null;
+        }
+
         // Of several completed tasks, Task.WhenAny returns its first argument. A delay must not let a competitor win instead.
         Task[] racers = [.. uses.Where(found => found.Use.HasFlag(TaskUse.Race)).Select(found => found.Method)];
         return racers.Length > 0 && (!isFirstSignal || HasCompetitor(receive, racers)) ? null : new(receive, racers);
@@ -54,6 +60,13 @@ internal sealed class ReceiveHolds(Execution execution)
     /// <summary>Whether a task cannot belong to a suspended method whose variables are hidden from Mesh.</summary>
     private static bool IsUnderstood(Task waiter) =>
         waiter.IsCompleted || TaskInternals.IsCombinator(waiter) || TaskInternals.FindStateMachine(waiter) is not null;
+
+    private bool HasParallelBranch(Task method)
+    {
+        var callers = TaskInternals.GetWithWaiters(method);
+        return execution.FindMethods()
+            .Any(other => !callers.Contains(other.Task) && !TaskInternals.GetWithWaiters(other.Task).Contains(method));
+    }
 
     private bool HasCompetitor(Operation receive, Task[] racers) => Uses.Any(uses =>
         uses.Key != receive.Task && uses.Any(found => found.Use != TaskUse.Inspect && racers.Contains(found.Method)));
@@ -93,6 +106,9 @@ internal sealed class ReceiveHold(Operation? receive, Task[] racers)
         }
 
         // The first condition covers the receive's own timeout. Any operation that a racer is not waiting for may be a competitor.
-        return next.Target == receive.Target || !TaskInternals.GetWithWaiters(next.Task).IsSupersetOf(racers);
+        // An operation that continues several branches must continue them in their usual order.
+        var continued = TaskInternals.GetWithWaiters(next.Task);
+        return next.Target == receive.Target || !continued.IsSupersetOf(racers)
+            || continued.Any(task => TaskInternals.GetWaiters(task).Skip(1).Any());
     }
 }

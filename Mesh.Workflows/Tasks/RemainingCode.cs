@@ -62,8 +62,13 @@ internal sealed class RemainingCode
 
     private TaskUse FindOwnUse(FieldInfo variable)
     {
-        return FindReachable(index => _code[index].Stores(variable) || GetUseAt(index) != TaskUse.None)
-            .Aggregate(TaskUse.None, (use, index) => use | GetUseAt(index));
+        var reached = FindReachable(index => _code[index].Stores(variable) || GetUseAt(index) != TaskUse.None);
+        var uses = reached.Aggregate(TaskUse.None, (use, index) => use | GetUseAt(index));
+
+        // A task that the code creates on its way to a race can be a competitor that has already completed.
+        return uses.HasFlag(TaskUse.Race) && reached.Any(index => TaskUses.MayKeepCompletedTask(_code.AsSpan(index)))
+            ? TaskUse.Inspect
+            : uses;
 
         TaskUse GetUseAt(int index) => _code[index].Loads(variable) ? TaskUses.Classify(_code.AsSpan(index + 1)) : TaskUse.None;
     }
@@ -143,9 +148,23 @@ internal sealed class RemainingCode
         MethodInfo { DeclaringType.Namespace: "System.Runtime.CompilerServices" } method =>
             method.Name.StartsWith("Await", StringComparison.Ordinal),
         MethodInfo { DeclaringType.Namespace: "Microsoft.Extensions.Logging" } => false,
-        MethodInfo method => method.DeclaringType != typeof(string) && method.Name.Split('_')[0] is not ("get" or "op" or "Empty"),
+        MethodInfo method => !OnlyReads(method, depth: 0),
         _ => instruction.Code.Name!.Split('.')[0] is "stelem" or "stind" or "stobj" && !IsLogArgument(instruction),
     };
+
+    /// <summary>Whether a call changes nothing. The application's getters and operators can have effects, as can a lazy value.</summary>
+    private static bool OnlyReads(MethodInfo method, int depth)
+    {
+        var owner = method.DeclaringType!;
+        if (method.Name.Split('_')[0] is not ("get" or "op" or "Empty") || owner.Name == typeof(Lazy<>).Name)
+        {
+            return owner == typeof(string) || (depth > 0 && method.Name == nameof(Equals));
+        }
+
+        return !ApplicationObjects.IsTransparent(owner) || Array.TrueForAll(Decode(method), inner => inner.Member is MethodInfo called
+            ? depth < ApplicationObjects.MaxDepth && OnlyReads(called, depth + 1)
+            : inner.Code != OpCodes.Stfld && inner.Code != OpCodes.Stsfld);
+    }
 
     /// <summary>Whether an instruction assigns null or <c>default</c> to a struct outside the method.</summary>
     private bool ClearsField(int index) =>

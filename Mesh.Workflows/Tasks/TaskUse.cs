@@ -60,6 +60,13 @@ internal static class TaskUses
         return TaskUse.Inspect;
     }
 
+    /// <summary>Whether the first instruction yields a task that may be complete, and that the code does not await at once.</summary>
+    public static bool MayKeepCompletedTask(ReadOnlySpan<Instruction> code) =>
+        code is [var first, { Member: null or { Name: not "GetAwaiter" } }, ..]
+        && (first.Member is FieldInfo { IsStatic: true } field
+            ? field.FieldType.IsAssignableTo(typeof(Task))
+            : MayReturnCompletedTask(first));
+
     /// <summary>Whether a call returns a task, and is neither an operation nor a helper that only begins an operation.</summary>
     private static bool MayReturnCompletedTask(Instruction call)
     {

@@ -298,6 +298,74 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
             await LoseAsync(context, await outer);
             return (await outer).IsCompleted;
         },
+        ["race with a later completed task"] = async context =>
+        {
+            var payment = Receive(context);
+            await LoseAsync(context, payment);
+            var work = Task.CompletedTask;
+            return await Task.WhenAny(payment, work) == payment;
+        },
+        ["helper creates a lazy value"] = async context =>
+        {
+            var lazy = new Lazy<int>(() => 1);
+            await LoseAsync(context, ListenAsync());
+            return lazy.IsValueCreated;
+
+            async Task<int> ListenAsync() => (await Receive(context)).Cents + lazy.Value;
+        },
+        ["helper calls a getter with an effect"] = async context =>
+        {
+            var counter = new Counter();
+            await LoseAsync(context, ListenAsync());
+            return counter.Next == 2;
+
+            async Task<int> ListenAsync() => (await Receive(context)).Cents + counter.Next;
+        },
+        ["branches behind one operation"] = async context =>
+        {
+            var (order, work) = ("", Busy(context));
+            var branches = Task.WhenAll(FirstAsync(), SecondAsync());
+            await branches;
+            return order == "12";
+
+            async Task FirstAsync()
+            {
+                var payment = Receive(context);
+                await Task.WhenAny(payment, Timer(context));
+                await work;
+                await payment;
+                order += "1";
+            }
+
+            async Task SecondAsync()
+            {
+                await work;
+                order += "2";
+            }
+        },
+        ["branches behind one gate"] = async context =>
+        {
+            var (order, work) = ("", new TaskCompletionSource());
+            var branches = Task.WhenAll(FirstAsync(), SecondAsync());
+            await Busy(context);
+            work.SetResult();
+            await branches;
+            return order == "12";
+
+            async Task FirstAsync()
+            {
+                var payment = Receive(context);
+                await work.Task;
+                await payment;
+                order += "1";
+            }
+
+            async Task SecondAsync()
+            {
+                await work.Task;
+                order += "2";
+            }
+        },
         ["array of objects"] = async context =>
         {
             object[] items = [Receive(context)];
@@ -409,6 +477,11 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
     }
 
     private sealed record Slot(Task Payment);
+
+    private sealed class Counter
+    {
+        public int Next => ++field;
+    }
 
     private sealed class Box
     {

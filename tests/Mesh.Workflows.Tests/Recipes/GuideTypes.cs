@@ -20,7 +20,7 @@ public sealed record Payment(int Cents);
 
 public sealed record Parcel(string TrackingNumber);
 
-public sealed class OrderWorkflow(ICarrier carrier) : IWorkflowDefinition<Order, Parcel>
+public sealed class OrderWorkflow : IWorkflowDefinition<Order, Parcel>
 {
     public async Task<Parcel> RunAsync(IWorkflowContext context, Order order, CancellationToken cancellationToken)
     {
@@ -32,7 +32,9 @@ public sealed class OrderWorkflow(ICarrier carrier) : IWorkflowDefinition<Order,
                 ?? throw MeshException.Refused("unpaid", "No payment arrived within three days.");
 
             return await context.StepAsync(
-                "ship", step => carrier.ShipAsync(order, idempotencyKey: step.Id, step.CancellationToken), cancellationToken);
+                "ship",
+                step => step.Services.GetRequiredService<ICarrier>().ShipAsync(order, idempotencyKey: step.Id, step.CancellationToken),
+                cancellationToken);
         }
         catch (Exception exception) when (exception is MeshException or OperationCanceledException)
         {
@@ -121,7 +123,7 @@ public interface ISupplier
     Task ImportPageAsync(string tenant, int page, CancellationToken cancellationToken);
 }
 
-public sealed class ImportWorkflow(ISupplier supplier) : IWorkflowDefinition<Catalog>
+public sealed class ImportWorkflow : IWorkflowDefinition<Catalog>
 {
     public async Task RunAsync(IWorkflowContext context, Catalog catalog, CancellationToken cancellationToken)
     {
@@ -134,6 +136,7 @@ public sealed class ImportWorkflow(ISupplier supplier) : IWorkflowDefinition<Cat
         };
         await context.StepAsync("import", async step =>
         {
+            var supplier = step.Services.GetRequiredService<ISupplier>();
             for (var page = step.GetCheckpoint<int>(); page < catalog.Pages; page++)
             {
                 await supplier.ImportPageAsync(catalog.Tenant, page, step.CancellationToken);
@@ -243,7 +246,7 @@ public interface IMailer
     Task SendAsync(Mail mail, string idempotencyKey, CancellationToken cancellationToken);
 }
 
-public sealed class SendMailJob(IMailer mailer) : IWorkflowDefinition<Mail>
+public sealed class SendMailJob : IWorkflowDefinition<Mail>
 {
     public async Task RunAsync(IWorkflowContext context, Mail mail, CancellationToken cancellationToken)
     {
@@ -253,7 +256,11 @@ public sealed class SendMailJob(IMailer mailer) : IWorkflowDefinition<Mail>
         }
 
         var options = new StepOptions { Limit = "mail", Partition = mail.Tenant, MaxAttempts = 20 };
-        await context.StepAsync("send", step => mailer.SendAsync(mail, step.Id, step.CancellationToken), options, cancellationToken);
+        await context.StepAsync(
+            "send",
+            step => step.Services.GetRequiredService<IMailer>().SendAsync(mail, step.Id, step.CancellationToken),
+            options,
+            cancellationToken);
     }
 }
 // end recipe

@@ -16,7 +16,7 @@ public sealed class RecipeTests : IAsyncLifetime
     private readonly FakeSystems _systems = new();
     private MeshTestCluster _cluster = null!;
 
-    private delegate Task<string> Snippet(IWorkflowContext context, ICarrier carrier, CancellationToken cancellationToken);
+    private delegate Task<string> Snippet(IWorkflowContext context, CancellationToken cancellationToken);
 
     [MeshService("snippet")]
     internal interface ISnippet : IWorkflow<string, string>, IWorkflowControl<string>
@@ -70,7 +70,7 @@ public sealed class RecipeTests : IAsyncLifetime
     public async Task StepOptions_DuringAnOutage_AllowFiveAttemptsWithOneKey()
     {
         _systems.Failure = _ => new IOException();
-        var instance = await StartSnippetAsync((context, carrier, token) => ShipAsync(context, carrier, new("tea", 1), token));
+        var instance = await StartSnippetAsync((context, token) => ShipAsync(context, new("tea", 1), token));
 
         Assert.Equal(("step-failed", (5, 1)), ((await _cluster.RunToEnd(instance)).Error?.Code, Counts));
     }
@@ -80,7 +80,7 @@ public sealed class RecipeTests : IAsyncLifetime
     {
         using var http = _systems.CreateClient();
         var payment = new Payment(500);
-        var instance = await StartSnippetAsync(async (context, _, _) =>
+        var instance = await StartSnippetAsync(async (context, _) =>
         {
 #pragma warning disable CA2016 // the recipe has no token
             // recipe: docs/guides/workflows.md
@@ -106,7 +106,7 @@ public sealed class RecipeTests : IAsyncLifetime
     {
         _clock.SetUtcNow(new(2030, 1, 31, 0, 0, 0, TimeSpan.Zero));
         Order[] orders = [new("tea", 1)];
-        var instance = await StartSnippetAsync(async (context, carrier, cancellationToken) =>
+        var instance = await StartSnippetAsync(async (context, cancellationToken) =>
         {
             // recipe: docs/guides/workflows.md
             var payment = context.ReceiveAsync<Payment>("payment", cancellationToken);
@@ -120,7 +120,9 @@ public sealed class RecipeTests : IAsyncLifetime
             }
 
             Parcel[] parcels = await Task.WhenAll(orders.Select(order => context.StepAsync(
-                $"ship {order.Sku}", step => carrier.ShipAsync(order, step.Id, step.CancellationToken), cancellationToken)));
+                $"ship {order.Sku}",
+                step => step.Services.GetRequiredService<ICarrier>().ShipAsync(order, step.Id, step.CancellationToken),
+                cancellationToken)));
             // end recipe
             return $"{parcels.Length}";
         });
@@ -136,7 +138,7 @@ public sealed class RecipeTests : IAsyncLifetime
     {
         _systems.Failure = _ => MeshException.Refused("closed", "The carrier is closed.");
         Order[] orders = [.. Enumerable.Range(0, 30).Select(number => new Order($"{number}", 1))];
-        var instance = await StartSnippetAsync(async (context, carrier, cancellationToken) =>
+        var instance = await StartSnippetAsync(async (context, cancellationToken) =>
         {
             // recipe: docs/guides/workflows.md
             using var gate = new SemaphoreSlim(10);
@@ -146,7 +148,9 @@ public sealed class RecipeTests : IAsyncLifetime
                 try
                 {
                     return await context.StepAsync(
-                        $"ship {order.Sku}", step => carrier.ShipAsync(order, step.Id, step.CancellationToken), cancellationToken);
+                        $"ship {order.Sku}",
+                        step => step.Services.GetRequiredService<ICarrier>().ShipAsync(order, step.Id, step.CancellationToken),
+                        cancellationToken);
                 }
                 finally
                 {
@@ -167,7 +171,7 @@ public sealed class RecipeTests : IAsyncLifetime
     [Fact]
     public async Task MonthlyLoop_WithEarlyPayments_TakesOneEachMonth()
     {
-        var instance = await StartSnippetAsync(async (context, _, cancellationToken) =>
+        var instance = await StartSnippetAsync(async (context, cancellationToken) =>
         {
             // recipe: docs/guides/workflows.md
             var paidMonths = await context.LoopAsync("months", 0, months => months < 12, async (round, months) =>
@@ -332,12 +336,15 @@ public sealed class RecipeTests : IAsyncLifetime
     }
 
     private static async Task<string> ShipAsync(
-        IWorkflowContext context, ICarrier carrier, Order order, CancellationToken cancellationToken)
+        IWorkflowContext context, Order order, CancellationToken cancellationToken)
     {
         // recipe: docs/guides/workflows.md
         var options = new StepOptions { MaxAttempts = 5, Timeout = TimeSpan.FromMinutes(1) };
         var parcel = await context.StepAsync(
-            "ship", step => carrier.ShipAsync(order, step.Id, step.CancellationToken), options, cancellationToken);
+            "ship",
+            step => step.Services.GetRequiredService<ICarrier>().ShipAsync(order, step.Id, step.CancellationToken),
+            options,
+            cancellationToken);
         // end recipe
         return parcel.TrackingNumber;
     }
@@ -372,10 +379,10 @@ public sealed class RecipeTests : IAsyncLifetime
         return instance;
     }
 
-    private sealed class SnippetWorkflow(Snippet snippet, ICarrier carrier) : IWorkflowDefinition<string, string>
+    private sealed class SnippetWorkflow(Snippet snippet) : IWorkflowDefinition<string, string>
     {
         public Task<string> RunAsync(IWorkflowContext context, string input, CancellationToken cancellationToken) =>
-            snippet(context, carrier, cancellationToken);
+            snippet(context, cancellationToken);
     }
 
     private sealed class EagerReport(TenantDatabase database) : IWorkflowDefinition<string, string>

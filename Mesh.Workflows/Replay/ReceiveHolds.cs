@@ -47,7 +47,7 @@ internal sealed class ReceiveHolds(Execution execution)
         }
 
         // The await of a delayed receive suspends its method, which would let a parallel branch overtake the method.
-        if (!receive.WasAwaited && uses.Any(found => HasParallelBranch(found.Method)))
+        if (uses.Any(found => (!receive.WasAwaited || WaitsAtGate(found.Method)) && HasParallelBranch(found.Method)))
         {
             return null;
         }
@@ -60,6 +60,10 @@ internal sealed class ReceiveHolds(Execution execution)
     /// <summary>Whether a task cannot belong to a suspended method whose variables are hidden from Mesh.</summary>
     private static bool IsUnderstood(Task waiter) =>
         waiter.IsCompleted || TaskInternals.IsCombinator(waiter) || TaskInternals.FindStateMachine(waiter) is not null;
+
+    /// <summary>Whether a method waits for the workflow's own code, such as a semaphore, and not for an operation.</summary>
+    private bool WaitsAtGate(Task method) =>
+        !TaskInternals.GetWithWaiters(execution.Open.Values.Select(open => open.Task)).Contains(method);
 
     private bool HasParallelBranch(Task method)
     {

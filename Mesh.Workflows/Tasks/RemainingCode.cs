@@ -51,6 +51,9 @@ internal sealed class RemainingCode
 
     private static Instruction[] Decode(MethodInfo method) => Methods.GetOrAdd(method, Instruction.ReadAll);
 
+    private static bool CreatesToken(Instruction call) => call.Member?.DeclaringType == typeof(CancellationTokenSource)
+        || (call.Member is ConstructorInfo && call.Member.DeclaringType == typeof(CancellationToken));
+
     /// <summary>The compiler spreads the code that uses a closure over the type around the closure.</summary>
     private static Type GetSourceType(Type type) => ApplicationObjects.IsClosure(type) ? type.DeclaringType! : type;
 
@@ -66,9 +69,10 @@ internal sealed class RemainingCode
         var uses = reached.Aggregate(TaskUse.None, (use, index) => use | GetUseAt(index));
 
         // A task that the code creates on its way to a race can be a competitor that has already completed.
-        return uses.HasFlag(TaskUse.Race) && reached.Any(index => TaskUses.MayKeepCompletedTask(_code.AsSpan(index)))
-            ? TaskUse.Inspect
-            : uses;
+        // So can an operation whose token the method has cancelled.
+        var mayPoll = uses.HasFlag(TaskUse.Race)
+            && (reached.Any(index => TaskUses.MayKeepCompletedTask(_code.AsSpan(index))) || Array.Exists(_code, CreatesToken));
+        return mayPoll ? TaskUse.Inspect : uses;
 
         TaskUse GetUseAt(int index) => _code[index].Loads(variable) ? TaskUses.Classify(_code.AsSpan(index + 1)) : TaskUse.None;
     }

@@ -339,6 +339,7 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
 
             async Task SecondAsync()
             {
+                await context.SleepAsync("pause", 2 * Day);
                 await work;
                 order += "2";
             }
@@ -355,6 +356,7 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
             async Task FirstAsync()
             {
                 var payment = Receive(context);
+                await Task.WhenAny(payment, Timer(context));
                 await work.Task;
                 await payment;
                 order += "1";
@@ -362,9 +364,18 @@ public sealed class UnawaitedReceiveTests(ITestOutputHelper output) : CaseTest(o
 
             async Task SecondAsync()
             {
+                await context.SleepAsync("pause", 2 * Day);
                 await work.Task;
                 order += "2";
             }
+        },
+        ["race with a cancelled timer"] = async context =>
+        {
+            var payment = Receive(context);
+            await LoseAsync(context, payment);
+            using var source = new CancellationTokenSource();
+            source.Cancel();
+            return await Task.WhenAny(payment, context.SleepAsync("grace", Day, source.Token)) == payment;
         },
         ["array of objects"] = async context =>
         {

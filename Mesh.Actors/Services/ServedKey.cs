@@ -1,5 +1,6 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Membership;
 using Mesh.Telemetry;
 
 namespace Mesh.Services;
@@ -17,6 +18,9 @@ internal class ServedKey(KeyedHost host, Activation activation)
     /// <summary>Whether a request that changes the key would start at once.</summary>
     public bool IsIdle => activation.GetRunning() is null && !activation.IsClosed
         && host.RefusalOf(activation.Position, out var isGaining) is null && !isGaining;
+
+    /// <summary>Whether this node owns the key. A node that only stands in for the owner may fail to prove its claim.</summary>
+    public bool IsOwner => host.Strict is not { } keys || keys.OwnershipAt(activation.Position) == KeyOwnership.Serve;
 
     /// <summary>The settings of its service.</summary>
     public ServiceDefinition Definition => host.Definition;

@@ -114,7 +114,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 return null;
             }
 
-            var claimed = await store.Store.ClaimAsync(key, cancellationToken, firstBatch).ConfigureAwait(false);
+            var claimed = await store.Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null).ConfigureAwait(false);
             _isInDoubt = false;
             store.Health.OnReached();
 

@@ -54,7 +54,7 @@ public sealed class BackgroundWorkTests(ITestOutputHelper output) : ClusterTest(
         }
 
         Clock.Advance(TimeSpan.FromHours(1));
-        await AdvanceUntilAsync(Second, () => Work.Started.Count >= 10 && IsLogged("Background limit reached", "10 keys of 'jobs'"));
+        await AdvanceUntilAsync(Second, () => Work.Started.Count >= 10 && IsLogged("Background limit reached", "'jobs'", "is 10"));
         Clock.Advance(5 * Second); // ends the notifications that wait for the running keys
 
         await WaitUntilAsync(async () => (await cluster.Client.SendAsync("jobs", "visitor", GetFinishedCall)).IsReplied);

@@ -19,6 +19,7 @@ internal class ContractProxy : DispatchProxy
     // Most proxies make one call, so a proxy keeps only the options that a caller can set.
     private TimeSpan? _deadline;
     private bool? _isIdempotent;
+    private bool _isExternal;
     private string? _requestId;
     private RequestContext? _context;
 
@@ -31,7 +32,8 @@ internal class ContractProxy : DispatchProxy
     /// <summary>The context of a call that starts now.</summary>
     public RequestContext? CurrentContext => RequestContext.Merge(AmbientContext.Current, _context);
 
-    private RequestOptions Options => new() { Deadline = _deadline, Idempotent = _isIdempotent, RequestId = _requestId };
+    private RequestOptions Options =>
+        new() { Deadline = _deadline, Idempotent = _isIdempotent, RequestId = _requestId, IsExternal = _isExternal };
 
     /// <summary>Returns a proxy for a key.</summary>
     /// <param name="sender">Sends the calls.</param>
@@ -46,6 +48,7 @@ internal class ContractProxy : DispatchProxy
         var proxy = (ContractProxy)Prototypes<T>.ByJson.GetValue(sender.Json, CreatePrototype<T>).MemberwiseClone();
         (proxy.Sender, proxy.Service, proxy.Key, proxy._context) = (sender, service ?? proxy.Service, key, options.Context);
         (proxy._deadline, proxy._isIdempotent, proxy._requestId) = (options.Deadline, options.Idempotent, options.RequestId);
+        proxy._isExternal = options.IsExternal;
         return (T)(object)proxy;
     }
 

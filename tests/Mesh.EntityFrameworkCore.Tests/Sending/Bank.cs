@@ -22,7 +22,7 @@ public sealed class BankDb(DbContextOptions<BankDb> options) : DbContext(options
 
     public override Task<int> SaveChangesAsync(bool acceptAllChangesOnSuccess, CancellationToken cancellationToken = default)
     {
-        foreach (var deposit in Deposits.Local.ToList())
+        foreach (var deposit in ChangeTracker.Entries<Deposit>().Select(entry => entry.Entity).ToList())
         {
             while (deposit.Events.TryDequeue(out var domainEvent))
             {

@@ -47,8 +47,9 @@ internal sealed class RolledBackChanges(DbContext context)
             return false;
         }
 
-        entries.ForEach(entry => entry.State = EntityState.Detached);
-        return true;
+        // An entity that was loaded later can have domain events, so it stays. Its navigations can bring a detached entity back.
+        entries.FindAll(entry => _rolledBack.ContainsKey(entry.Entity)).ForEach(entry => entry.State = EntityState.Detached);
+        return GetEntries().All(entry => entry.State == EntityState.Unchanged && !_rolledBack.ContainsKey(entry.Entity));
     }
 
     private bool HasOtherChange(EntityEntry entry) => entry.State != EntityState.Unchanged

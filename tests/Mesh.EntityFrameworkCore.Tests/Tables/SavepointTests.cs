@@ -84,6 +84,28 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     [PostgresFact]
+    public async Task Rollback_EntityIsLoadedAfterward_FinalSaveSeesOnlyThatEntity()
+    {
+        var seen = -1;
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await run.SaveLineAsync();
+            run.Db.ChangeTracker.Clear();
+            await using (await run.Db.Database.BeginTransactionAsync())
+            {
+                run.AddLine();
+            }
+
+            await run.Db.Lines.OrderBy(line => line.Key).FirstAsync();
+            run.Db.SavingChanges += (_, _) => seen = run.Db.Lines.Local.Count;
+        });
+
+        await Stock.Get(key).Change();
+
+        Assert.Equal((1, 1), (seen, await Stock.CountRowsAsync(key)));
+    }
+
+    [PostgresFact]
     public async Task Rollback_WithOtherUnsavedChanges_IsRefusedUnlessTheTrackerIsCleared()
     {
         var key = Stock.Scripts.Add(async run =>

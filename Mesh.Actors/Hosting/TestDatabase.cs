@@ -159,7 +159,12 @@ internal sealed class TestDatabase(TestOverrides test)
             key => Describe(GetOriginal(key)) == database,
             key => IsMissing(configured) && GetOriginal(key) is null && Describe(final[key]) is not null,
         ];
-        return rules.Select(rule => Array.FindAll(all, rule)).FirstOrDefault(keys => keys.Length > 0) ?? [];
+        var found = rules.Select(rule => Array.FindAll(all, rule)).FirstOrDefault(keys => keys.Length > 0) ?? [];
+
+        // A variable such as DATABASE_URL often repeats a connection string, and a test rarely overrides both.
+        return Array.Exists(found, key => key.StartsWith("ConnectionStrings:", StringComparison.OrdinalIgnoreCase))
+            ? Array.FindAll(found, key => key.Contains(':', StringComparison.Ordinal))
+            : found;
 
         string? GetOriginal(string key) => _original.GetValueOrDefault(key);
     }

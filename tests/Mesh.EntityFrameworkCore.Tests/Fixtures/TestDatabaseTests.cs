@@ -79,6 +79,14 @@ public sealed class TestDatabaseTests : IDisposable
     }
 
     [Fact]
+    public void Choose_VariableRepeatsTheConnectionString_FollowsTheOverride()
+    {
+        _settings.AddInMemoryCollection([new("ConnectionStrings:shop", Development), new("DATABASE_URL", Development)]);
+
+        Assert.Equal((Test, true), Choose(Development, ("ConnectionStrings:shop", Test)));
+    }
+
+    [Fact]
     public void FindResetRefusal_Sqlite_AllowsOnlyTheDirectoryOfTheTest()
     {
         AddFile("Mesh:State:Directory", "data");

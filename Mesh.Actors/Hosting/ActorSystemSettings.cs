@@ -38,7 +38,9 @@ internal sealed class ActorSystemSettings(
         var config = AkkaConfig.Build(options, runtime.Services.All.Select(host => host.Definition.Name), dataPort, deployment.Hocon);
         string[] changes =
         [
-            runtime.Node.Safeguards.GuardedForming || runtime.Options.Node.IsReplica ? string.Empty : "akka.cluster.role.voter.min-nr-of-members = 1",
+            runtime.Node.Safeguards.IsOn(Safeguard.FormWithQuorum) || runtime.Options.Node.IsReplica
+                ? string.Empty
+                : "akka.cluster.role.voter.min-nr-of-members = 1",
             substitutes?.Hocon ?? string.Empty,
             IsClosed ? Closed : string.Empty,
         ];

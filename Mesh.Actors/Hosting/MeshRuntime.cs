@@ -58,11 +58,17 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Services = new ServiceHosts(
             options.Services.Where(service => service.Type is not null).Select(service => HostOf(service, substitutes?.Pool)),
             _running,
-            safeguards.Dedup ? new Deduplicator(requestClock, options.Dedup, _running) : null)
+            safeguards.IsOn(Safeguard.Deduplication) ? new Deduplicator(requestClock, options.Dedup, _running) : null)
         {
             Busy = Node.Busy,
         };
-        var leases = new NodeLeases(options.Node, options.Lease, clock, options.Formation.Alone, safeguards.Lease, trustsClock: !safeguards.ConfirmedReads);
+        var leases = new NodeLeases(
+            options.Node,
+            options.Lease,
+            clock,
+            options.Formation.Alone,
+            safeguards.IsOn(Safeguard.Lease),
+            trustsClock: !safeguards.IsOn(Safeguard.ConfirmedReads));
         leases.Confirmations.Ask = Links.AskVoters;
         leases.Confirmations.BeginSoon = new VoterRounds(leases.Confirmations).BeginSoon;
         Directory = options.Node.IsReplica ? new NodeDirectory(TimeProvider.System, safeguards) : null;
@@ -263,7 +269,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
     }
 
     private bool IsAbsent(NodeIdentity peer) =>
-        Node.Safeguards.Applies(ReplicaRule.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));
+        Node.Safeguards.IsOn(Safeguard.StandInWhenAbsent) && (Links.IsAbsent(peer) ?? Plane.Leases.Removed.Contains(peer));
 
     private IEnumerable<CertificateExpiry> Certificates() => _provider.GetService<CertificateInventory>()?.Certificates ?? [];
 

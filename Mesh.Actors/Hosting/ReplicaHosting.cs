@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Mesh.Configuration;
 using Mesh.Identity;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Transport;
 using Mesh.TypedServices;
 
@@ -14,11 +13,11 @@ internal static class ReplicaHosting
     /// <summary>Returns an error for each service whose guarantee would be weaker in replica mode.</summary>
     /// <param name="options">The node's options.</param>
     /// <param name="hasSeedsOfTest">Whether a test host has given the node its seeds. A test then fails where the application would.</param>
-    /// <param name="safeguards">Only tests switch rules off.</param>
+    /// <param name="safeguards">Only tests switch safeguards off.</param>
     public static IEnumerable<string> ValidateServices(MeshOptions options, bool hasSeedsOfTest, Safeguards safeguards)
     {
         var isReplica = options.Node.IsReplica || (options.ComparesReads && hasSeedsOfTest);
-        if (!isReplica || !safeguards.Applies(ReplicaRule.RefuseStrictInMemory))
+        if (!isReplica || !safeguards.IsOn(Safeguard.RefuseStrictInMemory))
         {
             return [];
         }

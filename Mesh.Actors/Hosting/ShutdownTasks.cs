@@ -44,5 +44,5 @@ internal static class ShutdownTasks
     }
 
     private static bool Drains(CoordinatedShutdown.Reason? reason, MeshRuntime runtime) =>
-        runtime.Node.Safeguards.Drain && DrainPlan.AppliesTo(reason);
+        runtime.Node.Safeguards.IsOn(Safeguard.Drain) && DrainPlan.AppliesTo(reason);
 }

@@ -83,7 +83,7 @@ internal static class StateHosting
                 Decorator = provider.GetService<DatabaseDecorator>(),
             };
             runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
-            var trustsLease = !options.ComparesReads || !runtime.Node.Safeguards.Applies(ReplicaRule.CompareWithStore);
+            var trustsLease = !options.ComparesReads || !runtime.Node.Safeguards.IsOn(Safeguard.CompareWithStore);
             return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View, trustsLease)
             {
                 Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),

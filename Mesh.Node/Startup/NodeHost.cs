@@ -56,7 +56,7 @@ internal sealed class NodeHost : IAsyncDisposable
                 ServiceFolder.Configure(mesh, builder.Services);
                 extras.AddServices(mesh);
             },
-            extras.Mechanisms);
+            extras.Safeguards);
         if (plan.Gateway.Tls is { } tls)
         {
             var certificate = new ServerCertificate(tls);

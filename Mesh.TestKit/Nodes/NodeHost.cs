@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Mesh.Hosting;
-using Mesh.Primitives;
 using Mesh.TestKit.Actors;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -33,7 +32,10 @@ internal static class NodeHost
             (member, _) => Task.FromResult(parts.Network.Connect(config.GetInt("mesh.node.port"), member)),
             parts.Hocon,
             parts.Run));
-        builder.Services.AddMesh(new Deployment(config), mesh, Safeguards.All);
+
+        // The type is internal, so only Mesh's own tests can have registered it.
+        var safeguards = builder.Services.LastOrDefault(service => service.ServiceType == typeof(Safeguards))?.ImplementationInstance;
+        builder.Services.AddMesh(new Deployment(config), mesh, safeguards as Safeguards ?? Safeguards.All);
         ReplaceServer(builder.Services, parts);
         progress.Track(builder.Services);
         return builder.Build();

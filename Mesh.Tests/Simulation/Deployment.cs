@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Support;
@@ -43,7 +42,7 @@ internal sealed class Deployment
 
     public Deployment(SeededRandom random, Safeguards safeguards)
     {
-        Mechanisms = safeguards;
+        Safeguards = safeguards;
         var machines = random.Pick(Sizes);
         var voters = machines == 5 && random.Chance(0.5) ? 5 : 3;
         _isSparse = random.Chance(SparseShare);
@@ -59,11 +58,11 @@ internal sealed class Deployment
 
     private Deployment(int machines, int fullMesh)
     {
-        (Mechanisms, Voters, _fullMesh) = (Safeguards.All, 3, fullMesh);
+        (Safeguards, Voters, _fullMesh) = (Safeguards.All, 3, fullMesh);
         Machines = [.. Enumerable.Range(0, machines).Select(index => new Machine(index, index < Voters))];
     }
 
-    public Safeguards Mechanisms { get; }
+    public Safeguards Safeguards { get; }
 
     /// <summary>The database of a service whose state is stored; null for none.</summary>
     public StoreServer? Store { get; init; }
@@ -112,7 +111,7 @@ internal sealed class Deployment
                 $"{NodeRoles.TablesPrefix}{StateStore.TablesVersion}",
                 $"{NodeRoles.ReadLeasePrefix}{Defaults.Lease.ReadDuration.TotalMilliseconds}",
             },
-            .. Store is not null && Mechanisms.ConfirmedReads ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
+            .. Store is not null && Safeguards.IsOn(Safeguard.ConfirmedReads) ? [NodeRoles.ConfirmsReads] : Array.Empty<string>(),
         ];
     }
 }

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Membership;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Simulation.Replicas;

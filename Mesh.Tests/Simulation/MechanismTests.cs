@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Simulation;
@@ -11,26 +10,27 @@ public sealed class MechanismTests
 
     [Fact]
     public void WithoutDedupARequestRunsTwiceInOneProcess() =>
-        AssertBreaks(Safeguards.All with { Dedup = false }, "it ran twice in one process");
+        AssertBreaks(Safeguard.Deduplication, "it ran twice in one process");
 
     [Fact]
     public void WithoutReleaseBeforeGainTwoServeOneKey() =>
-        AssertBreaks(Safeguards.All with { ReleaseBeforeGain = false }, "serve 'key");
+        AssertBreaks(Safeguard.ReleaseBeforeTakeover, "serve 'key");
 
     [Fact]
     public void WithoutTheLeaseTwoServeOneKey() =>
-        AssertBreaks(Safeguards.All with { Lease = false }, "serve 'key");
+        AssertBreaks(Safeguard.Lease, "serve 'key");
 
     [Fact]
     public void WithoutSuspicionAFrozenNodeTakesRequestsWithIt()
     {
         Assert.All(Seeds(10), seed => Assert.Equal(0, SimulatedRun.FailedWhileFrozen(seed, Safeguards.All)));
         Assert.Contains(
-            Seeds(10), seed => SimulatedRun.FailedWhileFrozen(seed, Safeguards.All with { Suspicion = false }) > 0);
+            Seeds(10), seed => SimulatedRun.FailedWhileFrozen(seed, Safeguards.All.Without(Safeguard.AvoidSuspects)) > 0);
     }
 
-    private static void AssertBreaks(Safeguards safeguards, string promise) => Assert.Contains(
-        Seeds(Enough), seed => SimulatedRun.Run(seed, safeguards).Broken.Any(broken => broken.Contains(promise)));
+    private static void AssertBreaks(Safeguard disabled, string promise) => Assert.Contains(
+        Seeds(Enough), seed => SimulatedRun.Run(seed, Safeguards.All.Without(disabled)).Broken
+            .Any(broken => broken.Contains(promise)));
 
     private static IEnumerable<ulong> Seeds(ulong count) => new SeedRange(1, count).All;
 }

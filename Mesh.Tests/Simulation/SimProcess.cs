@@ -39,7 +39,7 @@ internal sealed class SimProcess : WorldProcess
         Clock = new VirtualClock(world, this, _random.Seconds(1, 1_000_000), (_random.NextDouble() - 0.5) * 200e-6);
         Handlers = new SimHandlers(world, this);
         var options = deployment.OptionsOf(machine);
-        Runtime = new MeshRuntime(options, Handlers, Clock, world.Trace, deployment.Mechanisms);
+        Runtime = new MeshRuntime(options, Handlers, Clock, world.Trace, deployment.Safeguards);
         foreach (var host in Runtime.Services.All.OfType<HandlerHost>())
         {
             host.Handler = new SimHandler(Handlers);

@@ -6,7 +6,7 @@ internal static class Checkpoints
     public static (Instance Instance, CheckpointAnswer Answer) Store(
         Instance instance, StepCheckpoint checkpoint, WorkflowDefinition definition, DateTimeOffset now)
     {
-        var isChecked = definition.Applies(WorkflowRule.OnlyCurrentCheckpointsCount);
+        var isChecked = definition.Safeguards.IsOn(Safeguard.OnlyCurrentCheckpointsCount);
         var step = instance.Open.Find(
             open => open.Kind == WorkflowOperationKind.Step && (open.Attempt == checkpoint.Attempt || !isChecked));
         if (step is null)
@@ -27,7 +27,7 @@ internal static class Checkpoints
         }
 
         // A step that crashes its node after the same checkpoint each time must still block the instance.
-        var hasProgressed = checkpoint.Value != step.Checkpoint && definition.Applies(WorkflowRule.ProgressResetsLapses);
+        var hasProgressed = checkpoint.Value != step.Checkpoint && definition.Safeguards.IsOn(Safeguard.ProgressResetsLostAttempts);
         var stored = Leases.Renew(step, now) with
         {
             Checkpoint = checkpoint.Value,

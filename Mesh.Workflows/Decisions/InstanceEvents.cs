@@ -77,7 +77,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
         var isRestart = earlier.Phase != WorkflowPhase.NotStarted;
         return new()
         {
-            Id = isRestart && !definition.Applies(WorkflowRule.RunsAreSeparate) ? earlier.Id : id,
+            Id = isRestart && !definition.Safeguards.IsOn(Safeguard.RunsAreSeparate) ? earlier.Id : id,
             Phase = WorkflowPhase.Running,
             StartedAt = now,
             LastEventAt = now,
@@ -94,7 +94,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
     {
         var isAwaited = instance.Open.Any(open => open.Target == method);
         instance = Stamp(request is null ? instance : instance with { Requests = (instance.Requests ?? []).Add(request) });
-        return isAwaited || definition.Applies(WorkflowRule.SignalsAreStored)
+        return isAwaited || definition.Safeguards.IsOn(Safeguard.SignalsAreStored)
             ? instance with { Signals = instance.Signals.Add(new(method, value, instance.LastEventAt) { Request = request?.Id }) }
             : instance;
     }
@@ -130,7 +130,7 @@ internal readonly struct InstanceEvents(WorkflowDefinition definition, string ke
                 continue;
             }
 
-            var report = definition.Applies(WorkflowRule.OnlyCurrentAttemptCounts)
+            var report = definition.Safeguards.IsOn(Safeguard.OnlyCurrentAttemptCounts)
                 ? ended.GetValueOrDefault(attempt)
                 : ended.Values.FirstOrDefault();
             if (report is not null)

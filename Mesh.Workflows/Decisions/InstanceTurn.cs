@@ -221,7 +221,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
     {
         if (!execution.Result.IsCompleted)
         {
-            if (execution.Open.Count == 0 && definition.Applies(WorkflowRule.OneThread))
+            if (execution.Open.Count == 0 && definition.Safeguards.IsOn(Safeguard.OneThread))
             {
                 throw WorkflowScheduler.CreateForeignAwaitFault();
             }
@@ -229,12 +229,13 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
             return false;
         }
 
-        if (definition.Applies(WorkflowRule.BugsBlock) && MethodEnd.FindFault(execution) is { } fault)
+        if (definition.Safeguards.IsOn(Safeguard.BugsBlock) && MethodEnd.FindFault(execution) is { } fault)
         {
             throw fault;
         }
 
-        return execution.Open.Values.All(operation => IsDropped(execution, operation)) || !definition.Applies(WorkflowRule.EndAwaitsWork);
+        return execution.Open.Values.All(operation => IsDropped(execution, operation))
+            || !definition.Safeguards.IsOn(Safeguard.EndAwaitsWork);
     }
 
     /// <summary>Begins or cancels a step, a call or a child, if it is time for that.</summary>

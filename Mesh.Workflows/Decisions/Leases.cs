@@ -24,7 +24,7 @@ internal static class Leases
         // The last lease shows how long the attempt lived. Other suspects may have joined an attempt that lived long.
         var wasAlone = step.RunsAlone && step.Due - step.AttemptAt < WorkflowLimits.SuspectTime;
         var maxLapses = wasAlone ? WorkflowLimits.MaxLapses : WorkflowLimits.MaxLapses + 1;
-        if (step.Lapses + 1 < maxLapses || !definition.Applies(WorkflowRule.LapsesBlock))
+        if (step.Lapses + 1 < maxLapses || !definition.Safeguards.IsOn(Safeguard.LostAttemptsBlock))
         {
             return step.WithoutAttempt() with { Lapses = step.Lapses + 1 };
         }

@@ -69,7 +69,7 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
                 return;
             }
 
-            var at = definition.Applies(WorkflowRule.EventOrder) ? instance.Signals[arrival].At : default;
+            var at = definition.Safeguards.IsOn(Safeguard.EventOrder) ? instance.Signals[arrival].At : default;
             var wasHeld = definition.Settings.InspectsTasks
                 && execution.Now > instance.Signals[arrival].At && execution.Now > receive.AskedAt;
             var candidate = new Candidate(at, Rank: 1, wait, arrival, position) { WasHeld = wasHeld };
@@ -87,7 +87,7 @@ internal readonly record struct NextEvent(HistoryEntry Entry, WaitingSignal? Sig
     /// <summary>Work in progress is awaited even if its token is cancelled, so that compensation knows what has happened.</summary>
     private static bool IsCancelledWork(OpenOperation operation, Execution execution) =>
         execution.Open.GetValueOrDefault(operation.Name) is { Token.IsCancellationRequested: true }
-        && (operation.IsIdle || !execution.Definition.Applies(WorkflowRule.CancellationAwaitsSteps));
+        && (operation.IsIdle || !execution.Definition.Safeguards.IsOn(Safeguard.CancellationAwaitsSteps));
 
     private static HistoryEntry CreateEntry(OpenOperation? operation, WaitingSignal? signal, DateTimeOffset at) => operation switch
     {

@@ -12,7 +12,7 @@ internal static class RequestAnswers
         Instance instance, IReadOnlyList<RequestAnswer> answers, WorkflowDefinition definition, string key)
     {
         var outcomes = answers.ToLookup(answer => answer.Id, answer => answer.Outcome);
-        var refusesOthers = instance.EndedAt is not null && definition.Applies(WorkflowRule.OpenRequestsAreRefused);
+        var refusesOthers = instance.EndedAt is not null && definition.Safeguards.IsOn(Safeguard.OpenRequestsAreRefused);
         var answered = new List<(OpenRequest Request, OperationOutcome Outcome)>();
         foreach (var request in instance.Requests ?? [])
         {

@@ -54,7 +54,7 @@ internal sealed class RetryPlanner(
             plan = Try(all, out _) ?? TryGated(all) ?? plan;
         }
 
-        if (plan is null && definition.Applies(WorkflowRule.RetriesRespectCompensation))
+        if (plan is null && definition.Safeguards.IsOn(Safeguard.RetriesRespectCompensation))
         {
             return (null, $"it has acted on the failure of '{cause.Entry.Name}', for example by compensating, or its code has changed");
         }

@@ -25,7 +25,7 @@ internal static class Slots
 
         // Each ticket of a step begins with the step's time, so a retry does not go to the end of a long queue.
         var ticket = step.Slot is { } earlier
-            ? earlier with { Repeats = earlier.Repeats + (settings.Applies(WorkflowRule.WaitersAskAgain) ? 1 : 0) }
+            ? earlier with { Repeats = earlier.Repeats + (settings.Safeguards.IsOn(Safeguard.WaitersAskAgain) ? 1 : 0) }
             : new(options.Limit!, options.Partition, string.Create(
                 CultureInfo.InvariantCulture, $"{step.StartedAt.ToUnixTimeMilliseconds():x12}{facts.NextNumber():x8}{facts.CreateId()}"));
         var due = WorkflowLimits.Add(facts.Now, WorkflowLimits.GetAskAgainAfter(facts.Now - step.StartedAt));
@@ -66,7 +66,7 @@ internal static class Slots
         }
 
         return ended.Values
-            .Where(step => step.Attempt is null || definition.Applies(WorkflowRule.EndedAttemptsRelease))
+            .Where(step => step.Attempt is null || definition.Safeguards.IsOn(Safeguard.EndedAttemptsRelease))
             .Select(step => LimitCalls.CreateRelease(step.Slot!, step.Attempt is null ? ReleaseCause.Unused : ReleaseCause.AttemptEnded))
             .Concat(asks);
     }

@@ -71,7 +71,7 @@ internal sealed class WorkflowDefinition
     /// <summary>Whether the code knows of an operation. One that only the setting retires comes from newer code.</summary>
     public bool IsRetiredInCode(string name) => _retired?.IsMatch(name) == true;
 
-    public bool Applies(WorkflowRule rule) => Settings.Applies(rule);
+    public Safeguards Safeguards => Settings.Safeguards;
 
     /// <summary>A name matches an operation in any round of a loop, and everything within a loop of that name.</summary>
     private static Regex? CreatePattern(IEnumerable<string> names)

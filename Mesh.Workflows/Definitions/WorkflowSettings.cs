@@ -32,11 +32,10 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
     /// <summary>Whether each turn runs both without and with a replay, which is what <c>auto</c> means in a test cluster.</summary>
     public bool ComparesReplays { get; init; }
 
-    /// <summary>The rules that a test has switched off.</summary>
-    public WorkflowRule DisabledRules { get; init; }
+    public Safeguards Safeguards { get; init; } = Safeguards.All;
 
     /// <summary>Whether decisions may depend on what the workflow's code does with its tasks.</summary>
-    public bool InspectsTasks => TaskProbe.IsSupported && Applies(WorkflowRule.SignalsWaitForAnAwait);
+    public bool InspectsTasks => TaskProbe.IsSupported && Safeguards.IsOn(Safeguard.SignalsWaitForAnAwait);
 
     /// <exception cref="MeshConfigurationException">A setting is invalid.</exception>
     public static WorkflowSettings Read(Config config)
@@ -58,8 +57,6 @@ internal sealed record WorkflowSettings(TimeSpan KeepFor, int Steps, TimeSpan St
 
     public WorkflowSettings With(WorkflowOptions options) =>
         this with { KeepFor = options.KeepFor ?? KeepFor, Steps = options.MaxConcurrentSteps ?? Steps, Timeout = options.Timeout };
-
-    public bool Applies(WorkflowRule rule) => (DisabledRules & rule) == 0;
 
     private static IEnumerable<(string, string)> ReadRetired(SettingsReader reader)
     {

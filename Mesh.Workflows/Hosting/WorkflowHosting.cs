@@ -46,8 +46,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         {
             Limits = LimitSettings.ToJson(Limits),
             ComparesReplays = settings.AlwaysReplay is null && services.Any(service => service.ServiceType == typeof(NodeSubstitutes)),
-            DisabledRules = services.LastOrDefault(
-                service => service.ServiceType == typeof(WorkflowRule))?.ImplementationInstance as WorkflowRule? ?? default,
+            Safeguards = (Safeguards)services.Last(service => service.ServiceType == typeof(Safeguards)).ImplementationInstance!,
         };
         foreach (var definition in CreateDefinitions(settings, options.Json, options.Requests.MaxPayloadBytes))
         {
@@ -55,7 +54,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         }
 
         _workflows.ForEach(workflow => workflow.AddAlias(services));
-        services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node, settings.DisabledRules)
+        services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node)
         {
             IsMissing = provider.GetRequiredService<NodeStore>().Peers.IsMissing,
             Calls = CreateCalls(provider),

@@ -93,7 +93,7 @@ internal sealed class LimitService(
     public async ValueTask WakeAsync()
     {
         var slots = await GetSlotsAsync().ConfigureAwait(false);
-        var due = slots.Holders.Values.Where(holder => IsCheckDue(holder) && limits.Applies(WorkflowRule.HoldersAreChecked));
+        var due = slots.Holders.Values.Where(holder => IsCheckDue(holder) && limits.Safeguards.IsOn(Safeguard.HoldersAreChecked));
         foreach (var holder in due.OrderBy(holder => holder.CheckAt).Take(MaxMessagesPerCall).ToArray())
         {
             if (limits.IsMissing(holder.Service))

@@ -6,9 +6,7 @@ namespace Mesh.Workflows;
 /// <summary>The limits that this node defines, and what it has counted as their owner. Thread-safe.</summary>
 /// <param name="settings">The settings by name.</param>
 /// <param name="node">This node.</param>
-/// <param name="disabledRules">The rules that a test has switched off.</param>
-internal sealed class NodeLimits(
-    IReadOnlyDictionary<string, LimitSettings> settings, NodeContext node, WorkflowRule disabledRules = default)
+internal sealed class NodeLimits(IReadOnlyDictionary<string, LimitSettings> settings, NodeContext node)
 {
     /// <summary>The number of waiters of a limit that are loaded ahead of their grants, and of such calls in flight.</summary>
     public const int MaxPrepared = 32;
@@ -30,7 +28,7 @@ internal sealed class NodeLimits(
 
     public ThrottledLog Log => node.ThrottledLog;
 
-    public bool Applies(WorkflowRule rule) => (disabledRules & rule) == 0;
+    public Safeguards Safeguards => node.Safeguards;
 
     /// <summary>Lets the owner of a waiter load it, unless too many such calls are in flight.</summary>
     public void Prepare(SlotClaim waiter) => Calls.Run(async () =>

@@ -39,7 +39,7 @@ internal sealed class Execution : IDisposable
             : throw new WorkflowFaultException(
                 "history-damaged", "The history has no start. Restore it from an export, or terminate the instance.");
         Context = _start.Context is { } context ? RequestContext.Parse(context.ToUtf8()) : null;
-        Scheduler = new(definition.Applies(WorkflowRule.OneThread), fault =>
+        Scheduler = new(definition.Safeguards.IsOn(Safeguard.OneThread), fault =>
         {
             if (!_isDisposed) // the disposal of the workflow object may cancel tokens
             {

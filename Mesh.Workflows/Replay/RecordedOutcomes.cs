@@ -11,7 +11,7 @@ internal sealed class RecordedOutcomes
 
     public RecordedOutcomes(IEnumerable<HistoryRow> rows, WorkflowDefinition definition, GatedRetry? retry)
     {
-        _direction = definition.Applies(WorkflowRule.RecordedOrder) ? 1 : -1;
+        _direction = definition.Safeguards.IsOn(Safeguard.RecordedOrder) ? 1 : -1;
         foreach (var row in rows.Where(row => row.Entry.Kind != WorkflowOperationKind.Start).OrderBy(GetPosition))
         {
             if (retry?.Failed.Contains(row.Number) == true)

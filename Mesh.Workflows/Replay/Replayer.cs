@@ -60,7 +60,7 @@ internal sealed class Replayer(
             }
 
             Check(execution, instance, stored, skipped);
-            if (skipped.Count == 0 || !definition.Applies(WorkflowRule.CatchUp))
+            if (skipped.Count == 0 || !definition.Safeguards.IsOn(Safeguard.AddedOperationsRunLate))
             {
                 execution.IsReplaying = false;
                 return new(execution, []);
@@ -173,10 +173,10 @@ internal sealed class Replayer(
         string[] added = [.. skipped.Concat(execution.LateMessages).Concat(execution.Open.Keys).Where(name => !stored.ContainsKey(name))];
         string[] missing =
         [
-            .. definition.Applies(WorkflowRule.RecordedIsAskedFor) ? execution.Recorded.Required : [],
-            .. definition.Applies(WorkflowRule.OpenOperationsMatch) ? FindMissing(execution, stored) : [],
+            .. definition.Safeguards.IsOn(Safeguard.ReplayCoversHistory) ? execution.Recorded.Required : [],
+            .. definition.Safeguards.IsOn(Safeguard.OpenOperationsMatch) ? FindMissing(execution, stored) : [],
         ];
-        var isSameBuild = instance.Build == definition.Build && definition.Applies(WorkflowRule.SameBuildReplaysExactly);
+        var isSameBuild = instance.Build == definition.Build && definition.Safeguards.IsOn(Safeguard.SameBuildReplaysExactly);
         if (missing.Length > 0 || (isSameBuild && added.Length > 0))
         {
             // A bug that ends the method early is the cause of the difference, and says more than the difference does.
@@ -185,7 +185,7 @@ internal sealed class Replayer(
 
         // After a rollback, an operation that the instance has not recorded is not new: the newer code has replaced it, or has left it out.
         var unknown = execution.Recorded.Unused.Concat(stored.Keys.Where(definition.IsRetired).Except(execution.Open.Keys).Except(skipped));
-        if (skipped.Concat(execution.LateMessages).FirstOrDefault() is { } late && definition.Applies(WorkflowRule.RecordedIsAskedFor)
+        if (skipped.Concat(execution.LateMessages).FirstOrDefault() is { } late && definition.Safeguards.IsOn(Safeguard.ReplayCoversHistory)
             && unknown.FirstOrDefault(name => !definition.IsRetiredInCode(name)) is { } newer)
         {
             throw new WorkflowFaultException(

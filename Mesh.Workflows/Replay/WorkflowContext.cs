@@ -83,7 +83,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         {
             var request = new ReceivedRequest<TRequest, TResult>(
                 execution, receive.Name, receive.Request, CreateReader<TRequest>(receive.Name)(value));
-            if (outer is not null && Definition.Applies(WorkflowRule.OpenRequestsAreRefused))
+            if (outer is not null && Definition.Safeguards.IsOn(Safeguard.OpenRequestsAreRefused))
             {
                 (_requests ??= []).Add(request);
             }
@@ -205,7 +205,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
             return null;
         }
 
-        if (_ids.Contains(fullName) && Definition.Applies(WorkflowRule.UniqueNames))
+        if (_ids.Contains(fullName) && Definition.Safeguards.IsOn(Safeguard.UniqueOperationNames))
         {
             Fail(
                 "duplicate-name",
@@ -278,7 +278,7 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
 
     private T Copy<T>(string name, T body)
         where T : Delegate =>
-            execution.Recorded.Find(name) is null && Definition.Applies(WorkflowRule.StepsGetCopies) ? Closures.Copy(body) : body;
+            execution.Recorded.Find(name) is null && Definition.Safeguards.IsOn(Safeguard.StepsGetCopies) ? Closures.Copy(body) : body;
 
     private Task<T> Step<T>(
         string name, Func<StepContext, Task<RawJson?>> body, StepOptions? options, Func<RawJson?, T>? read, CancellationToken token)

@@ -17,7 +17,7 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
         {
             rounds = recorded.Rounds;
             state = await execution.Ask(new(name, WorkflowOperationKind.Loop, CancellationToken.None), Read).ConfigureAwait(true);
-            if (recorded.View is not null && execution.Definition.Applies(WorkflowRule.ViewsSurviveLoops))
+            if (recorded.View is not null && execution.Definition.Safeguards.IsOn(Safeguard.ViewsSurviveLoops))
             {
                 execution.Output.SetView(recorded.View);
             }
@@ -75,7 +75,7 @@ internal sealed class WorkflowLoop<TState>(Execution execution, string name, Fun
         var value = Values.WriteChecked(state, "The state of", name);
         execution.CloseFailures(prefix);
         var ids = context.End().Concat(execution.Recorded.TakeRound(prefix));
-        foreach (var id in execution.Definition.Applies(WorkflowRule.LoopsDiscardRounds) ? ids : [])
+        foreach (var id in execution.Definition.Safeguards.IsOn(Safeguard.LoopsDiscardRounds) ? ids : [])
         {
             execution.History.Discard(id);
         }

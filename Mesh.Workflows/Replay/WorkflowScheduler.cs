@@ -1,7 +1,7 @@
 namespace Mesh.Workflows;
 
 /// <summary>Runs the continuations of a workflow's method on the thread of the current turn, in a repeatable order.</summary>
-/// <param name="checksThread">See <see cref="WorkflowRule.OneThread"/>.</param>
+/// <param name="checksThread">See <see cref="Safeguard.OneThread"/>.</param>
 /// <param name="onOtherThread">
 /// Receives a fault that another thread has caused, because no turn may be running that would notice it.
 /// </param>

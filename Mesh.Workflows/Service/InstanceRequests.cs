@@ -102,7 +102,7 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
     {
         var instance = store.Instance;
         if (watch.Run is not null && watch.Run != instance.Id && instance.Phase != WorkflowPhase.NotStarted
-            && Definition.Applies(WorkflowRule.ParentsGetTheirOwnRun))
+            && Definition.Safeguards.IsOn(Safeguard.ParentsGetTheirOwnRun))
         {
             var message = $"The child workflow {Definition.Service}/{key} was started again before its parent had read the result. Use "
                 + "NewChild, or start the child again only after its parent has continued.";
@@ -153,7 +153,7 @@ internal readonly struct InstanceRequests(WorkflowEngine engine, string key, Ins
         }
 
         return first.ParentId != watch.ParentId && watch.IsRestart && first.Parent == watch.Parent
-            && definition.Applies(WorkflowRule.RunsAreSeparate)
+            && definition.Safeguards.IsOn(Safeguard.RunsAreSeparate)
             ? "an earlier run of the parent has already used that key. Use NewChild, or delete the child and resume the parent."
             : null;
     }

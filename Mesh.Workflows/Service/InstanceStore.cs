@@ -252,7 +252,7 @@ internal sealed class InstanceStore(
         Save(after.IsActive ? after : after with { Parents = [] });
         SetWake(WakeTime.Choose(result, WakeAt, Settings, Now, _mustPoll));
         commit.OnCommitted(() => OnCommitted(before, result));
-        if (Settings.Applies(WorkflowRule.StepsBeginAfterCommit))
+        if (Settings.Safeguards.IsOn(Safeguard.StepsBeginAfterCommit))
         {
             commit.OnCommitted(() => BeginSteps(result));
         }
@@ -299,7 +299,7 @@ internal sealed class InstanceStore(
             }
         }
 
-        if (Settings.Applies(WorkflowRule.UnusedGrantsAreReleased))
+        if (Settings.Safeguards.IsOn(Safeguard.UnusedGrantsAreReleased))
         {
             instance = Slots.DropUnused(instance, step => Leases.HasExpired(step, Now) && !engine.Steps.Has(key, step.Attempt!));
         }
@@ -322,7 +322,8 @@ internal sealed class InstanceStore(
             }
         }
 
-        var raisesFormat = isExtended && instance.Format < Instance.ExtendedFormat && Settings.Applies(WorkflowRule.FeaturesRaiseFormat);
+        var raisesFormat = isExtended && instance.Format < Instance.ExtendedFormat
+            && Settings.Safeguards.IsOn(Safeguard.FeaturesRaiseFormat);
         cell.Value = raisesFormat ? instance with { Format = Instance.ExtendedFormat } : instance;
     }
 

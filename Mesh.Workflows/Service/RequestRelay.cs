@@ -66,7 +66,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         while (!result.IsCompleted)
         {
             await ((Task)result).WaitAsync(WatchInterval, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!result.IsCompleted && (call.Key.IsLeaving || isDraining()) && definition.Applies(WorkflowRule.RequestsYieldToHandover))
+            if (!result.IsCompleted && (call.Key.IsLeaving || isDraining())
+                && definition.Safeguards.IsOn(Safeguard.RequestsYieldToHandover))
             {
                 await stop.CancelAsync().ConfigureAwait(false);
                 throw CreateUnknown("its key is moving to another node");
@@ -80,7 +81,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
     /// <summary>Another caller, or a call with other arguments, must not find the answer.</summary>
     private string? GetCallId(in Request call)
     {
-        if (call.AttemptsId is not { } id || !ParsedRequestId.IsFromCaller(id) || !definition.Applies(WorkflowRule.RequestsAreStoredOnce))
+        if (call.AttemptsId is not { } id || !ParsedRequestId.IsFromCaller(id)
+            || !definition.Safeguards.IsOn(Safeguard.RequestsAreStoredOnce))
         {
             return null;
         }
@@ -93,7 +95,7 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
     private RequestOptions CreateOptions(in Request call)
     {
         var options = new RequestOptions { Deadline = call.TimeLeft, Context = call.Context, Idempotent = true, IsSystemRequest = true };
-        if (call.AttemptsId is not { } id || !definition.Applies(WorkflowRule.RequestsAreStoredOnce))
+        if (call.AttemptsId is not { } id || !definition.Safeguards.IsOn(Safeguard.RequestsAreStoredOnce))
         {
             return options;
         }

@@ -48,7 +48,7 @@ internal sealed class RunningStep(
     public void Execute()
     {
         // After a pause of this process, or a slow commit, another attempt may already have recorded its result.
-        if (!reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Applies(WorkflowRule.StepsBeginWithinLease))
+        if (!reporter.HasLease(attempt.Origin.Key, attempt.Id) && definition.Safeguards.IsOn(Safeguard.StepsBeginWithinLease))
         {
             Stop();
         }

@@ -167,7 +167,7 @@ internal sealed class StepReporter : IDisposable
     }
 
     private bool IsRenewalDue(InstanceAttempts instance, TimeSpan now) =>
-        instance.RenewAt <= now && _definition.Applies(WorkflowRule.LeasesAreRenewed);
+        instance.RenewAt <= now && _definition.Safeguards.IsOn(Safeguard.StepLeasesAreRenewed);
 
     private async Task SendAllAsync(InstanceAttempts instance)
     {
@@ -244,7 +244,7 @@ internal sealed class StepReporter : IDisposable
                 return null;
             }
 
-            var ended = instance.PeekEnded(_definition.Applies(WorkflowRule.BatchedReports) ? WorkflowValues.MaxBytes : 0);
+            var ended = instance.PeekEnded(_definition.Safeguards.IsOn(Safeguard.BatchedReports) ? WorkflowValues.MaxBytes : 0);
             return new(ended, renews ? [.. instance.Since.Keys.Except(ended.Select(report => report.Attempt))] : []);
         }
     }

@@ -101,7 +101,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
     /// <summary>Gives running steps a grace period, and then hands them back without counting an attempt.</summary>
     public async Task DrainAsync(TimeSpan timeLeft, CancellationToken cancellationToken)
     {
-        if (!_definition.Applies(WorkflowRule.Drain))
+        if (!_definition.Safeguards.IsOn(Safeguard.DrainSteps))
         {
             return;
         }
@@ -162,7 +162,7 @@ internal sealed class StepRunner : IDrainParticipant, IDisposable
         }
 
         Workers.End();
-        if (attempt.ContendedSlot is { } ticket && _definition.Applies(WorkflowRule.EndedAttemptsRelease)
+        if (attempt.ContendedSlot is { } ticket && _definition.Safeguards.IsOn(Safeguard.EndedAttemptsRelease)
             && _node.RequestClock.Monotonic() - attempt.Worker.ReservedAt >= EarlyReleases.MinDuration)
         {
             _releases.Add(ticket);

@@ -173,7 +173,7 @@ internal sealed class WorkerPool
             expired = [.. _reserved.Where(worker => now - worker.ReservedAt > WorkflowLimits.MinLease)];
         }
 
-        Array.ForEach(_definition.Applies(WorkflowRule.StepsBeginWithinLease) ? expired : [], Cancel);
+        Array.ForEach(_definition.Safeguards.IsOn(Safeguard.StepsBeginWithinLease) ? expired : [], Cancel);
         Dispatch();
     }
 

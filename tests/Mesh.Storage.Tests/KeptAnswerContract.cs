@@ -118,7 +118,7 @@ public abstract class KeptAnswerContract : StoreTest
     [StoreFact]
     public async Task Reply_WithoutOriginOrSafeguard_IsKeptForTwoPeriods()
     {
-        var isUnsafe = await TryReopenUnsafeAsync(StoreSafeguards.All with { KeptAnswers = false });
+        var isUnsafe = await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.KeepRepliesForMessages));
         var message = await SendAsync();
         await AnswerAsync(isUnsafe ? new CallOrigin(message.Seq, message.Id) : null);
         Assert.Equal("-7 ok", await FindAsync());

@@ -24,7 +24,7 @@ public abstract class MailboxContract : StoreTest
         await Store.CommitAsync(new KeyCommit { Before = await ClaimAsync("ben"), Consumed = [.. messages.Take(15).Select(one => one.Name)] }, default);
         Assert.Equal(["15", "16", "17", "18", "19"], await TakeAsync("ben"));
 
-        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Order = false }))
+        if (await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.MessageOrder)))
         {
             Assert.Equal(["19", "18", "17", "16", "15"], await TakeAsync("ben"));
         }
@@ -92,7 +92,7 @@ public abstract class MailboxContract : StoreTest
 
         Assert.Equal("1 2", string.Join(' ', [.. await TakeAsync("ben"), .. await TakeAsync("carl")]));
 
-        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { MessageIds = false }))
+        if (await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.MessageIds)))
         {
             Assert.Equal(CommitOutcome.Committed, await ConsumeAsync(carls.Name));
             Assert.Empty(await TakeAsync("carl"));

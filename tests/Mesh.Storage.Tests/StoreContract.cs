@@ -53,7 +53,7 @@ public abstract class StoreContract : StoreTest
         Assert.Equal(CommitOutcome.ClaimLost, await CommitOfAFrozenOwnerAsync());
         Assert.Null(await ReadAsync("anna"));
 
-        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Claim = false }))
+        if (await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.CheckClaim)))
         {
             Assert.Equal(CommitOutcome.Committed, await CommitOfAFrozenOwnerAsync());
         }
@@ -67,7 +67,7 @@ public abstract class StoreContract : StoreTest
         Assert.Equal(CommitOutcome.ClaimLost, await CommitAsync(anna, "2"));
         Assert.Equal("1", await ReadAsync("anna"));
 
-        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Version = false }))
+        if (await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.CheckVersion)))
         {
             Assert.Equal(CommitOutcome.Committed, await CommitAsync(anna, "2"));
         }
@@ -82,7 +82,7 @@ public abstract class StoreContract : StoreTest
         Assert.True(await Store.IsCurrentAsync(anna with { Version = 1 }, default));
         Assert.Equal(1L, await Beside.QueryAsync("select count(*) from mesh_message"));
 
-        if (await TryReopenUnsafeAsync(StoreSafeguards.All with { Replies = false }))
+        if (await TryReopenUnsafeAsync(Safeguards.All.Without(Safeguard.StoredReplies)))
         {
             Assert.Equal(CommitOutcome.Committed, await TransferAsync(anna with { Version = 1 }, id));
         }

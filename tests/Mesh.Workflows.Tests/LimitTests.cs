@@ -129,7 +129,7 @@ public sealed class LimitTests(ITestOutputHelper output) : CaseTest(output)
     [Fact]
     public async Task Slot_WhoseReleaseWasDropped_IsReclaimed()
     {
-        DisabledRules |= WorkflowRule.EndedAttemptsRelease;
+        SwitchOff(Safeguard.EndedAttemptsRelease);
         await StartClusterAsync(ShipAsync);
         await StartEachAsync("a1", "a2");
 

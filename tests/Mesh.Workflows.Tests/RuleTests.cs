@@ -9,63 +9,66 @@ namespace Mesh.Workflows.Tests;
 [Slow]
 public sealed class RuleTests(ITestOutputHelper output)
 {
-    private static readonly Dictionary<WorkflowRule, (Type Class, string Test)> Tests = new()
+    private static readonly Dictionary<Safeguard, (Type Class, string Test)> Tests = new()
     {
-        [WorkflowRule.OpenOperationsMatch] = (typeof(CodeChangeTests), nameof(CodeChangeTests.RemovedOpenWait_Blocks)),
-        [WorkflowRule.UniqueNames] = (typeof(FaultTests), nameof(FaultTests.Name_ThatIsUsedTwice_Blocks)),
-        [WorkflowRule.RecordedOrder] = (typeof(WaitTests), nameof(WaitTests.Race_ThatTheSecondTaskWins_HasTheSameWinnerInAReplay)),
-        [WorkflowRule.EventOrder] = (typeof(WaitTests), nameof(WaitTests.Signal_AfterItsTimeoutWhileTheInstanceIsBlocked_DoesNotBeatTheTimeout)),
-        [WorkflowRule.StepsBeginAfterCommit] = (typeof(StepTests), nameof(StepTests.Step_OfACommitThatFails_DoesNotRun)),
-        [WorkflowRule.OnlyCurrentAttemptCounts] = (typeof(StepTests), nameof(StepTests.Report_OfAnotherAttempt_IsIgnored)),
-        [WorkflowRule.LeasesAreRenewed] = (typeof(StepTests), nameof(StepTests.Step_OfFiveMinutesWhoseKeyMoves_RunsOnce)),
-        [WorkflowRule.LapsesBlock] = (typeof(StepTests), nameof(StepTests.Step_ThatThreeLostNodesHaveRun_BlocksUntilItIsResumed)),
-        [WorkflowRule.Drain] = (typeof(StepTests), nameof(StepTests.Step_OnANodeThatStops_IsHandedBackInTimeWithoutCountingAnAttempt)),
-        [WorkflowRule.StepsGetCopies] = (typeof(StepTests), nameof(StepTests.Steps_InAForLoop_SeeTheirOwnCounter)),
-        [WorkflowRule.RefusalsAreFinal] = (typeof(StepTests), nameof(StepTests.Step_ThatRefuses_IsNotRetriedAndFailsTheInstanceWithItsDetails)),
-        [WorkflowRule.SignalsAreStored] = (typeof(WaitTests), nameof(WaitTests.Signals_ThatArriveEarly_AreReceivedInTheirOrder)),
-        [WorkflowRule.SignalsWaitForAnAwait] = (typeof(WaitTests), nameof(WaitTests.Receive_WhileTheLoserOfARaceStillWaits_GetsTheSignal)),
-        [WorkflowRule.CancellationAwaitsSteps] = (typeof(CancellationTests), nameof(CancellationTests.Cancel_ThatMeetsASuccess_LeavesItASuccess)),
-        [WorkflowRule.EndAwaitsWork] = (typeof(WaitTests), nameof(WaitTests.Instance_WhoseMethodHasEnded_DropsOpenWaitsAndAwaitsOpenSteps)),
-        [WorkflowRule.BugsBlock] = (typeof(FaultTests), nameof(FaultTests.Bug_KeepsItsEventButNoConsequence_AndADeploymentRepairsIt)),
-        [WorkflowRule.LoopsDiscardRounds] = (typeof(LoopTests), nameof(LoopTests.Loop_KeepsOnlyItsCurrentRound)),
-        [WorkflowRule.RecordedIsAskedFor] = (typeof(CodeChangeTests), nameof(CodeChangeTests.RenamedStep_DoesNotRunTwice)),
-        [WorkflowRule.CatchUp] = (typeof(CodeChangeTests), nameof(CodeChangeTests.AddedStep_RunsLateAndIsShownAsSuch)),
-        [WorkflowRule.OneThread] = (typeof(FaultTests), nameof(FaultTests.Await_OfSomethingElse_BlocksInTheFirstRun)),
-        [WorkflowRule.SameBuildReplaysExactly] = (typeof(FaultTests), nameof(FaultTests.Replay_OfTheSameBuildThatAddsAStep_Blocks)),
-        [WorkflowRule.BatchedReports] = (typeof(StepTests), nameof(StepTests.Steps_ThatEndTogether_ShareCommits)),
-        [WorkflowRule.ViewsSurviveLoops] = (typeof(ViewTests), nameof(ViewTests.View_OfAFinishedRound_SurvivesAReplay)),
-        [WorkflowRule.FeaturesRaiseFormat] =
+        [Safeguard.OpenOperationsMatch] = (typeof(CodeChangeTests), nameof(CodeChangeTests.RemovedOpenWait_Blocks)),
+        [Safeguard.UniqueOperationNames] = (typeof(FaultTests), nameof(FaultTests.Name_ThatIsUsedTwice_Blocks)),
+        [Safeguard.RecordedOrder] = (typeof(WaitTests), nameof(WaitTests.Race_ThatTheSecondTaskWins_HasTheSameWinnerInAReplay)),
+        [Safeguard.EventOrder] =
+            (typeof(WaitTests), nameof(WaitTests.Signal_AfterItsTimeoutWhileTheInstanceIsBlocked_DoesNotBeatTheTimeout)),
+        [Safeguard.StepsBeginAfterCommit] = (typeof(StepTests), nameof(StepTests.Step_OfACommitThatFails_DoesNotRun)),
+        [Safeguard.OnlyCurrentAttemptCounts] = (typeof(StepTests), nameof(StepTests.Report_OfAnotherAttempt_IsIgnored)),
+        [Safeguard.StepLeasesAreRenewed] = (typeof(StepTests), nameof(StepTests.Step_OfFiveMinutesWhoseKeyMoves_RunsOnce)),
+        [Safeguard.LostAttemptsBlock] = (typeof(StepTests), nameof(StepTests.Step_ThatThreeLostNodesHaveRun_BlocksUntilItIsResumed)),
+        [Safeguard.DrainSteps] = (typeof(StepTests), nameof(StepTests.Step_OnANodeThatStops_IsHandedBackInTimeWithoutCountingAnAttempt)),
+        [Safeguard.StepsGetCopies] = (typeof(StepTests), nameof(StepTests.Steps_InAForLoop_SeeTheirOwnCounter)),
+        [Safeguard.RefusalsAreFinal] =
+            (typeof(StepTests), nameof(StepTests.Step_ThatRefuses_IsNotRetriedAndFailsTheInstanceWithItsDetails)),
+        [Safeguard.SignalsAreStored] = (typeof(WaitTests), nameof(WaitTests.Signals_ThatArriveEarly_AreReceivedInTheirOrder)),
+        [Safeguard.SignalsWaitForAnAwait] = (typeof(WaitTests), nameof(WaitTests.Receive_WhileTheLoserOfARaceStillWaits_GetsTheSignal)),
+        [Safeguard.CancellationAwaitsSteps] =
+            (typeof(CancellationTests), nameof(CancellationTests.Cancel_ThatMeetsASuccess_LeavesItASuccess)),
+        [Safeguard.EndAwaitsWork] = (typeof(WaitTests), nameof(WaitTests.Instance_WhoseMethodHasEnded_DropsOpenWaitsAndAwaitsOpenSteps)),
+        [Safeguard.BugsBlock] = (typeof(FaultTests), nameof(FaultTests.Bug_KeepsItsEventButNoConsequence_AndADeploymentRepairsIt)),
+        [Safeguard.LoopsDiscardRounds] = (typeof(LoopTests), nameof(LoopTests.Loop_KeepsOnlyItsCurrentRound)),
+        [Safeguard.ReplayCoversHistory] = (typeof(CodeChangeTests), nameof(CodeChangeTests.RenamedStep_DoesNotRunTwice)),
+        [Safeguard.AddedOperationsRunLate] = (typeof(CodeChangeTests), nameof(CodeChangeTests.AddedStep_RunsLateAndIsShownAsSuch)),
+        [Safeguard.OneThread] = (typeof(FaultTests), nameof(FaultTests.Await_OfSomethingElse_BlocksInTheFirstRun)),
+        [Safeguard.SameBuildReplaysExactly] = (typeof(FaultTests), nameof(FaultTests.Replay_OfTheSameBuildThatAddsAStep_Blocks)),
+        [Safeguard.BatchedReports] = (typeof(StepTests), nameof(StepTests.Steps_ThatEndTogether_ShareCommits)),
+        [Safeguard.ViewsSurviveLoops] = (typeof(ViewTests), nameof(ViewTests.View_OfAFinishedRound_SurvivesAReplay)),
+        [Safeguard.FeaturesRaiseFormat] =
             (typeof(ViewTests), nameof(ViewTests.View_ThatADeploymentAdds_IsStoredByTheNextTurnInAFormatThatOlderNodesPostpone)),
-        [WorkflowRule.RequestsAreStoredOnce] = (typeof(RequestTests), nameof(RequestTests.Request_WithARepeatedId_GetsTheSameAnswer)),
-        [WorkflowRule.OpenRequestsAreRefused] = (typeof(RequestTests), nameof(RequestTests.Requests_ThatAreOpenAtTheEnd_AreRefused)),
-        [WorkflowRule.RunsAreSeparate] = (typeof(LifeTests), nameof(LifeTests.Restart_AfterTheEnd_HasItsOwnStepIdsChildrenHistoryAndView)),
-        [WorkflowRule.RetriesRespectCompensation] = (typeof(RetryTests), nameof(RetryTests.Retry_AfterACompensation_IsRefused)),
-        [WorkflowRule.OnlyCurrentCheckpointsCount] =
+        [Safeguard.RequestsAreStoredOnce] = (typeof(RequestTests), nameof(RequestTests.Request_WithARepeatedId_GetsTheSameAnswer)),
+        [Safeguard.OpenRequestsAreRefused] = (typeof(RequestTests), nameof(RequestTests.Requests_ThatAreOpenAtTheEnd_AreRefused)),
+        [Safeguard.RunsAreSeparate] = (typeof(LifeTests), nameof(LifeTests.Restart_AfterTheEnd_HasItsOwnStepIdsChildrenHistoryAndView)),
+        [Safeguard.RetriesRespectCompensation] = (typeof(RetryTests), nameof(RetryTests.Retry_AfterACompensation_IsRefused)),
+        [Safeguard.OnlyCurrentCheckpointsCount] =
             (typeof(CheckpointTests), nameof(CheckpointTests.Checkpoint_OfAnotherAttemptOrOutOfOrder_IsNotStored)),
-        [WorkflowRule.ProgressResetsLapses] =
+        [Safeguard.ProgressResetsLostAttempts] =
             (typeof(CheckpointTests), nameof(CheckpointTests.Step_ThatProgressesBetweenCrashes_IsNotBlocked)),
-        [WorkflowRule.EndedAttemptsRelease] = (typeof(LimitTests), nameof(LimitTests.Slot_HoweverItsAttemptEnds_IsReleasedAtOnce)),
-        [WorkflowRule.UnusedGrantsAreReleased] =
+        [Safeguard.EndedAttemptsRelease] = (typeof(LimitTests), nameof(LimitTests.Slot_HoweverItsAttemptEnds_IsReleasedAtOnce)),
+        [Safeguard.UnusedGrantsAreReleased] =
             (typeof(LimitTests), nameof(LimitTests.Grant_ToABlockedInstance_IsReleasedAndAskedForAgainAfterTheRepair)),
-        [WorkflowRule.HoldersAreChecked] = (typeof(LimitTests), nameof(LimitTests.Slot_WhoseReleaseWasDropped_IsReclaimed)),
-        [WorkflowRule.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
-        [WorkflowRule.RequestsYieldToHandover] =
+        [Safeguard.HoldersAreChecked] = (typeof(LimitTests), nameof(LimitTests.Slot_WhoseReleaseWasDropped_IsReclaimed)),
+        [Safeguard.WaitersAskAgain] = (typeof(LimitTests), nameof(LimitTests.Step_WhoseAskWasDropped_AsksAgain)),
+        [Safeguard.RequestsYieldToHandover] =
             (typeof(RequestTests), nameof(RequestTests.Request_WhoseNodeStops_DoesNotHoldTheDrainAndIsAnsweredByTheNextOwner)),
-        [WorkflowRule.UnreceivedSignalsRestart] =
+        [Safeguard.UnreceivedSignalsRestart] =
             (typeof(StartingSignalTests), nameof(StartingSignalTests.Signal_WhoseCommitEndsAnIdleRun_StartsTheNextRun)),
-        [WorkflowRule.ParentsGetTheirOwnRun] =
+        [Safeguard.ParentsGetTheirOwnRun] =
             (typeof(LifeTests), nameof(LifeTests.Restart_OfAChildBeforeItsParentAsksForTheResult_FailsTheOperation)),
     };
 
-    public static TheoryData<string> Rules => [.. Enum.GetNames<WorkflowRule>().Except([nameof(WorkflowRule.None), nameof(WorkflowRule.StepsBeginWithinLease)])];
+    public static TheoryData<string> Rules => [.. Tests.Keys.Select(safeguard => safeguard.ToString())];
 
     [Theory]
     [MemberData(nameof(Rules))]
     public async Task Test_WithItsRuleSwitchedOff_Fails(string name)
     {
-        var rule = Enum.Parse<WorkflowRule>(name);
+        var rule = Enum.Parse<Safeguard>(name);
         var test = (WorkflowTest)Activator.CreateInstance(Tests[rule].Class, output)!;
-        test.DisabledRules = rule;
+        test.SwitchOff(rule);
         try
         {
             var failure = await Record.ExceptionAsync(() => (Task)Tests[rule].Class.GetMethod(Tests[rule].Test)!.Invoke(test, null)!);

@@ -19,7 +19,7 @@ public sealed class TaskProbeTests(ITestOutputHelper output) : WorkflowTest(outp
     [Fact]
     public async Task Node_WithoutTaskInspection_WarnsOnceAndBlocksAForgottenReceive()
     {
-        DisabledRules = WorkflowRule.SignalsWaitForAnAwait;
+        SwitchOff(Safeguard.SignalsWaitForAnAwait);
         await StartAsync(async run =>
         {
             await Task.WhenAny(run.Context.ReceiveAsync<Payment>("early"), run.Context.SleepAsync("day", Day));

@@ -18,9 +18,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
     private readonly Scripts _scripts = shared?.Scripts ?? new();
     private Action<MeshBuilder> _addWorkflow = _ => { };
     private MeshTestCluster? _cluster;
-
-    /// <summary>Set by <see cref="RuleTests"/> before it runs a test.</summary>
-    internal WorkflowRule DisabledRules { get; set; }
+    private Safeguards _safeguards = Safeguards.All;
 
     internal IWorkflowOperations Operations => Cluster.Nodes[0].Services.GetRequiredService<IWorkflowOperations>();
 
@@ -46,6 +44,9 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         shared?.CurrentTest = null;
         return shared is null && _cluster is not null ? _cluster.DisposeAsync().AsTask() : Task.CompletedTask;
     }
+
+    /// <summary>Switches a safeguard off on the nodes that start afterward.</summary>
+    internal void SwitchOff(Safeguard safeguard) => _safeguards = _safeguards.Without(safeguard);
 
     protected static void AssertBlocked<T>(WorkflowStatus<T> status, string code, params string[] parts)
     {
@@ -74,7 +75,7 @@ public abstract class WorkflowTest(ITestOutputHelper output, SharedWorkflowClust
         {
             Hocon = hocon,
             Timeout = Timeout,
-            Services = services => services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(typeof(WorkflowRule), DisabledRules),
+            Services = services => services.AddSingleton(_scripts).AddScoped<Scoped>().AddSingleton(_safeguards),
             Log = line => CurrentTest?.WriteLog(line),
         });
     }

@@ -49,7 +49,7 @@ internal sealed partial class BootstrapActor : ReceiveActor, IWithTimers
     {
         (_host, _node, _self, _register, _isSecure) = (host, node, self, register, isSecure);
         _seeds = self.Seeds;
-        _rules = new BootstrapRules(self.Address, self.Seeds, options, node.Safeguards.GuardedForming);
+        _rules = new BootstrapRules(self.Address, self.Seeds, options, node.Safeguards.IsOn(Safeguard.FormWithQuorum));
         _state = new BootstrapState(_rules, Now);
         FollowVoters();
 

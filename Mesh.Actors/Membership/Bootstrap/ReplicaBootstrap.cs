@@ -113,7 +113,7 @@ internal sealed class ReplicaBootstrap(
         var status = IsMember ? new ClusterStatus(host.ClusterId ?? default, HasQuorum: true, ReachableVoters: 0) : null;
         var isJoining = _lastDecision is BootstrapDecision.Joins or BootstrapDecision.Forms;
         var (answer, down) = new JoinPolicy(self, view.Members, status, Vote: null, isJoining, host.IsSuspect) { HasSeeds = false }.Answer(asker);
-        if (answer is InCluster && node.Safeguards.Applies(ReplicaRule.AdmitOnlyWhenStable)
+        if (answer is InCluster && node.Safeguards.IsOn(Safeguard.AdmitOnlyWhenStable)
             && ReplicaAdmission.FindObstacle(view, control.IsLeaving, asker.Address) is { } obstacle)
         {
             answer = new Wait(obstacle);
@@ -201,9 +201,9 @@ internal sealed class ReplicaBootstrap(
         var isOnSmallerSide = directory.Settled is { } listing && !Sides.IsOnLargestSide(listing, here);
         _onSmallerSideSince = isOnSmallerSide ? _onSmallerSideSince ?? Now : null;
         var mayHeal = view.Members.Any(member => member is { Reachable: false, Status: not MemberStatus.Down })
-            && node.Safeguards.Applies(ReplicaRule.WaitForRunningMembers);
+            && node.Safeguards.IsOn(Safeguard.WaitForRunningMembers);
         var delay = mayHeal ? PartitionedFor : OutnumberedFor;
-        if (Now - _onSmallerSideSince >= delay && node.Safeguards.Applies(ReplicaRule.KeepLargestSide))
+        if (Now - _onSmallerSideSince >= delay && node.Safeguards.IsOn(Safeguard.KeepLargestSide))
         {
             host.End(
                 ExitCode.Removed,
@@ -217,7 +217,7 @@ internal sealed class ReplicaBootstrap(
     {
         var larger = FindLargerCluster();
         _inSmallerClusterSince = larger is null ? null : _inSmallerClusterSince ?? Now;
-        if (Now - _inSmallerClusterSince >= OutnumberedFor && node.Safeguards.Applies(ReplicaRule.MergeClusters))
+        if (Now - _inSmallerClusterSince >= OutnumberedFor && node.Safeguards.IsOn(Safeguard.MergeClusters))
         {
             AskIfDue(larger!);
         }

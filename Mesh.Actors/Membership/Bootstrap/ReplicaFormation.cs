@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
-using Mesh.Primitives;
 using Mesh.Storage;
 
 namespace Mesh.Membership;
@@ -10,7 +9,7 @@ namespace Mesh.Membership;
 /// monotonic.
 /// </summary>
 /// <remarks>A wrong decision forms a second cluster. That costs a restart later, but no answer is wrong because of it.</remarks>
-/// <param name="Safeguards">Only tests switch rules off.</param>
+/// <param name="Safeguards">Only tests switch safeguards off.</param>
 internal sealed record ReplicaFormation(Safeguards Safeguards)
 {
     /// <summary>How long other nodes need to see a new row, and to trust its certificate.</summary>
@@ -85,17 +84,17 @@ internal sealed record ReplicaFormation(Safeguards Safeguards)
             return offer;
         }
 
-        if (Safeguards.Applies(ReplicaRule.WaitForNodesAhead) && FindReasonToWait([.. listing.ContactsAhead], now - unansweredSince) is { } why)
+        if (Safeguards.IsOn(Safeguard.WaitForNodesAhead) && FindReasonToWait([.. listing.ContactsAhead], now - unansweredSince) is { } why)
         {
             return new BootstrapDecision.Waits(why);
         }
 
-        if (Safeguards.Applies(ReplicaRule.AskSimultaneousNodes) && now - unansweredSince < WaitForStoppedNodes && MayHaveFormed(listing))
+        if (Safeguards.IsOn(Safeguard.AskSimultaneousNodes) && now - unansweredSince < WaitForStoppedNodes && MayHaveFormed(listing))
         {
             return new BootstrapDecision.Waits("a node that started at the same time has not answered yet");
         }
 
-        return listing.MayHaveUnlistedNodes && Safeguards.Applies(ReplicaRule.WaitForUnlistedNodes)
+        return listing.MayHaveUnlistedNodes && Safeguards.IsOn(Safeguard.WaitForUnlistedNodes)
             ? new BootstrapDecision.Waits(
                 "nodes of Mesh 1.2.2 or earlier may be using the database, and would answer with stale state. Upgrade or stop those nodes")
             : new BootstrapDecision.Forms();

@@ -1,5 +1,4 @@
 using Akka.Cluster;
-using Mesh.Primitives;
 
 namespace Mesh.Membership;
 
@@ -11,7 +10,7 @@ namespace Mesh.Membership;
 /// the removal of a crashed node is not delayed.
 /// </remarks>
 /// <param name="stableAfter">How long a new resolver waits before it decides.</param>
-/// <param name="safeguards">Only tests switch rules off.</param>
+/// <param name="safeguards">Only tests switch safeguards off.</param>
 internal sealed class RemovalDelay(TimeSpan stableAfter, Safeguards safeguards)
 {
     private const int MaxPostponements = 4;
@@ -38,7 +37,7 @@ internal sealed class RemovalDelay(TimeSpan stableAfter, Safeguards safeguards)
         // The next decision about the same partition follows after stableAfter and at most one tick of the resolver, which is a second.
         var isSamePartition = now - _postponedAt < (2 * stableAfter) + TimeSpan.FromSeconds(1);
         _postponements = isSamePartition ? _postponements : 0;
-        if (_postponements == MaxPostponements || !safeguards.Applies(ReplicaRule.WaitForRunningMembers))
+        if (_postponements == MaxPostponements || !safeguards.IsOn(Safeguard.WaitForRunningMembers))
         {
             return false;
         }

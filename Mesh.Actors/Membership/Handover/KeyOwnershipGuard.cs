@@ -22,7 +22,7 @@ internal sealed partial class KeyOwnershipGuard
     /// <param name="holdsLease">Whether this node holds the lease at a monotonic time.</param>
     /// <param name="hasLapsed">Whether a removed node can't hold a lease any more at a monotonic time.</param>
     /// <param name="clock">The node's clock.</param>
-    /// <param name="mechanisms">The safeguards; tests switch some off.</param>
+    /// <param name="safeguards">The safeguards; tests switch some off.</param>
     public KeyOwnershipGuard(
         string service,
         NodeIdentity self,
@@ -30,7 +30,7 @@ internal sealed partial class KeyOwnershipGuard
         Func<TimeSpan, bool> holdsLease,
         Func<NodeIdentity, TimeSpan, bool> hasLapsed,
         TimeProvider clock,
-        Safeguards mechanisms)
+        Safeguards safeguards)
     {
         _self = self;
         _states = states;
@@ -38,7 +38,7 @@ internal sealed partial class KeyOwnershipGuard
         _hasLapsed = hasLapsed;
         _clock = clock;
         _handover = Handover.Of(
-            service, self, clock.GetUtcNow().ToUnixTimeMilliseconds(), mechanisms.ReleaseBeforeGain);
+            service, self, clock.GetUtcNow().ToUnixTimeMilliseconds(), safeguards.IsOn(Safeguard.ReleaseBeforeTakeover));
         states.RingReceived += (peer, state) =>
         {
             if (state.Service == service)

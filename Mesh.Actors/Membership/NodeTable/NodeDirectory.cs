@@ -7,7 +7,7 @@ namespace Mesh.Membership;
 
 /// <summary>What a node in replica mode knows from the node table. Any thread may read it; one thread at a time updates it.</summary>
 /// <param name="clock">The clock of the component that reads the table.</param>
-/// <param name="safeguards">Only tests switch rules off.</param>
+/// <param name="safeguards">Only tests switch safeguards off.</param>
 internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
 {
     /// <summary>The table is read every second. After this time, a listing no longer shows which nodes are running.</summary>
@@ -31,11 +31,11 @@ internal sealed class NodeDirectory(TimeProvider clock, Safeguards safeguards)
 
     /// <summary>Returns whether the certificate with this hash is that of a replica with a row, or of a member.</summary>
     public bool TrustsCertificate(string hash) =>
-        !safeguards.Applies(ReplicaRule.TrustOnlyListedNodes) || _snapshot?.Hashes.Contains(hash) == true;
+        !safeguards.IsOn(Safeguard.TrustOnlyListedNodes) || _snapshot?.Hashes.Contains(hash) == true;
 
     /// <summary>Returns whether a control plane address is that of a replica with a row, or of a member.</summary>
     public bool TrustsAddress(HostPort address) =>
-        !safeguards.Applies(ReplicaRule.TrustOnlyListedNodes) || _snapshot?.Addresses.Contains(address.ToString()) == true;
+        !safeguards.IsOn(Safeguard.TrustOnlyListedNodes) || _snapshot?.Addresses.Contains(address.ToString()) == true;
 
     /// <summary>Replaces the listing.</summary>
     /// <param name="listing">The listing.</param>

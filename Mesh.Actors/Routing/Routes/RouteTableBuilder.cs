@@ -77,7 +77,7 @@ internal sealed class RouteTableBuilder(
             LoadFactor = routes.LoadFactor,
             TotalWeight = Math.Max(1, routes.Ring.Members.Sum(member => member.Weight)),
             Seed = node.Seed,
-            AvoidsSuspects = node.Safeguards.Suspicion,
+            AvoidsSuspects = node.Safeguards.IsOn(Safeguard.AvoidSuspects),
         };
     }
 

@@ -95,7 +95,7 @@ internal sealed class CallBatch<TState>(
 
     private void OnTimeUp()
     {
-        if (Store.Applies(BatchRule.LimitTime))
+        if (Store.Safeguards.IsOn(Safeguard.BatchTimeLimit))
         {
             _commit.Start();
         }
@@ -161,8 +161,8 @@ internal sealed class CallBatch<TState>(
         var isRepeated = _callNames.Contains(ParsedRequestId.Parse(id).CallName);
         var (now, timeLeft) = (Store.Clock.Monotonic(), call.TimeLeft);
         var (least, most) = (Min(timeLeft, _earliestDeadline - now), Max(timeLeft, _latestDeadline - now));
-        return (!isRepeated || !Store.Applies(BatchRule.OneAttempt))
-            && (BatchRules.AllowsDeadlines(least, most) || !Store.Applies(BatchRule.SimilarDeadlines));
+        return (!isRepeated || !Store.Safeguards.IsOn(Safeguard.OneAttemptPerBatch))
+            && (BatchRules.AllowsDeadlines(least, most) || !Store.Safeguards.IsOn(Safeguard.SimilarDeadlines));
     }
 
     /// <summary>Runs the method of a call that has joined, unless an earlier attempt has stored its reply.</summary>

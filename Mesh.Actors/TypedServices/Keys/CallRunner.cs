@@ -15,7 +15,8 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
     private NodeStore Store => context.Store;
 
     /// <summary>Whether the store must be asked for the reply of an earlier attempt before the method runs.</summary>
-    public bool NeedsLookup(PendingCall<TState> call) => call.Id is not null && call.Request.MayHaveRun && Store.FindsReplies;
+    public bool NeedsLookup(PendingCall<TState> call) =>
+        call.Id is not null && call.Request.MayHaveRun && Store.Safeguards.IsOn(Safeguard.StoredReplies);
 
     /// <summary>Returns the stored reply of an earlier attempt, or a rejection if the lookup fails; null if the method must run.</summary>
     public async Task<Reply?> FindEarlierReplyAsync(PendingCall<TState> call)

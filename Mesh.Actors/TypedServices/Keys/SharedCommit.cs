@@ -41,7 +41,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
     /// Whether nothing was stored, for a reason that may lie with one call: its data, or its deadline. The calls have no answers then.
     /// </summary>
     public bool MustSeparate => (Result.Outcome is CommitOutcome.Refused or CommitOutcome.Unavailable)
-        && Store.Applies(BatchRule.SeparateAfterRefusal);
+        && Store.Safeguards.IsOn(Safeguard.SplitRefusedBatch);
 
     private NodeStore Store => context.Store;
 
@@ -58,7 +58,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
             _members.Add(member);
         }
 
-        if (member.Call.Decision.Action != CommitAction.Commit && !Store.Applies(BatchRule.HoldAnswers))
+        if (member.Call.Decision.Action != CommitAction.Commit && !Store.Safeguards.IsOn(Safeguard.RepliesAwaitBatch))
         {
             member.AnswerWithOutcome();
         }
@@ -104,7 +104,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
 
     async ValueTask IEarlierCalls.CommitAsync()
     {
-        if (!Store.Applies(BatchRule.CommitBeforeCalls))
+        if (!Store.Safeguards.IsOn(Safeguard.CommitBeforeCalls))
         {
             return;
         }

@@ -33,7 +33,10 @@ internal static class StatefulKeys
             return CreateHandler<TState>(requests, store, isDurable, activation, served);
         }
 
-        var key = new ActiveKey(service, activation.Key, served, store.Log) { GuardsLiveObjects = store.GuardsLiveObjects };
+        var key = new ActiveKey(service, activation.Key, served, store.Log)
+        {
+            GuardsLiveObjects = store.Safeguards.IsOn(Safeguard.DropStaleLiveObjects),
+        };
         return new LiveKeyHandler(key, CreateHandler<TState>(key, store, isDurable, activation, served), served);
     }
 

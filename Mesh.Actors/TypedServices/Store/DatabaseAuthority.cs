@@ -27,7 +27,7 @@ internal sealed class DatabaseAuthority : IStateAuthority
     public DatabaseAuthority(StoreConnection connection, StoreHealth health, NodeContext node)
     {
         (_connection, _health, _clock) = (connection, health, node.Clock);
-        _needsChecks = connection.Provider?.HealthCheckInterval is not null && node.Safeguards.Applies(ReplicaRule.RequireWritableStore);
+        _needsChecks = connection.Provider?.HealthCheckInterval is not null && node.Safeguards.IsOn(Safeguard.RequireWritableStore);
         _nextCheck = new(TaskCreationOptions.RunContinuationsAsynchronously);
         health.CheckSucceeded += OnCheckSucceeded;
     }

@@ -141,29 +141,7 @@ internal sealed class NodeStore : ITopicStore, IAsyncDisposable, IDisposable
 
     public string NodeName => _node.Name;
 
-    /// <inheritdoc cref="Safeguards.StoredReplies"/>
-    public bool FindsReplies => _node.Safeguards.StoredReplies;
-
-    /// <inheritdoc cref="Safeguards.ReadsAwaitCommits"/>
-    public bool ReadsAwaitCommits => _node.Safeguards.ReadsAwaitCommits;
-
-    /// <inheritdoc cref="Safeguards.ReleasesTakesAhead"/>
-    public bool ReleasesTakesAhead => _node.Safeguards.ReleasesTakesAhead;
-
-    /// <inheritdoc cref="Safeguards.LiveObjects"/>
-    public bool GuardsLiveObjects => _node.Safeguards.LiveObjects;
-
-    /// <inheritdoc cref="Safeguards.ReadsOneCommit"/>
-    public bool ReadsOneCommit => _node.Safeguards.ReadsOneCommit;
-
-    /// <inheritdoc cref="Safeguards.Store"/>
-    public StoreSafeguards StoreSafeguards => _node.Safeguards.Store;
-
-    /// <inheritdoc cref="Safeguards.Applies(ReplicaRule)"/>
-    public bool Applies(ReplicaRule rule) => _node.Safeguards.Applies(rule);
-
-    /// <inheritdoc cref="Safeguards.Applies(BatchRule)"/>
-    public bool Applies(BatchRule rule) => _node.Safeguards.Applies(rule);
+    public Safeguards Safeguards => _node.Safeguards;
 
     /// <summary>Applies <see cref="MailRules.ChooseStep"/>. Suspects run alone while a member would park them after two crashes.</summary>
     public MailStep ChooseStep(string service, int failures, int unknownEnds, MailRetries retries)

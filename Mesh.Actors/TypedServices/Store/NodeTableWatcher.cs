@@ -142,7 +142,7 @@ internal sealed class NodeTableWatcher(
         var listing = new NodeListing(self, rows)
         {
             ReadableFor = readableFor,
-            IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.Applies(ReplicaRule.WaitUntilSettled),
+            IsSettled = readableFor >= NodeListing.LiveFor || !node.Safeguards.IsOn(Safeguard.WaitUntilSettled),
             MayHaveUnlistedNodes = _unlisted.MayExist,
         };
         membership.Directory?.Update(listing, now, view);

@@ -70,7 +70,7 @@ internal sealed class SharingMonitor(StoreSharing sharing, NodeContext node)
         {
             MustCompare = others.MayExist || isPartitioned || listing.MayHaveUnlistedNodes || previous.MustCompare,
             MustWait = others.MayAnswerFromMemory && now - _announcedAt < NoticeTime,
-            StandbyServices = node.Safeguards.Applies(ReplicaRule.OneClusterRunsMail) ? previous.StandbyServices.Union(standby) : [],
+            StandbyServices = node.Safeguards.IsOn(Safeguard.OneClusterRunsMessages) ? previous.StandbyServices.Union(standby) : [],
         };
 
         // During a gap between two listings, another cluster may have started, changed keys, and stopped.

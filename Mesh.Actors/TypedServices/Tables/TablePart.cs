@@ -249,8 +249,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         var options = new ApplicationTransactionOptions(_work.TimeLeft)
         {
             FirstCommand = firstCommand,
-            HasGuard = _store.StoreSafeguards.TableGuard,
-            SendsOnce = _store.StoreSafeguards.TableCommitsSentOnce,
+            HasGuard = _store.Safeguards.IsOn(Safeguard.TableGuard),
+            SendsOnce = _store.Safeguards.IsOn(Safeguard.TableCommitsSentOnce),
         };
         DbConnection? connection = null;
         try

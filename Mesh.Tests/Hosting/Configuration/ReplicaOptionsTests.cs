@@ -153,7 +153,7 @@ public sealed class ReplicaOptionsTests
         var exception = Assert.Throws<MeshConfigurationException>(() => Add(Safeguards.All));
 
         Mentions.All(Assert.Single(exception.Faults), "'counter'", "mesh.services.counter.state = auto", "mesh.node.seeds");
-        Assert.Null(Record.Exception(() => Add(new() { DisabledRules = ReplicaRule.RefuseStrictInMemory })));
+        Assert.Null(Record.Exception(() => Add(Safeguards.All.Without(Safeguard.RefuseStrictInMemory))));
     }
 
     private static MeshOptions Read(string hocon, NodeEnvironment machine)

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Mesh.Hosting;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -32,7 +31,7 @@ public sealed class IslandTests : IAsyncLifetime
     public async Task OnlyWithoutTheGuardDoesANodeThatIsCutOffFormAClusterOfItsOwn()
     {
         var guarded = await StartAsync(0, Safeguards.All, _seeds[..2]);
-        var unguarded = await StartAsync(3, new Safeguards { GuardedForming = false }, _seeds[2..]);
+        var unguarded = await StartAsync(3, Safeguards.All.Without(Safeguard.FormWithQuorum), _seeds[2..]);
 
         await Eventually.Async(
             () => unguarded.View.Self?.Status == MemberStatus.Up, () => $"{unguarded.View.Self?.Status}", Patience);
@@ -98,7 +97,7 @@ public sealed class IslandTests : IAsyncLifetime
     private ActorSystem SystemOf(MeshRuntime node) =>
         _hosts.Single(host => host.Services.GetRequiredService<MeshRuntime>() == node).Services.GetRequiredService<ActorSystem>();
 
-    private async Task<MeshRuntime> StartAsync(int seed, Safeguards mechanisms, int[] seeds, string hocon = "")
+    private async Task<MeshRuntime> StartAsync(int seed, Safeguards safeguards, int[] seeds, string hocon = "")
     {
         var list = string.Join(',', seeds.Select(port => $"\"127.0.0.1:{port}\""));
         var config = ConfigurationFactory.ParseString(
@@ -109,7 +108,7 @@ public sealed class IslandTests : IAsyncLifetime
             """);
         var builder = Host.CreateApplicationBuilder();
         builder.Logging.ClearProviders();
-        builder.Services.AddMesh(config, null, mechanisms);
+        builder.Services.AddMesh(config, null, safeguards);
         var host = builder.Build();
         _hosts.Add(host);
         await host.StartAsync();

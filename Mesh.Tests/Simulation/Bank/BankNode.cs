@@ -31,7 +31,7 @@ internal sealed class BankNode : WorldProcess
     /// <param name="world">The world that it is in.</param>
     /// <param name="member">The node as a member of the cluster.</param>
     /// <param name="server">The database.</param>
-    /// <param name="safeguards">Which guards are on.</param>
+    /// <param name="safeguards">The safeguards that are on.</param>
     /// <param name="view">Returns the members of the cluster.</param>
     /// <param name="look">Tells a key of its mail.</param>
     /// <param name="services">What it offers; null for the accounts.</param>
@@ -57,7 +57,7 @@ internal sealed class BankNode : WorldProcess
             WorldTime.Start + random.Between(TimeSpan.FromMilliseconds(-20), TimeSpan.FromMilliseconds(20)));
 
         // The simulated database has no standby, and no health checks for which a replica's reads could wait.
-        var context = new NodeContext(member.Name, Clock, world.Trace, safeguards with { DisabledRules = ReplicaRule.RequireWritableStore });
+        var context = new NodeContext(member.Name, Clock, world.Trace, safeguards.Without(Safeguard.RequireWritableStore));
         CheckMailbox tell = key => look(this, key);
         var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view, trustsLease: !isReplica)
         {

@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -40,7 +39,7 @@ internal sealed class BankRun
         _world = new World(seed, trace);
         trace.World = _world;
         _safeguards = safeguards;
-        _server = new StoreServer(_world, safeguards.Store);
+        _server = new StoreServer(_world, safeguards);
         _owners = new KeyOwners(_world, [.. Keys, Card]);
         _letters = new Letters(_world, _owners);
         var isFailover = _world.Random.Chance(0.3); // by itself: slow messages are parked if they meet several faults

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
@@ -30,7 +29,7 @@ public sealed class BankTests(ITestOutputHelper output)
     [Fact]
     public void BusyAccount_WithoutHoldingAnswers_ACallerSeesAChangeThatIsLost() => Assert.Contains(
         new SeedRange(1, Enough).All,
-        seed => BankRun.Run(seed, Safeguards.All with { DisabledBatchRules = BatchRule.HoldAnswers }, hasBusyAccount: true).Broken
+        seed => BankRun.Run(seed, Safeguards.All.Without(Safeguard.RepliesAwaitBatch), hasBusyAccount: true).Broken
             .Any(broken => broken.Contains("that were not committed", StringComparison.Ordinal)));
 
     [Fact]
@@ -40,52 +39,51 @@ public sealed class BankTests(ITestOutputHelper output)
     public void TheSameSeedGivesTheSameRun() => Assert.Equal(BankRun.Run(7, traced: true).Log, BankRun.Run(7, traced: true).Log);
 
     [Fact]
-    public void WithoutTheVersionACommitTakesPlaceTwice() => AssertBreaks(StoreSafeguards.All with { Version = false }, "are on their way");
+    public void WithoutTheVersionACommitTakesPlaceTwice() => AssertBreaks(Safeguard.CheckVersion, "are on their way");
 
     [Fact]
-    public void WithoutOneTransactionMoneyIsLostOnItsWay() => AssertBreaks(StoreSafeguards.All with { OneTransaction = false }, "are on their way");
+    public void WithoutOneTransactionMoneyIsLostOnItsWay() => AssertBreaks(Safeguard.OneTransaction, "are on their way");
 
     [Fact]
-    public void WithoutOrderMessagesOvertakeEachOther() => AssertBreaks(StoreSafeguards.All with { Order = false }, "which has got");
+    public void WithoutOrderMessagesOvertakeEachOther() => AssertBreaks(Safeguard.MessageOrder, "which has got");
 
     [Fact]
     public void WithoutStoredRepliesARepeatedRequestTakesEffectTwice() =>
-        AssertBreaks(Safeguards.All with { StoredReplies = false }, "took effect 2 times");
+        AssertBreaks(Safeguard.StoredReplies, "took effect 2 times");
 
     [Fact]
     public void WithoutMessageIdsATransferIsTakenForOneThatADatabaseHasForgotten() =>
-        AssertBreaks(StoreSafeguards.All with { MessageIds = false }, "are on their way");
+        AssertBreaks(Safeguard.MessageIds, "are on their way");
 
     [Fact]
     public void WithoutKeptAnswersAReminderThatFailsForLongChargesTwice() =>
-        AssertBreaks(StoreSafeguards.All with { KeptAnswers = false }, "charged the card 2 times");
+        AssertBreaks(Safeguard.KeepRepliesForMessages, "charged the card 2 times");
 
     [Fact]
     public void WithoutDroppingLiveObjectsOneIsUsedWithOtherState() =>
-        AssertBreaks(Safeguards.All with { LiveObjects = false }, "a live object with");
+        AssertBreaks(Safeguard.DropStaleLiveObjects, "a live object with");
 
     [Fact]
     public void WithoutEntriesInTheCommitABalanceDiffersFromItsLedger() =>
-        AssertBreaks(StoreSafeguards.All with { RowsInCommit = false }, "its stored ledger gives");
+        AssertBreaks(Safeguard.RowsInCommit, "its stored ledger gives");
 
     [Fact]
     public void WithoutReadingOneCommitAReaderSeesABalanceThatDiffersFromItsLedger() =>
-        AssertBreaks(Safeguards.All with { ReadsOneCommit = false }, "a reader saw a balance");
+        AssertBreaks(Safeguard.ReadsOneCommit, "a reader saw a balance");
 
     [Fact]
-    public void WithoutTheBacklogAQueryMissesTheChangesOfAnOlderBuild() => AssertBreaks(StoreSafeguards.All with { IndexBacklog = false }, "a query found");
+    public void WithoutTheBacklogAQueryMissesTheChangesOfAnOlderBuild() => AssertBreaks(Safeguard.IndexBacklog, "a query found");
 
     [Fact]
     public void WithoutWaitingForCompleteIndexesAQueryReturnsAPartialResult() =>
-        AssertBreaks(StoreSafeguards.All with { CompleteIndexes = false }, "a query found");
+        AssertBreaks(Safeguard.CompleteIndexes, "a query found");
 
     [Fact]
     public void WithoutComparingTheStateTheBuilderOverwritesANewerValue() =>
-        AssertBreaks(StoreSafeguards.All with { IndexComparesState = false }, "a query found");
+        AssertBreaks(Safeguard.IndexComparesState, "a query found");
 
-    private static void AssertBreaks(StoreSafeguards safeguards, string promise) => AssertBreaks(Safeguards.All with { Store = safeguards }, promise);
-
-    private static void AssertBreaks(Safeguards safeguards, string promise) => Assert.Contains(
+    private static void AssertBreaks(Safeguard disabled, string promise) => Assert.Contains(
         new SeedRange(1, Enough).All,
-        seed => BankRun.Run(seed, safeguards).Broken.Any(broken => broken.Contains(promise, StringComparison.Ordinal)));
+        seed => BankRun.Run(seed, Safeguards.All.Without(disabled)).Broken
+            .Any(broken => broken.Contains(promise, StringComparison.Ordinal)));
 }

@@ -1,8 +1,6 @@
 using System.Text;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Primitives;
-using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;
@@ -14,14 +12,14 @@ public sealed class FrozenOwnerTests
 
     [Fact]
     public void FrozenOwner_AfterItsSuccessorHasRead_CannotChangeTheState() =>
-        Assert.Equal("Unknown, and change 0 is read", Run(StoreSafeguards.All));
+        Assert.Equal("Unknown, and change 0 is read", Run(Safeguards.All));
 
     [Fact]
     public void WithoutTheClaimItsSuccessorAnswersWhatIsNoLongerTrue() =>
-        Assert.Equal("Replied, and change 0 is read", Run(StoreSafeguards.All with { Claim = false }));
+        Assert.Equal("Replied, and change 0 is read", Run(Safeguards.All.Without(Safeguard.CheckClaim)));
 
     /// <summary>Returns what the caller of the frozen node hears, and what the other one answers a reader afterwards.</summary>
-    private static string Run(StoreSafeguards safeguards)
+    private static string Run(Safeguards safeguards)
     {
         var heard = "";
         var thread = new Thread(() => heard = RunHere(safeguards)); // without a context on which continuations would run
@@ -30,7 +28,7 @@ public sealed class FrozenOwnerTests
         return heard;
     }
 
-    private static string RunHere(StoreSafeguards safeguards)
+    private static string RunHere(Safeguards safeguards)
     {
         var trace = new Trace(isOn: false);
         var world = new World(1, trace);
@@ -60,7 +58,7 @@ public sealed class FrozenOwnerTests
                 world,
                 BankNode.NewMember(name, 1),
                 server,
-                Safeguards.All with { Store = safeguards },
+                safeguards,
                 () => MeshView.Empty,
                 (_, _) => Task.CompletedTask);
             node.Renew(TimeSpan.FromMinutes(1));

@@ -1,8 +1,6 @@
 using System.Text;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Primitives;
-using Mesh.Storage;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;
@@ -16,7 +14,8 @@ public sealed class LateCommitAnswerTests
     public void Read_TheReceiverAlreadyHasTheMoney_SeesTheTransferOnlyIfReadsAwaitCommits(bool readsAwaitCommits, string sent)
     {
         var seen = (Received: "", Sent: "");
-        var thread = new Thread(() => seen = Run(Safeguards.All with { ReadsAwaitCommits = readsAwaitCommits })); // has no context
+        var safeguards = readsAwaitCommits ? Safeguards.All : Safeguards.All.Without(Safeguard.ReadsAwaitCommits);
+        var thread = new Thread(() => seen = Run(safeguards)); // has no context
         thread.Start();
         thread.Join();
 
@@ -30,7 +29,7 @@ public sealed class LateCommitAnswerTests
         var world = new World(1, trace);
         trace.World = world;
         AccountService.Enter(new Surroundings(world));
-        var server = new StoreServer(world, StoreSafeguards.All);
+        var server = new StoreServer(world, Safeguards.All);
         var (received, sent) = (new Answer(), new Answer());
         world.After(TimeSpan.Zero, () =>
         {

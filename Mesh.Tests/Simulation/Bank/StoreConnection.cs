@@ -28,7 +28,8 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
 
     public IIndexTables Indexes => new StoreRows(this, server);
 
-    public IPipelinedTakes? PipelinedTakes => server.Safeguards is { OneTransaction: true, RowsInCommit: true } ? this : null;
+    public IPipelinedTakes? PipelinedTakes =>
+        server.Safeguards.IsOn(Safeguard.OneTransaction) && server.Safeguards.IsOn(Safeguard.RowsInCommit) ? this : null;
 
     public Task OpenAsync(CancellationToken cancellation) => Task.CompletedTask;
 
@@ -42,16 +43,17 @@ internal sealed class StoreConnection(World world, StoreServer server, WorldProc
         IReadOnlyList<KeyCommit> commits, IReadOnlyList<MailboxTake> takes, DateTimeOffset now)
     {
         commits = AsSentByBuild(commits);
-        return RunAndTakeAsync(database => CommitAsync(database, commits), isSynced: server.Safeguards.SeparateTakes, takes, now);
+        return RunAndTakeAsync(
+            database => CommitAsync(database, commits), isSynced: server.Safeguards.IsOn(Safeguard.SeparateTakes), takes, now);
     }
 
     public async Task<IReadOnlyList<bool>> CommitAsync(IReadOnlyList<KeyCommit> commits)
     {
         commits = AsSentByBuild(commits);
-        if (server.Safeguards.OneTransaction)
+        if (server.Safeguards.IsOn(Safeguard.OneTransaction))
         {
             var committed = await RunAsync(database => CommitAsync(database, commits), isSynced: true);
-            if (!server.Safeguards.RowsInCommit)
+            if (!server.Safeguards.IsOn(Safeguard.RowsInCommit))
             {
                 await RunAsync(_ => Task.FromResult(server.StoreRows(commits.Where((_, index) => committed[index]))), isSynced: true);
             }

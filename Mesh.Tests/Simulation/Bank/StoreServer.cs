@@ -5,13 +5,13 @@ namespace Mesh.Tests.Simulation.Bank;
 
 /// <summary>The database server of a bank. It fails as such servers do.</summary>
 [System.Diagnostics.CodeAnalysis.SuppressMessage("Reliability", "CA1001", Justification = "A database in memory holds nothing to free.")]
-internal sealed class StoreServer(World world, StoreSafeguards safeguards)
+internal sealed class StoreServer(World world, Safeguards safeguards)
 {
     private readonly MemoryDatabase _database = new(safeguards);
     private readonly List<StoreConnection> _connections = [];
     private MemoryTables _synced = new(); // what a crash leaves: commits are synced, and all that came before them
 
-    public StoreSafeguards Safeguards => safeguards;
+    public Safeguards Safeguards => safeguards;
 
     public MemoryTables Tables => _database.Tables;
 

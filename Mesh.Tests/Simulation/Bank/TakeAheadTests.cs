@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.TypedServices;
 
@@ -51,14 +50,15 @@ public sealed class TakeAheadTests
     [Theory]
     [MemberData(nameof(Carriers))]
     public void TakeAhead_KeyMovesWithoutReleasingIt_LeavesSuspects(Carrier carrier) => Assert.Contains(
-        Seeds.All, seed => RunAndCountSuspects(seed, carrier, Incident.Move, Safeguards.All with { ReleasesTakesAhead = false }) > 0);
+        Seeds.All,
+        seed => RunAndCountSuspects(seed, carrier, Incident.Move, Safeguards.All.Without(Safeguard.ReleasePrefetchedMessages)) > 0);
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public void Transfer_DatabaseCrashesAfterTheReply_SurvivesOnlyIfTheTakeIsSeparate(bool separateTakes)
     {
-        var safeguards = Safeguards.All with { Store = StoreSafeguards.All with { SeparateTakes = separateTakes } };
+        var safeguards = separateTakes ? Safeguards.All : Safeguards.All.Without(Safeguard.SeparateTakes);
 
         var runs = Seeds.All.Select(seed => Run(seed, Carrier.SendersCommit, Incident.DatabaseCrashAfterReply, safeguards));
 
@@ -111,7 +111,7 @@ public sealed class TakeAheadTests
             World = new(seed, new Trace(isOn: false));
             World.Trace.World = World;
             AccountService.Enter(new Surroundings(World));
-            _server = new(World, safeguards.Store) { OnTakenAhead = OnTakenAhead };
+            _server = new(World, safeguards) { OnTakenAhead = OnTakenAhead };
             World.After(TimeSpan.Zero, () =>
             {
                 StartSender("anna", firstNumber: 1);

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Replicas;
@@ -11,7 +10,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Start_ManyAtOnce_FormOneClusterWithoutRestarts(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.WaitForNodesAhead, hasRule);
+        var world = CreateWorld(Safeguard.WaitForNodesAhead, hasRule);
 
         await world.StartClusterAsync(nodes: 50);
 
@@ -34,7 +33,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Start_OlderRowAppearsAfterASlowNodeFoundItselfAlone_FormsOneCluster(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.AskSimultaneousNodes, hasRule);
+        var world = CreateWorld(Safeguard.AskSimultaneousNodes, hasRule);
         var younger = world.Start();
         world.Start().Table.CommitsLate = true;
         await world.RunAsync(seconds: 0.25);
@@ -100,7 +99,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Start_AfterALongOutageBeforeMembersReconnect_JoinsTheirCluster(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.WaitUntilSettled, hasRule);
+        var world = CreateWorld(Safeguard.WaitUntilSettled, hasRule);
         var members = await world.StartClusterAsync(nodes: 2);
         Array.ForEach(members, node => node.Table.IsDown = true);
         await world.RunAsync(seconds: 120);
@@ -119,7 +118,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Start_OnACopyOfTheDatabase_DoesNotJoinTheOriginalCluster(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.TrustOnlyListedNodes, hasRule);
+        var world = CreateWorld(Safeguard.TrustOnlyListedNodes, hasRule);
         await world.StartClusterAsync(nodes: 2);
 
         world.Start(world.Database.Copy());
@@ -133,7 +132,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Start_NodesOfAnEarlierReleaseRun_FormsNoClusterUntilTheyStop(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.WaitForUnlistedNodes, hasRule);
+        var world = CreateWorld(Safeguard.WaitForUnlistedNodes, hasRule);
         var node = world.Start();
         for (var second = 0; second < 30; second++)
         {
@@ -151,7 +150,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Kill_NewNodesKeepCrashing_DoNotDelayTheRemoval(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.AdmitOnlyWhenStable, hasRule);
+        var world = CreateWorld(Safeguard.AdmitOnlyWhenStable, hasRule);
         var nodes = await world.StartClusterAsync(nodes: 3);
         world.Kill(nodes[2]);
         await world.RunAsync(seconds: 4);
@@ -204,7 +203,7 @@ public sealed class ReplicaRuleTests
     {
         // Linux retransmits 7.4 s and 13.8 s after the first loss, so the connections stay silent long after the repair.
         const double SilentSeconds = 14;
-        var world = CreateWorld(ReplicaRule.WaitForRunningMembers, hasRule);
+        var world = CreateWorld(Safeguard.WaitForRunningMembers, hasRule);
         var nodes = await world.StartClusterAsync(nodes: 3);
 
         for (var partition = 0; partition < 2; partition++)
@@ -254,7 +253,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Partition_BothSidesHaveRemovedEachOther_EndsWithOneCluster(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.KeepLargestSide, hasRule);
+        var world = CreateWorld(Safeguard.KeepLargestSide, hasRule);
         var nodes = await world.StartClusterAsync(nodes: 2);
         world.IsPartitioned = (_, _) => true;
         foreach (var paused in nodes)
@@ -275,7 +274,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task Partition_FromTheStart_RaisesAnAlarmAndMergesAfterTheRepair(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.MergeClusters, hasRule);
+        var world = CreateWorld(Safeguard.MergeClusters, hasRule);
         await StartTwoClustersAsync(world);
         Assert.All(world.Running, node => Assert.Equal(SharingMonitor.MultipleClustersAlarm, Assert.Single(node.Context.Alarms.All).Kind));
         Assert.Empty(world.Exits);
@@ -292,7 +291,7 @@ public sealed class ReplicaRuleTests
     [InlineData(false)]
     public async Task TwoClusters_OnlyTheLargerOneRunsMessagesAndReminders(bool hasRule)
     {
-        var world = CreateWorld(ReplicaRule.OneClusterRunsMail, hasRule);
+        var world = CreateWorld(Safeguard.OneClusterRunsMessages, hasRule);
 
         await StartTwoClustersAsync(world);
 
@@ -342,7 +341,7 @@ public sealed class ReplicaRuleTests
         Assert.Equal(60, node.Table.Writes - before);
     }
 
-    private static ReplicaWorld CreateWorld(ReplicaRule rule, bool hasRule) => new(hasRule ? ReplicaRule.None : rule);
+    private static ReplicaWorld CreateWorld(Safeguard rule, bool hasRule) => new(hasRule ? Safeguards.All : Safeguards.All.Without(rule));
 
     /// <summary>Starts one node, and two younger nodes that cannot reach it.</summary>
     private static async Task StartTwoClustersAsync(ReplicaWorld world)

@@ -13,10 +13,10 @@ internal sealed class ReplicaWorld
     private int _incarnations;
     private int _hosts;
 
-    /// <param name="without">The rules that are switched off.</param>
-    public ReplicaWorld(ReplicaRule without = ReplicaRule.None)
+    /// <param name="safeguards">The safeguards that are on, or null for all.</param>
+    public ReplicaWorld(Safeguards? safeguards = null)
     {
-        Safeguards = new() { DisabledRules = without };
+        Safeguards = safeguards ?? Safeguards.All;
         Database = new(Clock);
     }
 

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
@@ -21,5 +20,6 @@ public sealed class PausedMachineTests(ITestOutputHelper output)
     [Fact]
     public void ANodeThatTrustsItsOwnClockGivesStaleAnswers() => Assert.Contains(
         new SeedRange(1, Enough).All,
-        seed => TakeoverRun.RunWithPauses(seed, Safeguards.All with { ConfirmedReads = false }).Broken.Any(broken => broken.Contains("were known")));
+        seed => TakeoverRun.RunWithPauses(seed, Safeguards.All.Without(Safeguard.ConfirmedReads)).Broken
+            .Any(broken => broken.Contains("were known")));
 }

@@ -28,7 +28,7 @@ internal sealed class TakeoverRun
     {
         _world = new World(seed, trace);
         trace.World = _world;
-        _server = new StoreServer(_world, StoreSafeguards.All);
+        _server = new StoreServer(_world, Safeguards.All);
         var history = new History();
         _cluster = new Cluster(
             _world, new Deployment(_world.Random.Fork(), safeguards ?? Safeguards.All) { Store = _server, ReadDuration = readDuration }, history);
@@ -44,7 +44,8 @@ internal sealed class TakeoverRun
     /// <param name="traced">Whether to keep a log.</param>
     public static Verdict Run(ulong seed, TimeSpan? readDuration = null, bool traced = false) =>
         OnOwnThread(() => new TakeoverRun(
-            seed, readDuration, new Trace(traced), Safeguards.All with { ConfirmedReads = readDuration is null }).Run(seed));
+            seed, readDuration, new Trace(traced), Safeguards.All.Without(readDuration is null ? [] : [Safeguard.ConfirmedReads]))
+            .Run(seed));
 
     /// <summary>Runs a seed whose machines are paused, some at the same time, beside one other fault. Their monotonic clocks don't count that.</summary>
     /// <inheritdoc cref="Run(ulong, TimeSpan?, bool)"/>

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
@@ -31,7 +30,7 @@ public sealed class TakeoverTests(ITestOutputHelper output)
     [Fact]
     public void TheKeysOfARemovedNodeThatConfirmsNoReadsWaitForItsWholeLease() => Assert.Contains(
         new SeedRange(1, 20).All,
-        seed => TakeoverRun.LongestWaitWithRestart(seed, Safeguards.All with { ConfirmedReads = false }).TotalSeconds is > 3.5 and < 5);
+        seed => TakeoverRun.LongestWaitWithRestart(seed, Safeguards.All.Without(Safeguard.ConfirmedReads)).TotalSeconds is > 3.5 and < 5);
 
     private void AssertAnsweredWithin3Seconds(Func<ulong, TimeSpan> longestWait)
     {

@@ -1,5 +1,4 @@
 using Mesh.Contracts;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
@@ -43,7 +42,7 @@ internal sealed class NewsRun
         _world = new World(seed, trace);
         trace.World = _world;
         (_safeguards, _followers) = (safeguards, [.. Enumerable.Range(0, followers).Select(number => $"f{number}")]);
-        _server = new StoreServer(_world, safeguards.Store);
+        _server = new StoreServer(_world, safeguards);
         var topics = Desks.Select(desk => new TopicKey("news", desk))
             .SelectMany(topic => Enumerable.Range(0, 16).Select(topic.Next).Prepend(topic)); // no page behind these gets full
         _owners = new KeyOwners(_world, [.. Agencies, .. Desks, .. topics.Select(topic => topic.ToString()), .. _followers]);

@@ -1,5 +1,3 @@
-using Mesh.Primitives;
-using Mesh.Storage;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 
@@ -31,18 +29,18 @@ public sealed class TopicTests(ITestOutputHelper output)
         Assert.Equal(NewsRun.Run(7, Few, traced: true).Log, NewsRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutOrderEventsOvertakeEachOther() => AssertBreaks(StoreSafeguards.All with { Order = false }, "out of order");
+    public void WithoutOrderEventsOvertakeEachOther() => AssertBreaks(Safeguard.MessageOrder, "out of order");
 
     [Fact]
     public void WithoutOneTransactionEventsAreLostOrComeTwice() =>
-        AssertBreaks(StoreSafeguards.All with { OneTransaction = false }, "not once");
+        AssertBreaks(Safeguard.OneTransaction, "not once");
 
     [Fact]
     public void WithoutStoredRepliesARepeatedRequestPublishesTwice() =>
-        AssertBreaks(StoreSafeguards.All with { Replies = false }, "not once");
+        AssertBreaks(Safeguard.StoredReplies, "not once");
 
-    private static void AssertBreaks(StoreSafeguards safeguards, string promise) => Assert.Contains(
+    private static void AssertBreaks(Safeguard disabled, string promise) => Assert.Contains(
         new SeedRange(1, Enough).All,
-        seed => NewsRun.Run(seed, Few, Safeguards.All with { Store = safeguards }).Broken
+        seed => NewsRun.Run(seed, Few, Safeguards.All.Without(disabled)).Broken
             .Any(broken => broken.StartsWith(promise, StringComparison.Ordinal)));
 }

@@ -12,10 +12,8 @@ namespace Mesh.Tests.Simulation.Workflows;
 /// <param name="world">The world.</param>
 /// <param name="owners">The owners of the keys.</param>
 /// <param name="letters">The network.</param>
-/// <param name="disabledRules">The rules that are switched off.</param>
 /// <param name="dependencies">The dependencies of the workflow's class.</param>
-internal sealed class EngineNode(
-    World world, KeyOwners owners, Letters letters, WorkflowRule disabledRules, IServiceCollection dependencies)
+internal sealed class EngineNode(World world, KeyOwners owners, Letters letters, IServiceCollection dependencies)
 {
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromSeconds(4);
 
@@ -41,7 +39,7 @@ internal sealed class EngineNode(
         return CreateService<TState>(WorkflowServiceTypes.Read(shape, ContractJson.Options).Class!, (node, store) =>
         {
             var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
-            var settings = Settings with { DisabledRules = disabledRules, Limits = LimitSettings.ToJson(Limits) };
+            var settings = Settings with { Safeguards = node.Safeguards, Limits = LimitSettings.ToJson(Limits) };
             var provider = dependencies.AddScoped<RequestScope>().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
                 .BuildServiceProvider();
             RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);
@@ -59,7 +57,7 @@ internal sealed class EngineNode(
     public StoredService CreateLimits() => CreateService<LimitState>(
         LimitService.Read(ContractJson.Options).Class!,
         (node, _) => new ServiceCollection().AddScoped<RequestScope>()
-            .AddSingleton(new NodeLimits(Limits, node, disabledRules) { Calls = CreateCalls(world.Running!) })
+            .AddSingleton(new NodeLimits(Limits, node) { Calls = CreateCalls(world.Running!) })
             .BuildServiceProvider());
 
     private BackgroundCalls CreateCalls(WorldProcess process) =>

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
@@ -17,12 +16,12 @@ internal sealed class ShipmentRun(RunSettings settings) : WorkflowRun(settings, 
     private static IEnumerable<string> DepotKeys => Enumerable.Range(0, ShipmentWorkflow.Depots).Select(number => $"depot-{number}");
 
     public static Verdict Run(
-        ulong seed, int instances, Safeguards? safeguards = null, WorkflowRule disabledRules = default, bool traced = false) =>
-        Run(() => new ShipmentRun(new(seed, instances, safeguards ?? Safeguards.All, disabledRules, traced)), nameof(ShipmentTests));
+        ulong seed, int instances, Safeguards? safeguards = null, bool traced = false) =>
+        Run(() => new ShipmentRun(new(seed, instances, safeguards ?? Safeguards.All, traced)), nameof(ShipmentTests));
 
     /// <summary>Runs one step at a time on each node, so that the faults meet steps that wait for a worker.</summary>
-    public static Verdict RunWithQueuedSteps(ulong seed, int instances, WorkflowRule disabledRules) => Run(
-        () => new ShipmentRun(new(seed, instances, Safeguards.All, disabledRules, IsTraced: false)) { QueuesSteps = true },
+    public static Verdict RunWithQueuedSteps(ulong seed, int instances, Safeguards safeguards) => Run(
+        () => new ShipmentRun(new(seed, instances, safeguards, IsTraced: false)) { QueuesSteps = true },
         nameof(ShipmentTests));
 
     protected override StoredService[] CreateServices(EngineNode node, IServiceCollection dependencies, bool isUpgraded)

@@ -1,7 +1,4 @@
-using Mesh.Primitives;
-using Mesh.Storage;
 using Mesh.Tests.Support;
-using Mesh.Workflows;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Workflows;
@@ -24,7 +21,7 @@ public sealed class ShipmentTests(ITestOutputHelper output)
 
     [Fact]
     public void Workflows_WithOneWorkerOnEachNode_CompleteAndCallOnce() =>
-        SeedRange.SlowTier(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, WorkflowRule.None), output);
+        SeedRange.SlowTier(lastSeed: 10).Check(seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All), output);
 
     [Fact]
     public void OneSeedIsReplayedWithItsLog() => SeedRange.Replay(seed => ShipmentRun.Run(seed, Few, traced: true), output);
@@ -34,27 +31,27 @@ public sealed class ShipmentTests(ITestOutputHelper output)
 
     [Fact]
     public void WithoutOneTransaction_ACallIsLostOrRepeated() =>
-        AssertBreaks("a call has not taken effect once", Safeguards.All with { Store = StoreSafeguards.All with { OneTransaction = false } });
+        AssertBreaks("a call has not taken effect once", Safeguards.All.Without(Safeguard.OneTransaction));
 
     [Fact]
     public void WithoutDroppingTheMethodsObject_AnInstanceGetsAheadOfItsHistory() =>
-        AssertBreaks("an instance has not completed", Safeguards.All with { LiveObjects = false });
+        AssertBreaks("an instance has not completed", Safeguards.All.Without(Safeguard.DropStaleLiveObjects));
 
     [Fact]
     public void WithoutWaitingForTheCommit_AStepRunsThatIsNotStored() =>
-        AssertBreaks("a step ran while", Safeguards.All, WorkflowRule.StepsBeginAfterCommit);
+        AssertBreaks("a step ran while", Safeguards.All.Without(Safeguard.StepsBeginAfterCommit));
 
     [Fact]
     public void WithoutCheckingTheLease_APausedNodeRunsAStepAfterItsResultWasRecorded()
     {
         var breaking = FindBreakingSeed(
-            "a step ran while", seed => ShipmentRun.RunWithQueuedSteps(seed, Few, WorkflowRule.StepsBeginWithinLease));
+            "a step ran while", seed => ShipmentRun.RunWithQueuedSteps(seed, Few, Safeguards.All.Without(Safeguard.StepsBeginWithinLease)));
 
-        Assert.Empty(ShipmentRun.RunWithQueuedSteps(breaking, Few, WorkflowRule.None).Broken);
+        Assert.Empty(ShipmentRun.RunWithQueuedSteps(breaking, Few, Safeguards.All).Broken);
     }
 
-    private void AssertBreaks(string promise, Safeguards safeguards, WorkflowRule disabledRules = default) =>
-        FindBreakingSeed(promise, seed => ShipmentRun.Run(seed, Few, safeguards, disabledRules));
+    private void AssertBreaks(string promise, Safeguards safeguards) =>
+        FindBreakingSeed(promise, seed => ShipmentRun.Run(seed, Few, safeguards));
 
     private ulong FindBreakingSeed(string promise, Func<ulong, Verdict> run) =>
         Assert.Single(new SeedRange(1, Enough).All.Where(seed =>

@@ -1,4 +1,3 @@
-using Mesh.Primitives;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
@@ -21,8 +20,8 @@ internal sealed class TabRun(RunSettings settings)
     private readonly HashSet<(string Key, int Run)> _repaired = [];
     private StepContext? _filtered;
 
-    public static Verdict Run(ulong seed, int instances, WorkflowRule disabledRules = default, bool traced = false) =>
-        Run(() => new TabRun(new(seed, instances, Safeguards.All, disabledRules, traced)), nameof(TabTests));
+    public static Verdict Run(ulong seed, int instances, Safeguards? safeguards = null, bool traced = false) =>
+        Run(() => new TabRun(new(seed, instances, safeguards ?? Safeguards.All, traced)), nameof(TabTests));
 
     public Task InvokeAsync(StepCall call, Func<Task> next)
     {

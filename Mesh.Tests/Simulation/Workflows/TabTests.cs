@@ -1,5 +1,4 @@
 using Mesh.Tests.Support;
-using Mesh.Workflows;
 using Xunit.Abstractions;
 
 namespace Mesh.Tests.Simulation.Workflows;
@@ -21,15 +20,15 @@ public sealed class TabTests(ITestOutputHelper output)
     public void SameSeed_GivesTheSameRun() => Assert.Equal(TabRun.Run(7, Few, traced: true).Log, TabRun.Run(7, Few, traced: true).Log);
 
     [Fact]
-    public void WithoutStoringARequestOnce_ARepeatedCallCountsTwice() => AssertBreaks("two answers", WorkflowRule.RequestsAreStoredOnce);
+    public void WithoutStoringARequestOnce_ARepeatedCallCountsTwice() => AssertBreaks("two answers", Safeguard.RequestsAreStoredOnce);
 
     [Fact]
-    public void WithoutSeparateRuns_AStepOfTheSecondRunHasTheIdOfTheFirst() => AssertBreaks("share the ID", WorkflowRule.RunsAreSeparate);
+    public void WithoutSeparateRuns_AStepOfTheSecondRunHasTheIdOfTheFirst() => AssertBreaks("share the ID", Safeguard.RunsAreSeparate);
 
     [Fact]
     public void WithoutReleases_ASlotLeaks() =>
-        AssertBreaks("still has a holder", WorkflowRule.EndedAttemptsRelease | WorkflowRule.HoldersAreChecked);
+        AssertBreaks("still has a holder", Safeguard.EndedAttemptsRelease, Safeguard.HoldersAreChecked);
 
-    private static void AssertBreaks(string promise, WorkflowRule disabledRules) =>
-        Assert.Contains(TabRun.Run(seed: 1, instances: 1, disabledRules).Broken, line => Mentions.Has(line, promise));
+    private static void AssertBreaks(string promise, params Safeguard[] disabled) =>
+        Assert.Contains(TabRun.Run(seed: 1, instances: 1, Safeguards.All.Without(disabled)).Broken, line => Mentions.Has(line, promise));
 }

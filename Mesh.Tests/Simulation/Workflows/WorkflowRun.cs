@@ -1,7 +1,6 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
-using Mesh.Primitives;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
 using Mesh.Workflows;
@@ -37,7 +36,7 @@ internal abstract class WorkflowRun : ICallers
         var trace = new Trace(settings.IsTraced);
         trace.World = World = new World(settings.Seed, trace);
         (_settings, _service, _instanceKeys, Random) = (settings, service, [.. instanceKeys], World.Random.Fork());
-        Server = new StoreServer(World, settings.Safeguards.Store);
+        Server = new StoreServer(World, settings.Safeguards);
         _owners = new KeyOwners(World, [.. _instanceKeys, .. otherKeys]);
         _letters = new Letters(World, _owners);
         _faults = new BankFaults(World, _owners, Server, this, Start) { ForgetsNothing = true };
@@ -166,7 +165,7 @@ internal abstract class WorkflowRun : ICallers
     private BankNode Start(string name)
     {
         var dependencies = new ServiceCollection();
-        var engine = new EngineNode(World, _owners, _letters, _settings.DisabledRules, dependencies);
+        var engine = new EngineNode(World, _owners, _letters, dependencies);
         var services = CreateServices(engine, dependencies, _upgraded.Contains(name));
         var member = BankNode.NewMember(name, ++_starts, services);
         var node = new BankNode(
@@ -259,7 +258,7 @@ internal abstract class WorkflowRun : ICallers
 }
 
 /// <summary>What one run of a workflow simulation is given.</summary>
-internal sealed record RunSettings(ulong Seed, int Instances, Safeguards Safeguards, WorkflowRule DisabledRules, bool IsTraced)
+internal sealed record RunSettings(ulong Seed, int Instances, Safeguards Safeguards, bool IsTraced)
 {
     public IEnumerable<int> Numbers => Enumerable.Range(0, Instances);
 }

@@ -2,7 +2,6 @@ using System.Text;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
@@ -27,7 +26,7 @@ internal sealed class DurableRig : IAsyncDisposable
         Database = new(new SqliteDatabase(_directory));
         var node = new NodeContext("node1", clock, NullLogger.Instance, replicaRules);
         provider ??= replicaRules is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
-        var trustsLease = replicaRules?.Applies(ReplicaRule.CompareWithStore) != true;
+        var trustsLease = replicaRules?.IsOn(Safeguard.CompareWithStore) != true;
         _store = new(new StateOptions(provider), node, maxPayloadBytes: 1_000, () => View, trustsLease);
     }
 

@@ -1,5 +1,4 @@
 using Mesh.Configuration;
-using Mesh.Primitives;
 using Mesh.Storage.Postgres;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
@@ -19,7 +18,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "1")]
     public async Task Read_AnotherNodeHasChangedTheKey_IsCurrentOnlyWithComparisons(bool compares, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(ReplicaRule.CompareWithStore, compares));
+        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.CompareWithStore, compares));
         var owner = rig.Activate<Total>();
         await owner.Ask("add");
         await rig.Activate<Total>().Ask("add");
@@ -32,7 +31,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "1")]
     public async Task Read_ArrivesDuringAComparison_IsCurrentOnlyWithItsOwnComparison(bool comparesAfterArrival, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(ReplicaRule.CompareAfterArrival, comparesAfterArrival));
+        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.CompareAfterArrival, comparesAfterArrival));
         var owner = rig.Activate<Total>();
         await owner.Ask("add");
         var (hasRead, mayAnswer) = (new TaskCompletionSource(), new TaskCompletionSource());
@@ -69,7 +68,7 @@ public sealed class ReplicaKeyTests
     public async Task Read_StoreAnswersButAcceptsNoWrites_FailsOnlyIfWritesAreRequired(bool requiresWrites, string expected)
     {
         var withHealthChecks = new PostgresStoreProvider("Host=unused");
-        await using var rig = await DurableRig.StartAsync(Rules(ReplicaRule.RequireWritableStore, requiresWrites), withHealthChecks, _clock);
+        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.RequireWritableStore, requiresWrites), withHealthChecks, _clock);
         var owner = rig.Activate<Total>();
         await rig.Health.CheckAsync(default);
         await owner.Ask("add");
@@ -101,7 +100,7 @@ public sealed class ReplicaKeyTests
     [InlineData(false, "Unknown StoreUnavailable")]
     public async Task Read_OtherClusterRunsASlowMethod_LetsItCommitOnlyWithoutAClaim(bool readsWithoutClaim, string expected)
     {
-        await using var rig = await DurableRig.StartAsync(Rules(ReplicaRule.ReadWithoutClaim, readsWithoutClaim));
+        await using var rig = await DurableRig.StartAsync(Rules(Safeguard.ReadWithoutClaim, readsWithoutClaim));
         var (reader, writer) = (rig.Activate<Total>(), rig.Activate<Total>());
         await reader.Ask("add");
         rig.Sharing.Update(new() { MustCompare = true });
@@ -182,5 +181,5 @@ public sealed class ReplicaKeyTests
         Assert.StartsWith(expected, await owner.Ask("count", seconds: 0.5), StringComparison.Ordinal);
     }
 
-    private static Safeguards Rules(ReplicaRule rule, bool isOn) => new() { DisabledRules = isOn ? ReplicaRule.None : rule };
+    private static Safeguards Rules(Safeguard rule, bool isOn) => isOn ? Safeguards.All : Safeguards.All.Without(rule);
 }

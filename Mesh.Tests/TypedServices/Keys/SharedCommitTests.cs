@@ -18,14 +18,14 @@ public sealed class SharedCommitTests
     /// <summary>Each scenario passes with all safeguards, and fails without its own.</summary>
     private static readonly Dictionary<string, (Func<BatchRig, Task> Run, Safeguards Weakened)> Scenarios = new()
     {
-        ["answers wait for a commit that fails"] = (AnswersWaitForACommitThatFailsAsync, Without(BatchRule.HoldAnswers)),
-        ["an oversized call fails alone"] = (OversizedCallFailsAloneAsync, Without(BatchRule.SeparateAfterRefusal)),
-        ["a full mailbox fails its sender alone"] = (FullMailboxFailsItsSenderAloneAsync, Without(BatchRule.SeparateAfterRefusal)),
-        ["two attempts take effect once"] = (TwoAttemptsTakeEffectOnceAsync, Without(BatchRule.OneAttempt)),
-        ["a nested call waits for the commit"] = (NestedCallWaitsForTheCommitAsync, Without(BatchRule.CommitBeforeCalls)),
-        ["a slow method delays nobody"] = (SlowMethodDelaysNobodyAsync, Without(BatchRule.LimitTime)),
-        ["an urgent call commits alone"] = (UrgentCallCommitsAloneAsync, Without(BatchRule.SimilarDeadlines)),
-        ["live objects are dropped"] = (LiveObjectsAreDroppedAsync, Safeguards.All with { LiveObjects = false }),
+        ["answers wait for a commit that fails"] = (AnswersWaitForACommitThatFailsAsync, Without(Safeguard.RepliesAwaitBatch)),
+        ["an oversized call fails alone"] = (OversizedCallFailsAloneAsync, Without(Safeguard.SplitRefusedBatch)),
+        ["a full mailbox fails its sender alone"] = (FullMailboxFailsItsSenderAloneAsync, Without(Safeguard.SplitRefusedBatch)),
+        ["two attempts take effect once"] = (TwoAttemptsTakeEffectOnceAsync, Without(Safeguard.OneAttemptPerBatch)),
+        ["a nested call waits for the commit"] = (NestedCallWaitsForTheCommitAsync, Without(Safeguard.CommitBeforeCalls)),
+        ["a slow method delays nobody"] = (SlowMethodDelaysNobodyAsync, Without(Safeguard.BatchTimeLimit)),
+        ["an urgent call commits alone"] = (UrgentCallCommitsAloneAsync, Without(Safeguard.SimilarDeadlines)),
+        ["live objects are dropped"] = (LiveObjectsAreDroppedAsync, Safeguards.All.Without(Safeguard.DropStaleLiveObjects)),
     };
 
     public static TheoryData<string> ScenarioNames => [.. Scenarios.Keys];
@@ -204,7 +204,7 @@ public sealed class SharedCommitTests
     public void MailboxLimit_AfterACommit_GrowsOnlyWhileWholeBatchesAreConsumed(int limit, int consumed, bool isSlow, int expected) =>
         Assert.Equal(expected, MailboxBatch.GetNextLimit(limit, consumed, isSlow));
 
-    private static Safeguards Without(BatchRule rule) => Safeguards.All with { DisabledBatchRules = rule };
+    private static Safeguards Without(Safeguard rule) => Safeguards.All.Without(rule);
 
     /// <summary>The second withdrawal is refused only because of the first one, which is never stored.</summary>
     private static async Task AnswersWaitForACommitThatFailsAsync(BatchRig rig)

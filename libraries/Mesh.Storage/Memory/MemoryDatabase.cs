@@ -6,13 +6,13 @@ namespace Mesh.Storage.Memory;
 /// Durable keys in the memory of a test: they outlive the nodes of a cluster, and end with the process. Any number of connections may share
 /// the tables of one. Thread-safe, and each call has ended when it returns.
 /// </summary>
-/// <param name="safeguards">Which guards are on.</param>
-internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStateDatabase
+/// <param name="safeguards">The safeguards that are on.</param>
+internal sealed class MemoryDatabase(Safeguards? safeguards = null) : IStateDatabase
 {
     private static readonly JsonReaderOptions Json = new() { MaxDepth = 1_000 }; // as deep as SQLite accepts it
 
     private readonly Lock _lock = new();
-    private readonly StoreSafeguards _safeguards = safeguards ?? StoreSafeguards.All;
+    private readonly Safeguards _safeguards = safeguards ?? Safeguards.All;
 
     /// <summary>What is stored. A test may keep it, and set it again later, as a database that is restored from a backup.</summary>
     public MemoryTables Tables
@@ -72,7 +72,7 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
                 if (tables.CommitState(commits[index], _safeguards) is { } after)
                 {
                     (stored[index], tables) = (true, after.CommitRest(commits[index], _safeguards));
-                    tables = _safeguards.RowsInCommit ? tables.CommitRows(commits[index], _safeguards) : tables;
+                    tables = _safeguards.IsOn(Safeguard.RowsInCommit) ? tables.CommitRows(commits[index], _safeguards) : tables;
                 }
             }
 
@@ -101,7 +101,7 @@ internal sealed class MemoryDatabase(StoreSafeguards? safeguards = null) : IStat
             for (var index = 0; index < taken.Length; index++)
             {
                 (tables, var messages) = tables.Take(mailboxes[index], now, limits[index]);
-                taken[index] = _safeguards.Order ? messages : [.. messages.Reverse()];
+                taken[index] = _safeguards.IsOn(Safeguard.MessageOrder) ? messages : [.. messages.Reverse()];
             }
 
             return (tables, taken);

@@ -18,7 +18,7 @@ internal sealed record MemoryIndex(long Id, string Service, IndexDefinition Defi
     private long LastMark { get; init; }
 
     /// <summary>Applies a commit of one of the service's keys.</summary>
-    public MemoryIndex Apply(KeyCommit commit, StoreSafeguards safeguards)
+    public MemoryIndex Apply(KeyCommit commit, Safeguards safeguards)
     {
         var key = commit.Before.Key.Key;
         if (commit.State is null)
@@ -31,7 +31,7 @@ internal sealed record MemoryIndex(long Id, string Service, IndexDefinition Defi
             return this with { Values = Values.SetItem(key, bytes) };
         }
 
-        return safeguards.IndexBacklog ? AddToBacklog(key) : this;
+        return safeguards.IsOn(Safeguard.IndexBacklog) ? AddToBacklog(key) : this;
     }
 
     /// <summary>Applies one result of <see cref="IIndexTables.WriteAsync"/>.</summary>

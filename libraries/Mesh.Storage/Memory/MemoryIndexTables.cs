@@ -3,7 +3,7 @@ using System.Collections.Immutable;
 namespace Mesh.Storage.Memory;
 
 /// <summary>The indexes of a <see cref="MemoryDatabase"/>. A query reads all keys, which is fast enough for tests.</summary>
-internal sealed class MemoryIndexTables(MemoryDatabase database, StoreSafeguards safeguards) : IIndexTables
+internal sealed class MemoryIndexTables(MemoryDatabase database, Safeguards safeguards) : IIndexTables
 {
     /// <inheritdoc/>
     public Task RegisterAsync(string service, IReadOnlyList<IndexDefinition> indexes, DateTimeOffset now) => database.RunAsync(tables =>
@@ -42,7 +42,7 @@ internal sealed class MemoryIndexTables(MemoryDatabase database, StoreSafeguards
             return (Change(tables, index.Id, found => results.Aggregate(found, (before, result) => before.Apply(result, IsCurrent(result.Source)))), []);
 
             bool IsCurrent(IndexSource source) => tables.Read(new(index.Service, source.Key))?.Stored.State is { } state
-                && (!safeguards.IndexComparesState || state.AsSpan().SequenceEqual(source.State));
+                && (!safeguards.IsOn(Safeguard.IndexComparesState) || state.AsSpan().SequenceEqual(source.State));
         });
 
     /// <inheritdoc/>
@@ -74,7 +74,7 @@ internal sealed class MemoryIndexTables(MemoryDatabase database, StoreSafeguards
     private IEnumerable<FoundKey>? Run(MemoryTables tables, KeyQuery query)
     {
         var conditions = query.Conditions.Select(range => (Range: range, Index: Find(tables, range.Index))).ToArray();
-        var mustBeComplete = safeguards.CompleteIndexes && !query.AllowsIncomplete;
+        var mustBeComplete = safeguards.IsOn(Safeguard.CompleteIndexes) && !query.AllowsIncomplete;
         if (conditions.Any(condition => condition.Index is null || (mustBeComplete && !condition.Index.Status.IsComplete)))
         {
             return null;

@@ -40,10 +40,12 @@ internal sealed partial record MemoryTables
         };
     }
 
-    private MemoryTables Keep(StoredReply reply, StoreSafeguards safeguards) => this with
+    private MemoryTables Keep(StoredReply reply, Safeguards safeguards) => this with
     {
         Replies = Replies.SetItem(reply.Id, new KeptReply(reply, Period)),
-        Answers = reply.Origin is not null && safeguards.KeptAnswers ? Answers.SetItem(reply.Id, reply) : Answers,
+        Answers = reply.Origin is not null && safeguards.IsOn(Safeguard.KeepRepliesForMessages)
+            ? Answers.SetItem(reply.Id, reply)
+            : Answers,
     };
 
     private bool IsThere(CallOrigin origin) => origin.Message is { } seq

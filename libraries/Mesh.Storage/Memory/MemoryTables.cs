@@ -68,13 +68,13 @@ internal sealed partial record MemoryTables
         Read(key) is { Stored: { State: null, Reminders: null, Wake: null } } && Collections.List(key).Count == 0;
 
     /// <summary>Stores the state and the reminders of a commit, or returns null if a guard rejects it.</summary>
-    public MemoryTables? CommitState(KeyCommit commit, StoreSafeguards safeguards)
+    public MemoryTables? CommitState(KeyCommit commit, Safeguards safeguards)
     {
         var (key, claim, version) = commit.Before;
         return Read(key) is { } row
-            && (!safeguards.Claim || row.Claim == claim)
-            && (!safeguards.Version || row.Stored.Version == version)
-            && !(safeguards.Replies && commit.AllReplies.Any(reply => FindReply(reply.Id) is not null))
+            && (!safeguards.IsOn(Safeguard.CheckClaim) || row.Claim == claim)
+            && (!safeguards.IsOn(Safeguard.CheckVersion) || row.Stored.Version == version)
+            && !(safeguards.IsOn(Safeguard.StoredReplies) && commit.AllReplies.Any(reply => FindReply(reply.Id) is not null))
             && commit.Consumed.All(message => Find(key, message, safeguards) is not null)
                 ? this with
                 {
@@ -87,7 +87,7 @@ internal sealed partial record MemoryTables
     }
 
     /// <summary>Stores the messages and the reply of a commit whose state is stored.</summary>
-    public MemoryTables CommitRest(KeyCommit commit, StoreSafeguards safeguards)
+    public MemoryTables CommitRest(KeyCommit commit, Safeguards safeguards)
     {
         var tables = commit.Consumed.Aggregate(this, (before, message) => before.Find(commit.Before.Key, message, safeguards) is { } found
             ? before.WithMail(found.Key, before.MailOf(found.Key).Remove(found.Mail))
@@ -105,7 +105,7 @@ internal sealed partial record MemoryTables
     }
 
     /// <summary>Stores the entries and the index values of a commit whose state is stored.</summary>
-    public MemoryTables CommitRows(KeyCommit commit, StoreSafeguards safeguards) => this with
+    public MemoryTables CommitRows(KeyCommit commit, Safeguards safeguards) => this with
     {
         Collections = commit.Collections is { } writes ? Collections.Apply(commit.Before.Key, writes) : Collections,
         Indexes = Indexes.IsEmpty
@@ -134,7 +134,7 @@ internal sealed partial record MemoryTables
     }
 
     /// <inheritdoc cref="IStateDatabase.PostponeAsync"/>
-    public MemoryTables Postpone(DurableKey key, MessageName message, int tries, DateTimeOffset? due, StoreSafeguards safeguards) =>
+    public MemoryTables Postpone(DurableKey key, MessageName message, int tries, DateTimeOffset? due, Safeguards safeguards) =>
         Find(key, message, safeguards) is { } found
             ? Change(found.Key, message.Seq, mail => new(mail.Message with { Tries = tries }, ToMilliseconds(due), IsParked: true))
             : this;
@@ -177,9 +177,9 @@ internal sealed partial record MemoryTables
     private ImmutableList<Mail> MailOf(DurableKey key) => Mailboxes.GetValueOrDefault(key) ?? [];
 
     /// <summary>Finds a message by its identity; without the guard by its number alone, in any mailbox.</summary>
-    private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, StoreSafeguards safeguards)
+    private (DurableKey Key, Mail Mail)? Find(DurableKey key, MessageName name, Safeguards safeguards)
     {
-        if (!safeguards.MessageIds)
+        if (!safeguards.IsOn(Safeguard.MessageIds))
         {
             return AllMail.FirstOrDefault(one => one.Mail.Message.Seq == name.Seq) is { Mail: not null } found ? found : null;
         }

@@ -69,18 +69,13 @@ public sealed class FormatTests
     }
 
     [Fact]
-    public void EveryMechanismCanBeSwitchedOffByItsName()
+    public void SafeguardNames_Without_SwitchesOffOnlyTheNamedSafeguards()
     {
-        var off = SafeguardNames.Without("dedup,release,lease,drain,forming,suspicion");
+        var safeguards = SafeguardNames.Without("dedup,claim, compare");
 
         Assert.Equal(
-            (false, false, false, false, false, false),
-            (off.Dedup, off.ReleaseBeforeGain, off.Lease, off.Drain, off.GuardedForming, off.Suspicion));
-        off = SafeguardNames.Without("replies,claim,version,transaction,order");
-        Assert.Equal(
-            (false, false, false, false, false),
-            (off.StoredReplies, off.Store.Claim, off.Store.Version, off.Store.OneTransaction, off.Store.Order));
-        Assert.True(SafeguardNames.Without("dedup").Lease);
+            [Safeguard.Deduplication, Safeguard.CheckClaim, Safeguard.CompareWithStore],
+            Enum.GetValues<Safeguard>().Where(safeguard => !safeguards.IsOn(safeguard)));
         Assert.Throws<ArgumentException>(() => SafeguardNames.Without("dedupe"));
     }
 

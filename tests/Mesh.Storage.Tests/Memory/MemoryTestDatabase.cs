@@ -9,7 +9,7 @@ internal sealed class MemoryTestDatabase : TestDatabase
 {
     private MemoryDatabase? _database;
     private BreakableDatabase? _connection;
-    private StoreSafeguards _safeguards = StoreSafeguards.All;
+    private Safeguards _safeguards = Safeguards.All;
 
     public override bool IsShared => false;
 
@@ -19,7 +19,7 @@ internal sealed class MemoryTestDatabase : TestDatabase
         return _connection = new(_database);
     }
 
-    public override bool TrySetSafeguards(StoreSafeguards safeguards)
+    public override bool TrySetSafeguards(Safeguards safeguards)
     {
         _safeguards = safeguards;
         return true;

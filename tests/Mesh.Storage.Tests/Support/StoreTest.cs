@@ -55,7 +55,7 @@ public abstract class StoreTest : IAsyncLifetime
     }
 
     /// <summary>Reopens the store with safeguards switched off, if the database has such switches.</summary>
-    private protected async Task<bool> TryReopenUnsafeAsync(StoreSafeguards safeguards)
+    private protected async Task<bool> TryReopenUnsafeAsync(Safeguards safeguards)
     {
         if (!Beside.TrySetSafeguards(safeguards))
         {

@@ -18,7 +18,7 @@ internal abstract class TestDatabase : IAsyncDisposable
     public abstract IStateDatabase Connect();
 
     /// <summary>Switches off safeguards for later connections. Returns false for the SQL databases, which have no such switches.</summary>
-    public virtual bool TrySetSafeguards(StoreSafeguards safeguards) => false;
+    public virtual bool TrySetSafeguards(Safeguards safeguards) => false;
 
     /// <summary>Does what the first store expects to find.</summary>
     public abstract Task PrepareAsync();

@@ -33,11 +33,11 @@ public sealed class GeneratedSignalTests(ITestOutputHelper output) : CaseTest(ou
     }
 
     [Theory]
-    [InlineData(nameof(WorkflowRule.SignalsWaitForAnAwait))]
-    [InlineData(nameof(WorkflowRule.UnreceivedSignalsRestart))]
+    [InlineData(nameof(Safeguard.SignalsWaitForAnAwait))]
+    [InlineData(nameof(Safeguard.UnreceivedSignalsRestart))]
     public async Task Signals_WithoutARule_AreLost(string rule)
     {
-        DisabledRules = Enum.Parse<WorkflowRule>(rule);
+        SwitchOff(Enum.Parse<Safeguard>(rule));
 
         var losses = await FindLossesAsync();
 

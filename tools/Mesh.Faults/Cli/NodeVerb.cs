@@ -8,7 +8,6 @@ using Mesh.Membership;
 using Mesh.Node.Cli;
 using Mesh.Node.Startup;
 using Mesh.Primitives;
-using Mesh.Storage;
 using Mesh.Transport;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -37,7 +36,7 @@ internal static class NodeVerb
             services => services
                 .AddJournalDatabase()
                 .AddSingleton<DatabaseDecorator>(
-                    database => safeguards.Store == StoreSafeguards.All ? database : new UnsafeDatabase(database, safeguards.Store))
+                    database => UnsafeDatabase.IsNeeded(safeguards) ? new UnsafeDatabase(database, safeguards) : database)
                 .AddSingleton(provider => new Store(
                     Environment.GetEnvironmentVariable(Store.Variable), provider.GetRequiredService<MeshOptions>().Node.Name))
                 .AddSingleton(provider => new Recorder(

@@ -7,7 +7,7 @@ namespace Mesh.Faults.Databases;
 /// <remarks>The SQL of the database is unchanged. This class works around each check from the outside.</remarks>
 /// <param name="inner">The real database.</param>
 /// <param name="safeguards">The safeguards that stay in effect.</param>
-internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeguards) : IStateDatabase
+internal sealed class UnsafeDatabase(IStateDatabase inner, Safeguards safeguards) : IStateDatabase
 {
     /// <summary>If all nodes write the same claim, no node excludes another.</summary>
     private const long CommonClaim = 1;
@@ -37,13 +37,24 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     public string? CollectionTablesError => inner.CollectionTablesError;
 
+    /// <summary>Whether a safeguard of the store is off.</summary>
+    public static bool IsNeeded(Safeguards safeguards)
+    {
+        Safeguard[] ofStore =
+        [
+            Safeguard.CheckClaim, Safeguard.CheckVersion, Safeguard.StoredReplies, Safeguard.OneTransaction,
+            Safeguard.MessageIds, Safeguard.MessageOrder, Safeguard.TableGuard, Safeguard.TableCommitsSentOnce,
+        ];
+        return !ofStore.All(safeguards.IsOn);
+    }
+
     public Task<StoredRow?> ReadFromPrimaryAsync(DurableKey key) => inner.ReadFromPrimaryAsync(key);
 
     public Task<IReadOnlyList<bool>> CompareAsync(IReadOnlyList<KeyVersion> keys) => inner.CompareAsync(keys);
 
     public Task<IReadOnlyList<StoredState>> ClaimAsync(IReadOnlyList<KeyClaim> keys)
     {
-        if (safeguards.Claim)
+        if (safeguards.IsOn(Safeguard.CheckClaim))
         {
             return inner.ClaimAsync(keys);
         }
@@ -65,7 +76,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
             stored[index] = stored[index] || await TryForceAsync(weakened[index]).ConfigureAwait(false);
         }
 
-        if (!safeguards.OneTransaction)
+        if (!safeguards.IsOn(Safeguard.OneTransaction))
         {
             await SendSeparatelyAsync([.. commits.Where((_, index) => stored[index]).SelectMany(commit => commit.Sent)]).ConfigureAwait(false);
         }
@@ -81,7 +92,7 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
         IReadOnlyList<DurableKey> mailboxes, DateTimeOffset now, IReadOnlyList<int> limits)
     {
         var taken = await inner.TakeAsync(mailboxes, now, limits).ConfigureAwait(false);
-        return safeguards.Order ? taken : [.. taken.Select(messages => messages.Reverse().ToArray())];
+        return safeguards.IsOn(Safeguard.MessageOrder) ? taken : [.. taken.Select(messages => messages.Reverse().ToArray())];
     }
 
     public Task OpenAsync(CancellationToken cancellation) => inner.OpenAsync(cancellation);
@@ -110,10 +121,10 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
 
     private KeyCommit Weaken(KeyCommit commit) => commit with
     {
-        Before = safeguards.Claim ? commit.Before : commit.Before with { Claim = CommonClaim },
-        Reply = safeguards.Replies ? commit.Reply : null,
-        MoreReplies = safeguards.Replies ? commit.MoreReplies : [],
-        Sent = safeguards.OneTransaction ? commit.Sent : [],
+        Before = safeguards.IsOn(Safeguard.CheckClaim) ? commit.Before : commit.Before with { Claim = CommonClaim },
+        Reply = safeguards.IsOn(Safeguard.StoredReplies) ? commit.Reply : null,
+        MoreReplies = safeguards.IsOn(Safeguard.StoredReplies) ? commit.MoreReplies : [],
+        Sent = safeguards.IsOn(Safeguard.OneTransaction) ? commit.Sent : [],
     };
 
     /// <summary>Repeats a refused commit without the preconditions that are switched off.</summary>
@@ -123,17 +134,17 @@ internal sealed class UnsafeDatabase(IStateDatabase inner, StoreSafeguards safeg
     /// </remarks>
     private async Task<bool> TryForceAsync(KeyCommit commit)
     {
-        if (safeguards.Version && safeguards.MessageIds)
+        if (safeguards.IsOn(Safeguard.CheckVersion) && safeguards.IsOn(Safeguard.MessageIds))
         {
             return false;
         }
 
-        if (!safeguards.Version && await inner.ReadAsync(commit.Before.Key).ConfigureAwait(false) is { } row)
+        if (!safeguards.IsOn(Safeguard.CheckVersion) && await inner.ReadAsync(commit.Before.Key).ConfigureAwait(false) is { } row)
         {
             commit = commit with { Before = commit.Before with { Version = row.Stored.Version } };
         }
 
-        var forced = commit with { Consumed = safeguards.MessageIds ? commit.Consumed : [] };
+        var forced = commit with { Consumed = safeguards.IsOn(Safeguard.MessageIds) ? commit.Consumed : [] };
         return (await inner.CommitAsync([forced]).ConfigureAwait(false))[0];
     }
 

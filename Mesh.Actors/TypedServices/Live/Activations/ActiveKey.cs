@@ -42,7 +42,7 @@ internal sealed class ActiveKey : IKeyRequests, IActiveKey
 
     public KeyTimers Timers { get; }
 
-    /// <inheritdoc cref="Primitives.Safeguards.LiveObjects"/>
+    /// <inheritdoc cref="Safeguard.DropStaleLiveObjects"/>
     public bool GuardsLiveObjects { get; init; } = true;
 
     /// <inheritdoc/>

@@ -83,7 +83,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
     }
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
-    public Task StopAsync(CancellationToken cancellationToken) => _mailbox.ReleaseTakenAsync(Store.ReleasesTakesAhead, cancellationToken);
+    public Task StopAsync(CancellationToken cancellationToken) =>
+        _mailbox.ReleaseTakenAsync(Store.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
 
     /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)

@@ -86,7 +86,7 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
             throw Fail($"failed to read a collection of {version.Key}: {exception.Message}", isStale: false);
         }
 
-        return _followsCommits || !store.ReadsOneCommit || IsExpected(getVersion(result))
+        return _followsCommits || !store.Safeguards.IsOn(Safeguard.ReadsOneCommit) || IsExpected(getVersion(result))
             ? result
             : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
     }

@@ -77,7 +77,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken, TakeOffer? firstBatch = null)
     {
-        var checksBefore = store.Applies(ReplicaRule.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
+        var checksBefore = store.Safeguards.IsOn(Safeguard.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -150,7 +150,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
         if (store.Connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null
-            && store.Applies(ReplicaRule.ReadWithoutClaim))
+            && store.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
         {
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
@@ -205,7 +205,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         var (startedAt, outcome) = (store.Clock.Monotonic(), CommitOutcome.InDoubt);
         Volatile.Write(ref _commitStartedAt, startedAt.Ticks);
-        _commitInProgress = store.ReadsAwaitCommits ? commit : null;
+        _commitInProgress = store.Safeguards.IsOn(Safeguard.ReadsAwaitCommits) ? commit : null;
         try
         {
             var result = await store.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);

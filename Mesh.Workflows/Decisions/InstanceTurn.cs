@@ -331,7 +331,7 @@ internal sealed class InstanceTurn(WorkflowDefinition definition, string key, In
         var (history, settings) = (execution.History, definition.Settings);
         CheckLimits(history, Math.Max(execution.MessageBytes, history.AddedBytes + execution.Output.AnswerBytes), execution.MessageCount);
         var messages = execution.TakeMessages();
-        foreach (var service in messages.Select(message => message.To.Service).Distinct())
+        foreach (var service in messages.Select(message => message.Stored.To.Service).Distinct())
         {
             if (facts.ValidateReceiver(service) is { } error)
             {

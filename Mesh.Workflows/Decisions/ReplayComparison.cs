@@ -56,7 +56,7 @@ internal static class ReplayComparison
             yield return ($"the operation '{open.Name}'", (open.Kind, open.Target, open.Due, open.Slot?.Limit, open.Slot?.Partition));
         }
 
-        foreach (var message in turn.Messages)
+        foreach (var (message, _) in turn.Messages)
         {
             var call = StoredCall.Parse(message.Method, message.Body)!.Value;
             yield return ($"the call of '{call.Method}' on {message.To.Service}/{message.To.Key}", Encoding.UTF8.GetString(call.Arguments));

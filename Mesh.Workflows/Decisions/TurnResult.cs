@@ -1,5 +1,3 @@
-using Mesh.Storage;
-
 namespace Mesh.Workflows;
 
 /// <summary>What one event of an instance leads to. All of it shares one commit.</summary>
@@ -10,7 +8,7 @@ internal sealed record TurnResult(Instance Instance)
 
     public HistoryChanges History { get; init; } = HistoryChanges.None;
 
-    public IReadOnlyList<OutgoingMessage> Messages { get; init; } = [];
+    public IReadOnlyList<TurnMessage> Messages { get; init; } = [];
 
     /// <summary>The method's answers to requests.</summary>
     public IReadOnlyList<RequestAnswer> Answers { get; init; } = [];

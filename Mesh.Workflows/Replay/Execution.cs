@@ -13,7 +13,7 @@ internal sealed class Execution : IDisposable
     [SuppressMessage("Usage", "CA2213", Justification = "It has no timer, and steps may still hold its token.")]
     private readonly CancellationTokenSource _cancellation = new();
     private readonly HistoryEntry _start;
-    private readonly List<OutgoingMessage> _messages = [];
+    private readonly List<TurnMessage> _messages = [];
     private readonly List<HistoryEntry> _unobserved = [];
     private WorkflowObject? _workflow;
     private HashSet<string>? _skipped;
@@ -230,7 +230,7 @@ internal sealed class Execution : IDisposable
     }
 
     /// <summary>Records a message or an event and sends it with the next commit, unless the history already has it.</summary>
-    public void Send(Operation operation, DurableKey to, StoredCall call)
+    public void Send(Operation operation, DurableKey to, StoredCall call, TurnEvent? published = null)
     {
         if (Recorded.Find(operation.Name) is { } recorded)
         {
@@ -242,7 +242,7 @@ internal sealed class Execution : IDisposable
             return;
         }
 
-        if (!PassesFilters(operation, to, call))
+        if (!PassesFilters(operation, to, call, published))
         {
             return;
         }
@@ -254,19 +254,20 @@ internal sealed class Execution : IDisposable
 
         History.Append(
             new(operation.Name, operation.Kind, Now) { Target = operation.Target, LateAfter = IsReplaying ? Recorded.Position : null });
-        Send(to, call);
+        Send(to, call, published);
     }
 
     /// <summary>Sends a message with the next commit, in the context and the trace of the instance.</summary>
-    public void Send(DurableKey to, StoredCall call)
+    public void Send(DurableKey to, StoredCall call, TurnEvent? published = null)
     {
-        _messages.Add(MessageTrace.Add((call with { Context = Context }).ToMessage(to), Trace));
-        MessageBytes += _messages[^1].Body.Length;
+        var message = MessageTrace.Add((call with { Context = Context }).ToMessage(to), Trace);
+        _messages.Add(new(message, published));
+        MessageBytes += message.Body.Length;
     }
 
-    public OutgoingMessage[] TakeMessages()
+    public TurnMessage[] TakeMessages()
     {
-        OutgoingMessage[] messages = [.. _messages];
+        TurnMessage[] messages = [.. _messages];
         _messages.Clear();
         MessageBytes = 0;
         return messages;
@@ -331,13 +332,13 @@ internal sealed class Execution : IDisposable
     }
 
     /// <summary>A refusal fails the turn. The method must not see it, because a filter may decide differently in a replay.</summary>
-    private bool PassesFilters(Operation operation, DurableKey to, StoredCall call)
+    private bool PassesFilters(Operation operation, DurableKey to, StoredCall call, TurnEvent? published = null)
     {
         try
         {
-            if (operation.Kind == WorkflowOperationKind.Publish && TopicKey.Parse(to.Key) is { } topicKey)
+            if (published is not null)
             {
-                _sendFilters.Run(MeshSendKind.Publish, topicKey.Topic, topicKey.Key);
+                _sendFilters.Run(MeshSendKind.Publish, published.To.Topic, published.To.Key);
             }
             else
             {

@@ -140,10 +140,11 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
             return;
         }
 
-        (TopicKey To, byte[] Json) published;
+        TurnEvent published;
         try
         {
-            published = EventCheck.Serialize(topicKey ?? Key, value, Values.Json, Definition.MaxPayloadBytes);
+            var (to, json) = EventCheck.Serialize(topicKey ?? Key, value, Values.Json, Definition.MaxPayloadBytes);
+            published = new(to, json);
         }
         catch (Exception exception) // converters may throw anything
         {
@@ -152,8 +153,8 @@ internal sealed class WorkflowContext(Execution execution, WorkflowContext? oute
         }
 
         var operation = new Operation(fullName, WorkflowOperationKind.Publish, CancellationToken.None) { Target = published.To.ToString() };
-        execution.Send(
-            operation, published.To.ToDurable(), new(TopicMessage.Publish, new TopicMessage { Value = published.Json }.ToJson()));
+        var call = new StoredCall(TopicMessage.Publish, new TopicMessage { Value = published.Json }.ToJson());
+        execution.Send(operation, published.To.ToDurable(), call, published);
     }
 
     public bool IsChanged(string name)

@@ -243,10 +243,14 @@ internal sealed class InstanceStore(
         KeepOrDropExecution(result);
         Array.ForEach(result.History.Removed, history.Remove);
         Array.ForEach(result.History.Added, entry => history.Set(entry.Key, entry.Value));
-        foreach (var message in result.Messages
-            .Concat(after.IsActive ? [] : after.Parents.Select(parent => SystemCalls.CreateAnswer(parent, after))))
+        foreach (var message in result.Messages)
         {
-            Send(message);
+            commit.Send(message);
+        }
+
+        foreach (var parent in after.IsActive ? [] : after.Parents)
+        {
+            commit.Send(SystemCalls.CreateAnswer(parent, after));
         }
 
         Save(after.IsActive ? after : after with { Parents = [] });

@@ -22,18 +22,19 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
     /// <inheritdoc cref="UnitOfWork.OnCommitted"/>
     public void OnCommitted(Action action) => work.OnCommitted(action);
 
-    /// <summary>Adds a message to the commit. An event of a transient topic leaves after the commit instead.</summary>
-    public void Send(OutgoingMessage message)
+    /// <summary>Adds a message to the commit.</summary>
+    public void Send(OutgoingMessage message) => Messages.Add(message, "Messages cannot be sent");
+
+    /// <summary>Adds a message or an event to the commit. An event of a transient topic is published after the commit instead.</summary>
+    public void Send(TurnMessage message)
     {
-        if (transient is not null && message.To.Service == TopicKey.Service
-            && TopicKey.Parse(message.To.Key) is { } to && transient.Topics.IsDeclared(to.Topic))
+        if (message.Event is { } published && transient is not null && transient.Topics.IsDeclared(published.To.Topic))
         {
-            var published = TopicMessage.Read(StoredCall.Parse(message.Method, message.Body)!.Value.Arguments)!.Value;
-            TransientEventPart.Add(work, transient, to, published.Value.ToArray());
+            TransientEventPart.Add(work, transient, published.To, published.Json);
             return;
         }
 
-        Messages.Add(message, "Messages cannot be sent");
+        Send(message.Stored);
     }
 
     private sealed class Feature : IKeyFeature

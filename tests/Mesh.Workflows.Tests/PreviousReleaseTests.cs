@@ -100,7 +100,7 @@ public sealed class PreviousReleaseTests(ITestOutputHelper output) : WorkflowTes
             },
             $$"""{"name":"gift","kind":"Child","startedAt":"{{At}}","target":"job/42/gift","attempt":"f731a4f744254b42","isChildStarted":true}""");
 
-        var message = Assert.Single(turn.Messages);
+        var message = Assert.Single(turn.Messages).Stored;
         Assert.Equal(("42/gift", "$cancel"), (message.To.Key, message.Method));
     }
 

@@ -245,7 +245,7 @@ internal sealed class CallWalker(Walk walk, CodeWalker code)
         var frame = new Frame(definition, self, outer, walk.Region);
         foreach (var (parameter, argument) in definition.Parameters.Zip(arguments, (parameter, argument) => (parameter, argument)))
         {
-            frame.GetVariable(parameter).Value = code.CopyIfStruct(argument, parameter.Type);
+            frame.GetVariable(parameter).Value = walk.CopyIfStruct(argument, parameter.Type);
         }
 
         var task = walk.CreateValue();
@@ -339,7 +339,7 @@ internal sealed class CallWalker(Walk walk, CodeWalker code)
     {
         walk.Comparers.Store(state, copy: null);
         var rounds = 0;
-        code.Repeat(() => walk.Operations.WalkApart(() =>
+        code.ControlFlow.Repeat(() => walk.Operations.WalkApart(() =>
             RunIn(new(walk.Region, step: null), () => Invoke(body, rounds++ == 0 ? [walk.CreateValue(), state] : []))));
     }
 
@@ -375,7 +375,7 @@ internal sealed class CallWalker(Walk walk, CodeWalker code)
         // A method such as Select calls its delegate for each element. A method such as Add only keeps it.
         foreach (var function in use.Arguments.Where(argument => argument.Closure is not null && target is null))
         {
-            code.Repeat(() => Invoke(function, use.Subject is { Closure: null } source ? [source.CreatePart()] : []));
+            code.ControlFlow.Repeat(() => Invoke(function, use.Subject is { Closure: null } source ? [source.CreatePart()] : []));
         }
 
         walk.SharedData.Attempts.CheckStreams(use, walk.Region);

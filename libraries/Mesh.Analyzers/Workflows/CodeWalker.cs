@@ -5,8 +5,9 @@ namespace Mesh.Analyzers;
 
 /// <summary>Walks the expressions and statements of a function in the order in which they run (abstract interpretation).</summary>
 /// <remarks>
-/// It takes every branch once and every loop twice, and tracks which variables refer to the same object. <see cref="CallWalker"/> leads
-/// it into the functions that the code calls. An unknown value is a new object without facts, about which no rule reports anything.
+/// This class evaluates expressions and bounds the work. It passes calls to <see cref="CallWalker"/>, reads and assignments to
+/// <see cref="VariableWalker"/>, and branches and loops to <see cref="ControlFlowWalker"/>. An unknown value is a new object without
+/// facts, about which no rule reports anything.
 /// </remarks>
 internal sealed class CodeWalker
 {
@@ -21,25 +22,22 @@ internal sealed class CodeWalker
     /// <summary>Bounds the stack.</summary>
     private const int MaxDepth = 250;
 
-    /// <summary>Loops that are nested deeper are walked once.</summary>
-    private const int MaxRepeatedLoops = 3;
-
     private readonly Walk _walk;
     private readonly CallWalker _calls;
-    private readonly HashSet<ISymbol> _initialized = new(SymbolEqualityComparer.Default);
-    private readonly Value _statics;
-    private Value? _workflow;
+    private readonly VariableWalker _variables;
     private int _operations;
     private int _stepOperations;
     private int _depth;
-    private int _loops;
 
     public CodeWalker(Walk walk)
     {
         _walk = walk;
         _calls = new(walk, this);
-        _statics = new(walk.Region) { HoldsStatics = true };
+        _variables = new(walk, this, _calls);
+        ControlFlow = new(walk, this, _variables);
     }
+
+    public ControlFlowWalker ControlFlow { get; }
 
     /// <summary>Whether the walker has left out code, and has therefore not seen every call of a delegate.</summary>
     public bool IsIncomplete { get; private set; }
@@ -50,7 +48,7 @@ internal sealed class CodeWalker
     public void Start(IMethodSymbol function)
     {
         var self = _walk.CreateValue();
-        _workflow = function.ContainingType.IsWorkflow() ? self : null;
+        _variables.Workflow = function.ContainingType.IsWorkflow() ? self : null;
         _calls.Start(function, self);
     }
 
@@ -72,43 +70,25 @@ internal sealed class CodeWalker
         return value;
     }
 
-    /// <summary>Walks the body of a loop twice, so that the second round meets what the first has left.</summary>
-    public void Repeat(Action walk)
+    public Value EvaluateChildren(IOperation operation, Frame frame)
     {
-        _loops++;
-        walk();
-        if (_loops <= MaxRepeatedLoops)
+        foreach (var child in operation.ChildOperations)
         {
-            walk();
+            Evaluate(child, frame);
         }
 
-        _loops--;
+        return _walk.CreateValue();
     }
 
-    /// <summary>A struct of the application is copied, so changes to the copy do not reach the original.</summary>
-    public Value CopyIfStruct(Value value, ITypeSymbol? type) =>
-        type is { TypeKind: TypeKind.Struct } && (type.IsTupleType || !type.GetFullName().StartsWith("System.", StringComparison.Ordinal))
-            ? _walk.CreateValue()
-            : value;
+    public Value? EvaluateReceiver(IOperation? instance, Frame frame) => instance is null ? null : Evaluate(instance, frame);
 
-    private static bool EndsFunction(IOperation? statement) => statement switch
-    {
-        IBlockOperation or ISwitchCaseOperation => EndsFunction(statement.ChildOperations.LastOrDefault()),
-        _ => statement?.Kind is OperationKind.Return or OperationKind.Throw,
-    };
-
-    /// <summary>Whether an object is only the receiver of a step's method group, or an argument of a helper that can start steps.</summary>
-    private static bool IsHandedToStep(IOperation reference) =>
-        reference.GetAncestors().FirstOrDefault(ancestor => ancestor is not IConversionOperation) switch
-        {
-            IMethodReferenceOperation group => group.Method.IsStep(),
-            IArgumentOperation { Parent: IInvocationOperation call } => call.TargetMethod.IsWorkflowCode()
-                && reference.Type is { TypeKind: TypeKind.Class or TypeKind.Interface, IsRecord: false } type
-                && !type.GetFullName().StartsWith("System.", StringComparison.Ordinal),
-            _ => false,
-        };
-
-    private static IOperation SkipDeclaration(IOperation target) => (target as IDeclarationExpressionOperation)?.Expression ?? target;
+    public Value[] EvaluateArguments(IEnumerable<IArgumentOperation> arguments, Frame frame) =>
+    [
+        .. arguments
+            .Select(argument => (argument.Parameter?.Ordinal, Value: EvaluateArgument(argument, frame)))
+            .OrderBy(argument => argument.Ordinal)
+            .Select(argument => argument.Value),
+    ];
 
     private Value EvaluateByKind(IOperation operation, Frame frame) => operation switch
     {
@@ -126,16 +106,16 @@ internal sealed class CodeWalker
         IInstanceReferenceOperation { ReferenceKind: InstanceReferenceKind.ImplicitReceiver } => frame.Initialized ?? _walk.CreateValue(),
         IConditionalAccessInstanceOperation => frame.Tested ?? _walk.CreateValue(),
         IConditionalAccessOperation access => EvaluateConditionalAccess(access, frame),
-        ILocalReferenceOperation local => Read(frame.GetVariable(local.Local), local),
-        IParameterReferenceOperation parameter => Read(frame.GetVariable(parameter.Parameter), parameter),
-        IFieldReferenceOperation or IPropertyReferenceOperation => ReadMember((IMemberReferenceOperation)operation, frame),
-        IArrayElementReferenceOperation element => ReadElement(element, frame),
+        ILocalReferenceOperation local => _variables.Read(frame.GetVariable(local.Local), local),
+        IParameterReferenceOperation parameter => _variables.Read(frame.GetVariable(parameter.Parameter), parameter),
+        IFieldReferenceOperation or IPropertyReferenceOperation => _variables.ReadMember((IMemberReferenceOperation)operation, frame),
+        IArrayElementReferenceOperation element => _variables.ReadElement(element, frame),
         IVariableDeclaratorOperation declarator =>
-            Assign(declarator, Evaluate(declarator.GetVariableInitializer()?.Value, frame), declarator, frame),
-        IDeconstructionAssignmentOperation assignment => Deconstruct(assignment, frame),
-        ISimpleAssignmentOperation assignment => Assign(assignment.Target, Evaluate(assignment.Value, frame), assignment, frame),
-        IAssignmentOperation assignment => Update(assignment.Target, assignment.Value, assignment, frame),
-        IIncrementOrDecrementOperation increment => Update(increment.Target, operand: null, increment, frame),
+            _variables.Assign(declarator, Evaluate(declarator.GetVariableInitializer()?.Value, frame), declarator, frame),
+        IDeconstructionAssignmentOperation assignment => _variables.Deconstruct(assignment, frame),
+        ISimpleAssignmentOperation assignment => _variables.Assign(assignment.Target, Evaluate(assignment.Value, frame), assignment, frame),
+        IAssignmentOperation assignment => _variables.Update(assignment.Target, assignment.Value, assignment, frame),
+        IIncrementOrDecrementOperation increment => _variables.Update(increment.Target, operand: null, increment, frame),
         IInvocationOperation call => Invoke(call, frame),
         IObjectCreationOperation { Constructor: not null } creation => Create(creation, frame),
         IWithOperation copy => Initialize(EvaluateCopy(copy, frame), copy.Initializer, frame),
@@ -143,39 +123,19 @@ internal sealed class CodeWalker
         ICollectionExpressionOperation collection => Collect(collection, frame),
         IAwaitOperation wait => Await(Evaluate(wait.Operation, frame)),
         IReturnOperation { Kind: OperationKind.Return } exit => frame.Returned = Evaluate(exit.ReturnedValue, frame),
-        IConditionalOperation choice => Branch(choice.Condition, [choice.WhenTrue, choice.WhenFalse], frame),
-        ISwitchOperation choice => Branch(choice.Value, choice.Cases, frame),
-        ISwitchExpressionOperation choice => Branch(choice.Value, choice.Arms, frame),
-        IForEachLoopOperation loop => Enumerate(loop, frame),
-        ILoopOperation loop => Loop(loop, frame),
-        ITryOperation attempt => Try(attempt, frame),
+        IConditionalOperation choice => ControlFlow.Branch(choice.Condition, [choice.WhenTrue, choice.WhenFalse], frame),
+        ISwitchOperation choice => ControlFlow.Branch(choice.Value, choice.Cases, frame),
+        ISwitchExpressionOperation choice => ControlFlow.Branch(choice.Value, choice.Arms, frame),
+        IForEachLoopOperation loop => ControlFlow.Enumerate(loop, frame),
+        ILoopOperation loop => ControlFlow.Loop(loop, frame),
+        ITryOperation attempt => ControlFlow.Try(attempt, frame),
         _ => EvaluateChildren(operation, frame),
     };
 
-    private Value EvaluateChildren(IOperation operation, Frame frame)
-    {
-        foreach (var child in operation.ChildOperations)
-        {
-            Evaluate(child, frame);
-        }
-
-        return _walk.CreateValue();
-    }
-
-    private Value? EvaluateReceiver(IOperation? instance, Frame frame) => instance is null ? null : Evaluate(instance, frame);
-
-    private Value[] EvaluateArguments(IEnumerable<IArgumentOperation> arguments, Frame frame) =>
-    [
-        .. arguments
-            .Select(argument => (argument.Parameter?.Ordinal, Value: EvaluateArgument(argument, frame)))
-            .OrderBy(argument => argument.Ordinal)
-            .Select(argument => argument.Value),
-    ];
-
     private Value EvaluateArgument(IArgumentOperation argument, Frame frame) => argument.Parameter?.RefKind switch
     {
-        RefKind.Out => Assign(argument.Value, _walk.CreateValue(), argument, frame),
-        RefKind.Ref => Update(argument.Value, operand: null, argument, frame),
+        RefKind.Out => _variables.Assign(argument.Value, _walk.CreateValue(), argument, frame),
+        RefKind.Ref => _variables.Update(argument.Value, operand: null, argument, frame),
         _ => Evaluate(argument.Value, frame),
     };
 
@@ -256,253 +216,5 @@ internal sealed class CodeWalker
         var result = task.Result ?? _walk.CreateValue();
         result.TakeOrderFrom(task);
         return result;
-    }
-
-    private Value Branch(IOperation condition, IEnumerable<IOperation?> branches, Frame frame)
-    {
-        Evaluate(condition, frame);
-        var results = new List<Value>();
-        _walk.Operations.WalkBranches(branches, branch =>
-        {
-            results.Add(Evaluate(branch, frame));
-            return !EndsFunction(branch);
-        });
-        var value = _walk.CreateValue();
-        value.IsUtc = results.All(result => result.IsUtc);
-        results.ForEach(value.TakeOrderFrom);
-        return value;
-    }
-
-    private Value Loop(ILoopOperation loop, Frame frame)
-    {
-        Repeat(() => EvaluateChildren(loop, frame));
-        return _walk.CreateValue();
-    }
-
-    private Value Enumerate(IForEachLoopOperation loop, Frame frame)
-    {
-        var sequence = Evaluate(loop.Collection, frame);
-        _walk.SharedData.Read(sequence.Elements, Region);
-        if (sequence.QuerySource is { } source)
-        {
-            _walk.SharedData.ReadAll(source, Region);
-        }
-
-        var started = _walk.Operations.StartedCount;
-        _walk.Enumerated.Push(sequence);
-        Repeat(() =>
-        {
-            Assign(loop.LoopControlVariable, sequence.CreatePart(), loop, frame);
-            Evaluate(loop.Body, frame);
-        });
-        _walk.Enumerated.Pop();
-        if (!Region.IsStep)
-        {
-            _walk.Order.CheckLoop(loop, sequence, startsOperations: _walk.Operations.StartedCount > started);
-        }
-
-        return _walk.CreateValue();
-    }
-
-    private Value Try(ITryOperation attempt, Frame frame)
-    {
-        var started = _walk.Operations.StartedCount;
-        Evaluate(attempt.Body, frame);
-        if (_walk.Operations.StartedCount > started)
-        {
-            _walk.Catches.Check(attempt);
-        }
-
-        foreach (var handler in attempt.ChildOperations.Where(child => child != attempt.Body))
-        {
-            Evaluate(handler, frame);
-        }
-
-        if (_walk.Operations.StartedCount > started && RetryLoopCheck.Find(attempt) is { } finding)
-        {
-            _walk.Report(finding);
-        }
-
-        return _walk.CreateValue();
-    }
-
-    private Value Read(Slot slot, IOperation reference)
-    {
-        // A step that creates an object when it finds none works the same after a replay.
-        if (!Region.IsStep || !reference.IsComparedWithNull())
-        {
-            _walk.SharedData.Read(slot, Region);
-        }
-
-        if (Region.IsStep && reference.Type.Is("System.Threading", "CancellationToken") && IsOfWorkflow(slot.Value))
-        {
-            _walk.Report(new(WorkflowRules.FurtherWorkflowObjectInStep, reference, reference.Syntax.ToString(), CaptureCheck.UseStepToken));
-        }
-
-        return slot.Value;
-    }
-
-    private bool IsOfWorkflow(Value token) => token.Region != Region && token is { IsService: false, IsStatic: false };
-
-    private Value ReadElement(IArrayElementReferenceOperation element, Frame frame)
-    {
-        var array = Evaluate(element.ArrayReference, frame);
-        foreach (var index in element.Indices)
-        {
-            Evaluate(index, frame);
-        }
-
-        _walk.SharedData.Read(array.Elements, Region);
-        if (!Region.IsStep)
-        {
-            _walk.Order.ReportOrder(array, element);
-        }
-
-        return array.CreatePart();
-    }
-
-    private Value ReadMember(IMemberReferenceOperation reference, Frame frame)
-    {
-        var member = reference.Member;
-        var receiver = EvaluateReceiver(reference.Instance, frame);
-        var arguments = EvaluateArguments((reference as IPropertyReferenceOperation)?.Arguments ?? [], frame);
-        if (member.IsDeterministic())
-        {
-            return new(Region) { IsService = true, IsUtc = true };
-        }
-
-        if (member is IPropertySymbol { GetMethod: { } getter }
-            && _calls.TryFollow(reference, getter, receiver, arguments, frame) is { } computed)
-        {
-            _walk.CheckMember(new(reference, member, receiver, arguments, computed));
-            return computed;
-        }
-
-        var owner = receiver ?? _statics;
-        var slot = owner.GetSlot(member);
-        if (!Region.IsStep && (member.IsStatic || owner == _workflow) && !IsHandedToStep(reference) && _initialized.Add(member))
-        {
-            EvaluateInitialValues(reference, slot);
-        }
-
-        if (member.ContainingType.GetFullName().StartsWith("System.", StringComparison.Ordinal))
-        {
-            _walk.SharedData.Read(owner.Elements, Region); // such as Count
-        }
-
-        var value = arguments.Length > 0 ? owner.CreatePart() : Read(slot, reference);
-        _walk.CheckExternal(new(reference, member, receiver, arguments, value));
-        return value;
-    }
-
-    /// <summary>Static members are initialized again in each process, and the workflow's members in each replay.</summary>
-    private void EvaluateInitialValues(IMemberReferenceOperation reference, Slot slot)
-    {
-        // Such an object is a tool and not a value. Creating it decides nothing.
-        var isTool = reference.Type is { } type
-            && (type.Name == "ILogger" || type.AllInterfaces.Any(part => part.SpecialType == SpecialType.System_IDisposable));
-        if (isTool || !_walk.Project.Code.Declares(reference.Member))
-        {
-            return;
-        }
-
-        var region = _walk.Region;
-        _walk.Region = _statics.Region;
-        foreach (var initial in _walk.Project.Code.FindInitialValues(reference.Member))
-        {
-            var value = Evaluate(initial, new(function: null, slot.Owner, outer: null, Region));
-            if (!slot.HasValue)
-            {
-                slot.Value = value;
-            }
-        }
-
-        _walk.Region = region;
-    }
-
-    private Value Deconstruct(IDeconstructionAssignmentOperation assignment, Frame frame)
-    {
-        if (SkipDeclaration(assignment.Target) is not ITupleOperation targets
-            || assignment.Value.SkipConversions() is not ITupleOperation tuple)
-        {
-            return Assign(assignment.Target, Evaluate(assignment.Value, frame), assignment, frame);
-        }
-
-        var values = tuple.Elements.Select(element => Evaluate(element, frame)).ToArray();
-        foreach (var (target, value) in targets.Elements.Zip(values, (target, value) => (target, value)))
-        {
-            Assign(target, value, assignment, frame);
-        }
-
-        return _walk.CreateValue();
-    }
-
-    /// <summary>Walks a change that also reads its target, such as <c>+=</c>.</summary>
-    private Value Update(IOperation target, IOperation? operand, IOperation change, Frame frame)
-    {
-        var before = Evaluate(target, frame);
-        var added = Evaluate(operand, frame);
-        var after = change is ICoalesceAssignmentOperation
-            ? added
-            : new(Region) { IsUtc = before.IsUtc, CultureText = before.CultureText ?? added.CultureText };
-        return Assign(target, after, change, frame);
-    }
-
-    private Value Assign(IOperation target, Value value, IOperation change, Frame frame)
-    {
-        switch (SkipDeclaration(target))
-        {
-            case ITupleOperation tuple:
-                foreach (var element in tuple.Elements)
-                {
-                    Assign(element, value.CreatePart(), change, frame);
-                }
-
-                break;
-            case IVariableDeclaratorOperation declarator:
-                frame.GetVariable(declarator.Symbol).Value = CopyIfStruct(value, declarator.Symbol.Type);
-                break;
-            case ILocalReferenceOperation local:
-                Store(frame.GetVariable(local.Local));
-                break;
-            case IParameterReferenceOperation parameter:
-                Store(frame.GetVariable(parameter.Parameter));
-                break;
-            case IArrayElementReferenceOperation element:
-                _walk.ChangeElements(Evaluate(element.ArrayReference, frame), change, element.ArrayReference, replaces: false);
-                break;
-            case IMemberReferenceOperation reference when !reference.Member.IsDeterministic():
-                AssignMember(reference);
-                break;
-        }
-
-        return value;
-
-        void AssignMember(IMemberReferenceOperation reference)
-        {
-            var receiver = EvaluateReceiver(reference.Instance, frame);
-            var arguments = EvaluateArguments((reference as IPropertyReferenceOperation)?.Arguments ?? [], frame);
-            _walk.CheckMember(new(reference, reference.Member, receiver, arguments, _walk.CreateValue()));
-            if (reference.Member is IPropertySymbol { SetMethod: { } setter }
-                && _calls.TryFollow(reference, setter, receiver, [.. arguments, value], frame) is not null)
-            {
-                return;
-            }
-
-            if (arguments.Length > 0)
-            {
-                _walk.ChangeElements(receiver!, change, reference.Instance!, replaces: false);
-            }
-            else
-            {
-                Store((receiver ?? _statics).GetSlot(reference.Member));
-            }
-        }
-
-        void Store(Slot slot)
-        {
-            _walk.Change(slot, change, target, replaces: true);
-            slot.Value = CopyIfStruct(value, target.Type);
-        }
     }
 }

@@ -50,6 +50,12 @@ internal sealed class Walk
 
     public Value CreateValue() => new(Region);
 
+    /// <summary>A struct of the application is copied, so changes to the copy do not reach the original.</summary>
+    public Value CopyIfStruct(Value value, ITypeSymbol? type) =>
+        type is { TypeKind: TypeKind.Struct } && (type.IsTupleType || !type.GetFullName().StartsWith("System.", StringComparison.Ordinal))
+            ? CreateValue()
+            : value;
+
     /// <summary>Checks the use of any member. A step may use all of them.</summary>
     public void CheckMember(MemberUse use)
     {

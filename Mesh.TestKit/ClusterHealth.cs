@@ -8,13 +8,13 @@ internal static class ClusterHealth
 {
     /// <summary>What the cluster still waits for; null when every node accepts requests, and every key has its owner.</summary>
     /// <param name="nodes">The nodes that run.</param>
-    public static string? MissingOf(IReadOnlyCollection<MeshTestNode> nodes)
+    public static string? DescribePending(IReadOnlyCollection<MeshTestNode> nodes)
     {
         var names = nodes.Select(node => node.Name).Order(StringComparer.Ordinal).ToArray();
-        return nodes.Select(node => MissingAt(node, names)).FirstOrDefault(missing => missing is not null);
+        return nodes.Select(node => DescribePending(node, names)).FirstOrDefault(missing => missing is not null);
     }
 
-    private static string? MissingAt(MeshTestNode node, string[] names)
+    private static string? DescribePending(MeshTestNode node, string[] names)
     {
         var up = node.State.View.Members.Where(member => member is { Status: MemberStatus.Up, Reachable: true })
             .Select(member => member.Name);

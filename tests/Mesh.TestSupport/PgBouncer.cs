@@ -42,7 +42,9 @@ public sealed class PgBouncer : IAsyncLifetime
             default_pool_size = {PoolSize}
             ignore_startup_parameters = extra_float_digits
             """);
-        _pooler = PostgresServer.Start([.. PostgresServer.Unprivileged(), "sh", "-c", "\"$@\" & cat; kill -TERM $!; wait", "sh", Program, settings]);
+        const string Script = "exec >/dev/null 2>&1; \"$@\" & cat; kill -TERM $!; wait";
+        string[] command = [.. PostgresProcess.Unprivileged, "sh", "-c", Script, "sh", Program, settings];
+        _pooler = Process.Start(new ProcessStartInfo(command[0], command[1..]) { RedirectStandardInput = true });
         await Eventually.Async(
             () => Task.FromResult(File.Exists(Path.Combine(_server.SocketDirectory, ".s.PGSQL.6432"))), () => "PgBouncer has no socket", TimeSpan.FromMinutes(1));
     }

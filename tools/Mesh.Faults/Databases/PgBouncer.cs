@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Mesh.Faults.Processes;
+using Mesh.Tests.Support;
 
 namespace Mesh.Faults.Databases;
 
@@ -38,7 +39,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             default_pool_size = {servers}
             max_client_conn = 1000
             """).ConfigureAwait(false);
-        string[] command = [.. PostgresServer.Unprivileged(), Program!, settings];
+        string[] command = [.. PostgresProcess.Unprivileged, Program!, settings];
         var process = ChildProcess.Start(new ProcessStartInfo(command[0], command[1..]), output);
         var socket = Path.Combine(database.Host, $".s.PGSQL.{Port}");
         while (!File.Exists(socket))

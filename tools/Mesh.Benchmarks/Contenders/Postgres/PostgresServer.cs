@@ -1,35 +1,21 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Mesh.Tests.Support;
 
 namespace Mesh.Benchmarks.Contenders.Postgres;
 
-/// <summary>
-/// The PostgreSQL that contenders store in, with the settings that it has when it is installed, and files of its own in a temporary directory.
-/// </summary>
-/// <remarks>
-/// The first contender that needs it starts it, in the process that controls the others. It ends with that process, however that ends.
-/// </remarks>
+/// <summary>The PostgreSQL server that all contenders share, with its default settings.</summary>
+/// <remarks>The controlling process starts the server on first use. The server stops when that process exits.</remarks>
 internal static class PostgresServer
 {
     internal const int DefaultMaxConnections = 100;
 
-    /// <summary>Tells the other processes where it is.</summary>
+    /// <summary>The environment variable that passes the server's address to child processes.</summary>
     private const string Variable = "BENCHMARKS_POSTGRES";
 
-    /// <summary>Runs the server until the standard input is closed, and then removes its files.</summary>
-    private const string Script = "trap '' HUP INT TERM; exec >/dev/null 2>&1; \"$@\" & cat; kill -INT $!; wait; rm -rf \"$0\"";
+    private static readonly Lazy<string> Started = new(() => StartAsync().GetAwaiter().GetResult());
 
-    private static readonly string? Binaries = Directory.Exists("/usr/lib/postgresql")
-        ? Directory.GetDirectories("/usr/lib/postgresql").Select(version => Path.Combine(version, "bin")).Where(Directory.Exists).Max()
-        : null;
-
-    private static readonly Lazy<string> Started = new(Start);
-
-    [System.Diagnostics.CodeAnalysis.SuppressMessage("Style", "IDE0052", Justification = "Collected as garbage it would close the server's input.")]
-    private static Process? _server;
-
+    private static PostgresProcess? _server;
     private static DelayProxy? _proxy;
 
     /// <summary>The limit with which the server starts. Side by side, the pools of all contenders exceed PostgreSQL's default.</summary>
@@ -38,12 +24,13 @@ internal static class PostgresServer
     /// <summary>The id of the server's main process; null if this process has not started a server.</summary>
     internal static int? ProcessId { get; private set; }
 
-    /// <summary>A connection string of Npgsql without a database; starts the server if need be.</summary>
+    /// <summary>A connection string of Npgsql without a database; starts the server if necessary.</summary>
     /// <exception cref="InvalidOperationException">PostgreSQL is not installed, or the server does not start.</exception>
     internal static string Address => Environment.GetEnvironmentVariable(Variable) ?? Started.Value;
 
     /// <summary>The version that is installed.</summary>
-    internal static string Version => Binaries is null ? "not installed" : Run(Path.Combine(Binaries, "postgres"), "--version").Trim();
+    internal static string Version =>
+        PostgresProcess.IsInstalled ? PostgresProcess.GetVersionAsync().GetAwaiter().GetResult() : "not installed";
 
     /// <summary>Whether connections pass through a <see cref="DelayProxy"/>.</summary>
     internal static bool HasProxy => _proxy is not null;
@@ -54,63 +41,25 @@ internal static class PostgresServer
     /// <summary>Delays each answer of the server from now on. Requires <see cref="PlanLatencies"/>.</summary>
     internal static void SetLatency(TimeSpan latency) => _proxy?.Delay = latency;
 
-    private static string Start()
+    private static async Task<string> StartAsync()
     {
-        if (Binaries is null)
-        {
-            throw new InvalidOperationException("PostgreSQL is not installed: apt-get install postgresql");
-        }
+        var port = FindFreePort();
 
-        var (directory, port) = (Directory.CreateTempSubdirectory("mesh-benchmarks-pg-").FullName, FreePort());
-        if (Environment.IsPrivilegedProcess)
-        {
-            Run("chown", "postgres", directory);
-        }
-
-        var data = Path.Combine(directory, "data");
-        Run([.. Unprivileged, Path.Combine(Binaries, "initdb"), "--auth=trust", "--username=mesh", "--encoding=UTF8", "--locale=C.UTF-8", data]);
-        _server = Process.Start(Command([
-            "sh", "-c", Script, directory,
-            .. Unprivileged,
-            Path.Combine(Binaries, "postgres"), "-D", data, "-k", directory, "-c", "listen_addresses=127.0.0.1", "-p", port,
-            "-c", $"max_connections={MaxConnections}",
-        ]));
-        Run("timeout", "60", "sh", "-c", "until \"$0\" -q -h 127.0.0.1 -p \"$1\"; do sleep 0.1; done", Path.Combine(Binaries, "pg_isready"), port);
-        ProcessId = int.Parse(File.ReadLines(Path.Combine(data, "postmaster.pid")).First(), CultureInfo.InvariantCulture);
-        var serverPort = int.Parse(port, CultureInfo.InvariantCulture);
-        var address = $"Host=127.0.0.1;Port={_proxy?.Start(serverPort) ?? serverPort};Username=mesh;SSL Mode=Disable";
+        // The field keeps the garbage collector from closing the server's standard input, which would stop the server.
+        _server = new() { TcpPort = port, Settings = [$"max_connections={MaxConnections}"], DeletesFilesOnStop = true };
+        await _server.CreateAsync("--locale=C.UTF-8").ConfigureAwait(false);
+        await _server.StartAsync().ConfigureAwait(false);
+        ProcessId = _server.ProcessId;
+        var address = $"Host=127.0.0.1;Port={_proxy?.Start(port) ?? port};Username=mesh;SSL Mode=Disable";
         Environment.SetEnvironmentVariable(Variable, address);
         return address;
     }
 
-    /// <summary>Returns a port that no cluster is given.</summary>
-    private static string FreePort()
+    /// <summary>Returns an ephemeral port, which no cluster uses.</summary>
+    private static int FindFreePort()
     {
         using var listener = new TcpListener(IPAddress.Loopback, port: 0);
         listener.Start();
-        return $"{((IPEndPoint)listener.LocalEndpoint).Port}";
+        return ((IPEndPoint)listener.LocalEndpoint).Port;
     }
-
-    /// <summary>PostgreSQL does not run as root.</summary>
-    private static string[] Unprivileged => Environment.IsPrivilegedProcess
-        ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"]
-        : [];
-
-    /// <summary>Returns what a program has written.</summary>
-    private static string Run(params string[] command)
-    {
-        var start = Command(["sh", "-c", "exec 2>&1; exec \"$0\" \"$@\"", .. command]);
-        start.RedirectStandardOutput = true;
-        using var process = Process.Start(start)!;
-        process.StandardInput.Close();
-        var said = process.StandardOutput.ReadToEnd();
-        process.WaitForExit();
-        return process.ExitCode == 0 ? said : throw new InvalidOperationException($"{string.Join(' ', command)} failed: {said.Trim()}");
-    }
-
-    private static ProcessStartInfo Command(string[] command) => new(command[0], command[1..])
-    {
-        RedirectStandardInput = true,
-        WorkingDirectory = "/", // which every user can enter
-    };
 }

@@ -13,16 +13,17 @@ internal delegate ValueTask<RequestResult> RelayToInstance(
 
 /// <summary>Stores a caller's request in its instance, and waits for the answer without holding the key. Thread-safe.</summary>
 /// <remarks>
-/// The stored reply of the first part is the request's <see cref="RequestReceipt"/>. A repeated call therefore waits for the same answer,
-/// on whichever node it arrives.
+/// The answer may need later turns of the key, so the caller's call runs as a read-only call, which does not block those turns. It sends
+/// <c>$request</c> to its own key to store the request, and then <c>$awaitAnswer</c> until the answer exists. The stored reply of
+/// <c>$request</c> is a <see cref="RequestReceipt"/>, so a repeated call waits for the same answer on any node.
 /// </remarks>
 /// <param name="definition">The workflow.</param>
 /// <param name="node">This node.</param>
-/// <param name="send">Sends both parts.</param>
+/// <param name="send">Sends a request to the current owner of the key.</param>
 /// <param name="isDraining">Whether this node is stopping.</param>
 internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext node, RelayToInstance send, Func<bool> isDraining)
 {
-    private static readonly TimeSpan WatchInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan HandoverCheckInterval = TimeSpan.FromMilliseconds(100);
 
     private static readonly RequestOptions PollOptions =
         new() { IsReadOnly = true, Idempotent = true, IsSystemRequest = true, Deadline = TimeSpan.FromSeconds(4) };
@@ -32,9 +33,30 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
     public async ValueTask<RawJson?> AskAsync(RelayedCall call, SignalDelivery request)
     {
         var deadline = node.RequestClock.Monotonic() + call.Request.TimeLeft;
+        var receipt = await StoreAsync(call, request).ConfigureAwait(false);
+        var answer = await WaitForAnswerAsync(call, receipt, deadline).ConfigureAwait(false);
+        if (answer.Error is { } error)
+        {
+            throw error.ToException(definition.Values.Json);
+        }
+
+        return answer.Value;
+    }
+
+    private static RelayException CreateUnknown(string why, Reason reason = Reason.StoreUnavailable) =>
+        new(Reply.Unknown(reason, $"the workflow has not answered, and {why}. It may still act on the request."));
+
+    /// <summary>Stores the request in the key's turn. The receipt has the answer if the same commit has produced it.</summary>
+    private async ValueTask<RequestReceipt> StoreAsync(RelayedCall call, SignalDelivery request)
+    {
         var arguments = RawJson.ToArguments("request", request with { CallId = GetCallId(call.Request) });
         var payload = TypedCall.ToPayload("$request", arguments);
-        var receipt = Read(await SendAsync(call, payload, CreateOptions(call.Request)).ConfigureAwait(false));
+        return ReadReceipt(await SendAsync(call, payload, CreateStoreOptions(call.Request)).ConfigureAwait(false));
+    }
+
+    /// <summary>Long polling: each poll waits in <see cref="CommitWaiters{T}"/>, and returns as soon as the answer is committed.</summary>
+    private async ValueTask<OperationOutcome> WaitForAnswerAsync(RelayedCall call, RequestReceipt receipt, TimeSpan deadline)
+    {
         var poll = TypedCall.ToPayload("$awaitAnswer", RawJson.ToArguments("id", receipt.Id));
         while (receipt.Answer is null)
         {
@@ -45,19 +67,16 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
 
             var result = await SendAsync(call, poll, PollOptions).ConfigureAwait(false);
             receipt = result.Outcome is Outcome.Replied or Outcome.Refused
-                ? Read(result)
+                ? ReadReceipt(result)
                 : throw CreateUnknown("its answer cannot be read");
         }
 
-        return receipt.Answer.Error is { } error ? throw error.ToException(definition.Values.Json) : receipt.Answer.Value;
+        return receipt.Answer;
     }
 
-    private static RelayException CreateUnknown(string why, Reason reason = Reason.StoreUnavailable) =>
-        new(Reply.Unknown(reason, $"the workflow has not answered, and {why}. It may still act on the request."));
-
     /// <summary>
-    /// A node that drains waits for this call, and a node whose key has moved does not see the commit of the answer. So the call ends, and
-    /// its sender repeats it on the next owner.
+    /// Sends a request, and stops waiting when a handover begins, so that the caller retries on the next owner. Otherwise, the call would
+    /// delay this node's drain, and would miss an answer that the next owner commits.
     /// </summary>
     private async ValueTask<RequestResult> SendAsync(RelayedCall call, byte[] payload, RequestOptions options)
     {
@@ -65,7 +84,7 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         var result = send(call.Request.Key!, payload, options, stop.Token).AsTask();
         while (!result.IsCompleted)
         {
-            await ((Task)result).WaitAsync(WatchInterval, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)result).WaitAsync(HandoverCheckInterval, node.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!result.IsCompleted && (call.Key.IsLeaving || isDraining())
                 && definition.Safeguards.IsOn(Safeguard.RequestsYieldToHandover))
             {
@@ -78,7 +97,7 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         return await result.ConfigureAwait(false);
     }
 
-    /// <summary>Another caller, or a call with other arguments, must not find the answer.</summary>
+    /// <summary>Hashes the caller's request ID, identity and arguments, so that only the same call finds the answer.</summary>
     private string? GetCallId(in Request call)
     {
         if (call.AttemptsId is not { } id || !ParsedRequestId.IsFromCaller(id)
@@ -91,8 +110,8 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
         return Convert.ToHexStringLower(SHA256.HashData(parts).AsSpan(0, 16));
     }
 
-    /// <summary>The ID differs from the call's own, which is in use on this node.</summary>
-    private RequestOptions CreateOptions(in Request call)
+    /// <summary>Creates the options of <c>$request</c>. Its ID differs from the call's ID, which is in use on this node.</summary>
+    private RequestOptions CreateStoreOptions(in Request call)
     {
         var options = new RequestOptions { Deadline = call.TimeLeft, Context = call.Context, Idempotent = true, IsSystemRequest = true };
         if (call.AttemptsId is not { } id || !definition.Safeguards.IsOn(Safeguard.RequestsAreStoredOnce))
@@ -106,7 +125,7 @@ internal sealed class RequestRelay(WorkflowDefinition definition, NodeContext no
             : options with { Caller = new(call.Service, call.Key, mayHaveRun: true, id, node.RequestClock.GetTimestamp()) };
     }
 
-    private RequestReceipt Read(in RequestResult result)
+    private RequestReceipt ReadReceipt(in RequestResult result)
     {
         if (result.IsReplied)
         {

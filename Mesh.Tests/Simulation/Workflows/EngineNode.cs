@@ -86,7 +86,7 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
         TypedService CreateTyped(NodeStore store)
         {
             var name = world.Running!.Name;
-            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace), store);
+            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace, store.Safeguards), store);
             var client = new TypedClient(null!, TimeSpan.FromSeconds(5), store.Clock);
             return new(service, new(service, provider, client, store.Clock), BankNode.MaxPayloadBytes, store.Clock, name);
         }

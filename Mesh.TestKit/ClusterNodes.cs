@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Mesh.TypedServices;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit;

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.CompilerServices;
+using Mesh.Invoking;
 using Mesh.Membership;
 using Mesh.Storage.Memory;
 using Mesh.TestKit;
@@ -8,7 +9,6 @@ using Mesh.TestKit.Fixtures;
 using Mesh.TestKit.Network;
 using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
-using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,6 +1,6 @@
 using Mesh.Hosting;
+using Mesh.Persistence;
 using Mesh.TestKit.Fixtures;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh;
@@ -25,14 +25,14 @@ public static class MeshTestExtensions
     public static async Task ResetMeshAsync(this IServiceProvider services, Func<Task>? resetDatabase = null, TimeSpan? timeout = null)
     {
         var database = GetTestDatabase(services, "reset Mesh");
-        var (state, store) = (services.GetRequiredService<IMeshState>(), services.GetRequiredService<NodeStore>());
-        if (database.FindResetRefusal(store.Connection.Provider) is { } refusal)
+        var (state, store) = (services.GetRequiredService<IMeshState>(), services.GetRequiredService<StoreConnection>());
+        if (database.FindResetRefusal(store.Provider) is { } refusal)
         {
             throw new InvalidOperationException($"Cannot reset Mesh in what may be a development database: {refusal}.");
         }
 
         var limit = timeout ?? DefaultTimeout;
-        if (resetDatabase is { } createDatabase && store.Connection is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
+        if (resetDatabase is { } createDatabase && store is { IsOpen: false, DatabaseFoundMissing.IsCompleted: true })
         {
             await TestDeadline.RunAsync(
                 limit,
@@ -42,12 +42,12 @@ public static class MeshTestExtensions
             resetDatabase = null;
         }
 
-        if (!state.Readiness.IsReady || store.Connection.Sharing.Status.MustWait)
+        if (!state.Readiness.IsReady || store.Sharing.Status.MustWait)
         {
             await TestDeadline.RunAsync(
                 limit,
-                deadline => ReadyStart.WaitAsync(state, store, deadline.Token),
-                _ => $"Failed to reset Mesh within {limit}: {store.Connection.WaitReason ?? "the node is not ready"}.")
+                deadline => ReadyStart.WaitAsync(state, store, services.GetRequiredService<StoreHealth>(), deadline.Token),
+                _ => $"Failed to reset Mesh within {limit}: {store.WaitReason ?? "the node is not ready"}.")
                 .ConfigureAwait(false);
         }
 

@@ -1,9 +1,10 @@
 using Mesh.Hosting;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.TestKit.Actors;
 using Mesh.TestKit.Nodes;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -14,7 +15,8 @@ public sealed class MeshTestNode
 {
     private readonly IHost _host;
     private readonly NodeParts _parts;
-    private volatile NodeStore? _store; // kept, since the host may be disposed of while somebody asks
+    private volatile NodeTopics? _topics; // cached, because the host may be disposed of during a read
+    private volatile StoreConnection? _connection;
     private volatile ServiceHosts? _hosts;
     private volatile StateStore? _externalStore;
     private int _hasEnded;
@@ -45,7 +47,7 @@ public sealed class MeshTestNode
 
     /// <summary>Whether events wait in its memory, since there is no store.</summary>
     internal bool HasEventsInMemory =>
-        _hasEnded == 0 && _store?.Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
+        _hasEnded == 0 && _topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true };
 
     /// <summary>Whether a tick of a timer is queued or running.</summary>
     internal bool HasTimerTurns => _hasEnded == 0 && _hosts?.All.Any(host => host is KeyedHost { HasTimerTurns: true }) == true;
@@ -65,15 +67,16 @@ public sealed class MeshTestNode
     internal async Task StartAsync()
     {
         await _host.StartAsync().ConfigureAwait(false);
-        (_store, _hosts) = (Runtime.Store, Runtime.Services);
-        if (_store?.Connection is { IsOpen: true, Provider.CompletesSynchronously: false } connection)
+        (_connection, _hosts) = (Runtime.Connection, Runtime.Services);
+        _topics = Services.GetRequiredService<NodeTopics>();
+        if (_connection is { IsOpen: true, Provider.CompletesSynchronously: false } connection)
         {
             _externalStore = connection.Store;
         }
     }
 
     /// <summary>Closes the database of a killed node, so that the next cluster on that database does not find the node.</summary>
-    internal ValueTask CloseExternalStoreAsync() => _externalStore is null ? default : _store!.Connection.DisposeAsync();
+    internal ValueTask CloseExternalStoreAsync() => _externalStore is null ? default : _connection!.DisposeAsync();
 
     /// <summary>Ends the node as SIGKILL does: none of its code runs any more, and other nodes get no notice.</summary>
     internal void Kill()

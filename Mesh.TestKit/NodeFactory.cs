@@ -4,13 +4,13 @@ using System.Diagnostics;
 using Akka.Configuration;
 using Mesh.Contracts;
 using Mesh.Hosting;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage.Memory;
 using Mesh.TestKit.Actors;
 using Mesh.TestKit.Network;
 using Mesh.TestKit.Nodes;
 using Mesh.TestKit.Time;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -56,7 +56,7 @@ internal sealed class NodeFactory(
     {
         var settings = HoconParser.Parse(new("the test's options", options.Hocon)).Values;
         return TestDatabase.IsInMemoryOrNamed(
-            node.Services.GetRequiredService<NodeStore>().Connection.Provider,
+            node.Services.GetRequiredService<StoreConnection>().Provider,
             ProgramUnderTest.Stores.Where(settings.HasPath).Select(key => settings.GetString(key)));
     }
 

@@ -1,12 +1,13 @@
 using System.Buffers.Binary;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>
 /// What a topic's key answers to a node that listens: two numbers of 8 bytes, and for each event its number, its length in 4 bytes and its
 /// JSON; all little-endian.
 /// </summary>
-/// <param name="Since">See <see cref="TopicState.Since"/>.</param>
+/// <param name="Since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
 /// <param name="From">The number that the events come after: the one that was asked for, unless numbers have begun again, or the
 /// key's node does not have the events after that one.</param>
 /// <param name="Events">By number; maybe none, and maybe with gaps.</param>

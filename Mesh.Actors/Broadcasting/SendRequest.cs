@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>Sends a request of Mesh's own to a key.</summary>
 internal delegate ValueTask<RequestResult> SendRequest(

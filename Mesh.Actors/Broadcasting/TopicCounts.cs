@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>What has happened to a topic on one node.</summary>
 /// <param name="Events">The events that its keys have numbered here.</param>

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Identity;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>A key of a topic, or one of the pages of its subscribers: a key of the service that runs topics.</summary>
 /// <param name="Topic">The topic's name.</param>
@@ -10,6 +10,9 @@ namespace Mesh.TypedServices;
 /// <param name="Page">A hexadecimal digit for each step from the topic's key to the page; empty for that key itself.</param>
 internal readonly record struct TopicKey(string Topic, string Key, string Page = "")
 {
+    /// <summary>The maximum length of <see cref="Page"/>, which is the number of hexadecimal digits in a hash.</summary>
+    public const int MaxDepth = 16;
+
     /// <summary>The service that runs topics. Nodes offer it if one of their services publishes or takes events.</summary>
     public const string Service = "mesh-topics";
 
@@ -40,7 +43,7 @@ internal readonly record struct TopicKey(string Topic, string Key, string Page =
     public static TopicKey? Parse(string text) => text.Split('/', 2) is [var head, var key]
         && head.Split('~') is { Length: <= 2 } parts
         && new TopicKey(parts[0], key, parts.ElementAtOrDefault(1) ?? "") is var read
-        && read.Fault() is null && read.Page.Length <= TopicState.MaxDepth && read.Page.All(char.IsAsciiHexDigitLower)
+        && read.Fault() is null && read.Page.Length <= MaxDepth && read.Page.All(char.IsAsciiHexDigitLower)
             ? read
             : null;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>Log events about topics: 2330 to 2339 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TopicLog

@@ -1,9 +1,9 @@
 using Akka.Configuration;
 using Mesh.Configuration;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
@@ -49,10 +49,10 @@ internal sealed class ActorSystemSettings(
 
     private string? EnterStore()
     {
-        var store = provider.GetRequiredService<NodeStore>();
+        var store = provider.GetRequiredService<StoreConnection>();
         try
         {
-            return store.Connection.Identify();
+            return store.Identify();
         }
         catch (StoreRefusedException refusal)
         {

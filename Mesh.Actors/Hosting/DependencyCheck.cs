@@ -1,5 +1,6 @@
 using System.Reflection;
 using System.Runtime.ExceptionServices;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Invoking;
 using Microsoft.AspNetCore.Authorization;
 using Microsoft.Extensions.DependencyInjection;
 

@@ -148,7 +148,7 @@ internal sealed class MeshActor : ReceiveActor, IWithTimers
                 Voters.AddressOf(node),
                 _runtime.State.Identity.Incarnation)
             {
-                Database = _runtime.Store is { Connection.IsOpen: true } store ? store.Store.Id : null,
+                Database = _runtime.Connection is { IsOpen: true } connection ? connection.Store.Id : null,
                 ClusterName = node.ClusterName,
             };
             Context.ActorOf(GetBootstrapProps(self), BootstrapActor.Name);

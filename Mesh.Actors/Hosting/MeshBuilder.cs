@@ -1,8 +1,12 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.Persistence;
 using Mesh.TypedServices;
 
 namespace Mesh;

@@ -1,5 +1,5 @@
 using Mesh.Hosting;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
@@ -42,7 +42,7 @@ public static class MeshHealthChecks
         return builder
             .Add(new(Readiness, provider => new Check(() => ReadyOf(provider.GetRequiredService<IMeshState>())), null, [ReadyTag]))
             .Add(new(Liveness, provider => new Check(() => LiveOf(provider.GetRequiredService<MeshRuntime>())), null, [LiveTag]))
-            .Add(new(Storage, provider => new Check(() => StateOf(provider.GetRequiredService<NodeStore>())), null, [StateTag]));
+            .Add(new(Storage, provider => new Check(() => CheckStore(provider)), null, [StateTag]));
     }
 
     private static HealthCheckResult ReadyOf(IMeshState state)
@@ -59,8 +59,11 @@ public static class MeshHealthChecks
         ? HealthCheckResult.Unhealthy($"{runtime.Node.Name} has exited{(runtime.Lifecycle.Ending is { } end ? $": {end.Why}" : ".")}")
         : HealthCheckResult.Healthy();
 
-    private static HealthCheckResult StateOf(NodeStore store) =>
-        (store.Connection.WaitReason ?? store.Health.CheckError ?? store.Health.RequestError) is { } trouble
+    private static HealthCheckResult CheckStore(IServiceProvider provider) =>
+        CheckStore(provider.GetRequiredService<StoreConnection>(), provider.GetRequiredService<StoreHealth>());
+
+    private static HealthCheckResult CheckStore(StoreConnection connection, StoreHealth health) =>
+        (connection.WaitReason ?? health.CheckError ?? health.RequestError) is { } trouble
         ? HealthCheckResult.Degraded($"The state of typed services cannot be loaded or stored: {trouble}")
         : HealthCheckResult.Healthy();
 

@@ -1,6 +1,5 @@
 using Akka.Configuration;
 using Mesh.Hosting;
-using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 

@@ -9,11 +9,12 @@ using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Inspection;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Remoting;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -167,7 +168,7 @@ public static class MeshHosting
             provider.GetRequiredService<ManagedNode>().History,
             () => SnapshotFacts.Of(provider.GetRequiredService<ManagedNode>()) with
             {
-                Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeStore>().Topics),
+                Topics = TopicSnapshot.Of(provider.GetRequiredService<NodeTopics>()),
                 Backlog = BacklogTable.Create(
                     provider.GetRequiredService<StoreBacklog>().All, provider.GetRequiredService<RecentWorkflowBacklogs>().Read()),
             },
@@ -222,7 +223,7 @@ public static class MeshHosting
         services.AddServices(options);
         builder.Calls.AddTo(services, options.Json);
         services.AddTypedServices(builder.Typed, options, builder.Features);
-        services.AddNodeStore(builder.Postgres);
+        services.AddStatefulKeys(builder.Postgres);
         services.AddNodeSending(builder);
         services.AddListeners();
         services.AddTransientTopics(options);

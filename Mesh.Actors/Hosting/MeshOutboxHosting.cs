@@ -1,11 +1,14 @@
 using Akka.Configuration;
+using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -8,14 +8,17 @@ using Mesh.Administration;
 using Mesh.Configuration;
 using Mesh.FailureDetection;
 using Mesh.Identity;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Routing;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
@@ -110,7 +113,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         Features = NodeFeatures.Of(ManagedNode, options, provider);
         State.FeatureChecks = () => Features.Select(feature => feature.Readiness).OfType<ReadinessCheck>();
         Queries = new NodeQueryHandler(
-            clock, LocalNodeQueries.Of(ManagedNode, Certificates, provider.GetRequiredService<Audit>, () => Store));
+            clock, LocalNodeQueries.Of(ManagedNode, Certificates, provider.GetRequiredService<Audit>, DescribeStore, options.Json));
         Plane.Batches.ChecksItself = true;
         Plane.States.NodeReceived += OnPeerState;
         Plane.OnRemoved = why => End(ExitCode.Removed, $"{why}. The node must be restarted to join the cluster again.");
@@ -163,8 +166,8 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     public NodeLifecycle Lifecycle { get; }
 
-    /// <summary>Where its typed services keep their state; null in tests without one.</summary>
-    public NodeStore? Store => _provider.GetService<NodeStore>(); // not before this runtime exists: it needs that
+    /// <summary>The node's store. It is resolved on use, because it depends on this runtime.</summary>
+    public StoreConnection Connection => _provider.GetRequiredService<StoreConnection>();
 
     /// <inheritdoc/>
     public ClusterId? ClusterId => State.ClusterId;
@@ -255,11 +258,19 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
         KeyedMailbox.Use(
             Props.CreateBy(ActorStates.ProducerOf(service, _provider)).WithDispatcher(DirectExecutorConfigurator.Dispatcher));
 
-    /// <summary>Creates what makes the keys of a service.</summary>
-    public IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service) =>
-        service.Type == typeof(TopicService) ? new TopicService(Store!, service.IsDurable)
-        : service.Type!.IsAssignableTo(typeof(IKeyedService)) ? StatefulKeys.Of(service, _provider)
-        : ActorStates.HandlerFactoryOf(service, PropsOf(service), _provider);
+    /// <summary>Creates the factory for the key handlers of a service.</summary>
+    public IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service)
+    {
+        if (!service.Type!.IsAssignableTo(typeof(IKeyedService)))
+        {
+            return ActorStates.HandlerFactoryOf(service, PropsOf(service), _provider);
+        }
+
+        var keys = _provider.GetRequiredService<StatefulKeys>();
+        return service.Type == typeof(TopicService)
+            ? new TopicService(keys, service.IsDurable)
+            : keys.CreateFactory(service, _provider.GetRequiredService<TypedServiceSet>().Find(service.Name)!);
+    }
 
     public void Dispose()
     {
@@ -343,4 +354,7 @@ internal sealed class MeshRuntime : IBootstrapNode, IDisposable
 
     /// <summary>The seed of random choices: different for each node, and the same when a node runs again.</summary>
     private static ulong SeedOf(NodeOptions node) => XxHash3.HashToUInt64(Encoding.UTF8.GetBytes($"{node.Name}:{node.Port}"));
+
+    private StoreAnswer DescribeStore() =>
+        _provider.GetRequiredService<StoreHealth>().MayBeLost ? new(IsLost: true) : new(IsLost: false, TakesWrites: Connection.IsOpen);
 }

@@ -1,6 +1,6 @@
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 

@@ -3,10 +3,10 @@ using System.Globalization;
 using System.Net;
 using Akka.Configuration;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage.Memory;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;

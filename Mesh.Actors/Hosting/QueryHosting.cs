@@ -1,4 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -11,16 +16,16 @@ internal static class QueryHosting
     /// <exception cref="MeshConfigurationException">A service needs tables that the store does not have.</exception>
     public static void StartQueries(this MeshRuntime runtime, IServiceProvider provider, CancellationToken stopping)
     {
-        var (store, typed) = (provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<TypedServiceSet>());
+        var typed = provider.GetRequiredService<TypedServiceSet>();
         var handlers = new List<QueryHandler>();
         foreach (var service in runtime.Options.Services.Where(service => service.Type is not null && service.Type != typeof(TopicService)))
         {
             var serviceClass = typed.Find(service.Name)?.Class;
-            var queries = CreateQueries(runtime, service, serviceClass, store);
+            var queries = CreateQueries(runtime, service, serviceClass, provider);
             queries?.Builder.Start(stopping);
             object[] attributes = [.. serviceClass?.Contract.Type.GetCustomAttributes(inherit: false) ?? [], .. ServiceClass.Of(service.Type!).GetCustomAttributes(inherit: true)];
             var pipeline = provider.GetRequiredService<CallPipeline>();
-            handlers.Add(new(service.Name, queries, [.. attributes], pipeline, runtime.Node, store.Json));
+            handlers.Add(new(service.Name, queries, [.. attributes], pipeline, runtime.Node, runtime.Options.Json));
         }
 
         var dispatcher = provider.GetRequiredService<QueryDispatcher>();
@@ -28,14 +33,15 @@ internal static class QueryHosting
         runtime.Services.TryAcceptSystemRequest = dispatcher.TryAccept;
     }
 
-    private static ServiceQueries? CreateQueries(MeshRuntime runtime, ServiceDefinition service, ServiceClass? serviceClass, NodeStore store)
+    private static ServiceQueries? CreateQueries(
+        MeshRuntime runtime, ServiceDefinition service, ServiceClass? serviceClass, IServiceProvider provider)
     {
         if (DurableServices.StateOf(service) is not { } state)
         {
             return null;
         }
 
-        var indexes = StateIndexes.Get(state, store.Json);
+        var indexes = StateIndexes.Get(state, runtime.Options.Json);
         if (!service.IsDurable)
         {
             if (!indexes.Members.IsEmpty)
@@ -46,11 +52,12 @@ internal static class QueryHosting
             return null;
         }
 
-        if (store.Store.CollectionTablesError is { } error && (!indexes.Members.IsEmpty || serviceClass is { HasCollections: true }))
+        var store = provider.GetRequiredService<StoreConnection>().Store;
+        if (store.CollectionTablesError is { } error && (!indexes.Members.IsEmpty || serviceClass is { HasCollections: true }))
         {
             throw new MeshConfigurationException([$"The service '{service.Name}' uses IStateMap or [Indexed], but {error}."]);
         }
 
-        return new(service.Name, indexes, store);
+        return provider.GetRequiredService<ServiceQueriesFactory>().Create(service.Name, state);
     }
 }

@@ -1,24 +1,26 @@
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Hosting;
 
 namespace Mesh.Hosting;
 
 /// <summary>Lets the start of a host end when its node runs requests and messages, so that a test can begin at once.</summary>
-internal sealed class ReadyStart(IMeshState state, NodeStore store, IHostApplicationLifetime lifetime) : IHostedService
+internal sealed class ReadyStart(IMeshState state, StoreConnection connection, StoreHealth health, IHostApplicationLifetime lifetime)
+    : IHostedService
 {
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
 
     /// <summary>Completes when neither the first message nor the first read has to wait for a periodic task.</summary>
-    public static async Task WaitAsync(IMeshState state, NodeStore store, CancellationToken cancellationToken)
+    public static async Task WaitAsync(
+        IMeshState state, StoreConnection connection, StoreHealth health, CancellationToken cancellationToken)
     {
         await state.WaitUntilReadyAsync(cancellationToken).ConfigureAwait(false);
 
         // Until the node has read the node table, keys ignore notifications of messages, and leave those messages to the sweep.
-        await store.Connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
-        if (store.Connection.Provider?.HealthCheckInterval is not null)
+        await connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
+        if (connection.Provider?.HealthCheckInterval is not null)
         {
-            await store.Health.CheckAsync(cancellationToken).ConfigureAwait(false);
+            await health.CheckAsync(cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -26,10 +28,10 @@ internal sealed class ReadyStart(IMeshState state, NodeStore store, IHostApplica
     {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, lifetime.ApplicationStopping);
         timeout.CancelAfter(MaxWait);
-        var ready = WaitAsync(state, store, timeout.Token);
+        var ready = WaitAsync(state, connection, health, timeout.Token);
 
         // A test that creates its database through the host's services can do so only after the start.
-        await Task.WhenAny(ready, store.Connection.DatabaseFoundMissing).ConfigureAwait(false);
+        await Task.WhenAny(ready, connection.DatabaseFoundMissing).ConfigureAwait(false);
         await timeout.CancelAsync().ConfigureAwait(false);
         try
         {

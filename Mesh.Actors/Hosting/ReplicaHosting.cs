@@ -1,9 +1,9 @@
 using System.Net.Sockets;
 using Mesh.Configuration;
 using Mesh.Identity;
+using Mesh.KeyHandlers;
 using Mesh.Membership;
 using Mesh.Transport;
-using Mesh.TypedServices;
 
 namespace Mesh.Hosting;
 

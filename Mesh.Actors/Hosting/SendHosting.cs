@@ -1,4 +1,7 @@
-using Mesh.TypedServices;
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;
@@ -10,12 +13,14 @@ internal static class SendHosting
     {
         services.AddSingleton<SenderStore, NodeSenderStore>();
         services.AddOutbox(
-            mesh, provider => provider.GetRequiredService<NodeStore>().Outbox, provider => provider.GetRequiredService<NodeStore>().Clock);
+            mesh,
+            provider => provider.GetRequiredService<OutboxSettings>(),
+            provider => provider.GetRequiredService<NodeContext>().RequestClock);
         services.AddSingleton(provider => new InboxSender(
             provider.GetRequiredService<ExternalMessages>(),
             provider.GetRequiredService<MeshRuntime>().Options.InboxRetention,
-            provider.GetRequiredService<NodeStore>().Sends,
-            provider.GetRequiredService<NodeStore>().Clock));
+            provider.GetRequiredService<SendCounts>(),
+            provider.GetRequiredService<NodeContext>().RequestClock));
     }
 
     /// <summary>Adds what a node and a process without a node share. The container must have a <see cref="SenderStore"/>.</summary>

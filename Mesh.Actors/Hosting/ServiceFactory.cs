@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 

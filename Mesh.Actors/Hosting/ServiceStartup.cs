@@ -1,7 +1,12 @@
 using Akka.Actor;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
@@ -17,7 +22,8 @@ namespace Mesh.Hosting;
 /// </remarks>
 internal sealed class ServiceStartup(
     MeshRuntime runtime,
-    NodeStore store,
+    StoreConnection connection,
+    NodeTopics topics,
     MailSweep sweep,
     IServiceProvider provider,
     IHostApplicationLifetime lifetime,
@@ -80,7 +86,7 @@ internal sealed class ServiceStartup(
                 if (runtime.Lifecycle.Ending is null)
                 {
                     await OpenStoreAsync(onAwaited, stop.Token).ConfigureAwait(false);
-                    await runtime.StartTopicsAsync(store, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
+                    await runtime.StartTopicsAsync(topics, provider.GetRequiredService<MeshClient>(), stop.Token).ConfigureAwait(false);
                     HideInternalMethods();
                     runtime.StartQueries(provider, lifetime.ApplicationStopping);
                     await CreateServicesAsync(stop.Token).ConfigureAwait(false);
@@ -117,24 +123,25 @@ internal sealed class ServiceStartup(
         var sweeps = runtime.Services.All.OfType<KeyedHost>()
             .Where(host => host.Definition is { IsDurable: true, Name: not TopicKey.Service })
             .Select(host => new KeptKeySweep(
-                host, typed.Find(host.Definition.Name), store.Connection, runtime.Node, () => runtime.State.View)
+                host, typed.Find(host.Definition.Name), connection, runtime.Node, () => runtime.State.View)
             {
-                HoldsReminders = store.HoldsReminders,
+                HoldsReminders = runtime.Options.HoldsReminders,
             });
-        KeptKeySweep.StartAll([.. sweeps], store.Connection, store.Clock, lifetime.ApplicationStopping);
+        KeptKeySweep.StartAll([.. sweeps], connection, runtime.Node.RequestClock, lifetime.ApplicationStopping);
     }
 
     private void StartEmptyKeySweep()
     {
         var hosts = runtime.Services.Keyed.Where(host => host.Definition is { IsDurable: true, IsStrict: true });
-        _ = new EmptyKeySweep([.. hosts], store.Connection, store.Clock).RunAsync(lifetime.ApplicationStopping);
+        _ = new EmptyKeySweep([.. hosts], connection, runtime.Node.RequestClock).RunAsync(lifetime.ApplicationStopping);
     }
 
     private async Task OpenStoreAsync(Action onAwaited, CancellationToken cancellation)
     {
+        provider.GetRequiredService<IStateAuthority>(); // created now, because it must see the store's first health check
         try
         {
-            await store.Connection.OpenAsync(ReportWaiting, cancellation).ConfigureAwait(false);
+            await connection.OpenAsync(ReportWaiting, cancellation).ConfigureAwait(false);
         }
         catch (StoreRefusedException refusal)
         {
@@ -143,7 +150,7 @@ internal sealed class ServiceStartup(
         }
 
         ClearWaiting();
-        if (store.HoldsReminders && store.Connection.IsOpen)
+        if (runtime.Options.HoldsReminders && connection.IsOpen)
         {
             runtime.Node.Log.RemindersHeld();
         }

@@ -1,3 +1,5 @@
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

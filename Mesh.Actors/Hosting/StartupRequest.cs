@@ -1,5 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Reflection;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 
 namespace Mesh.Hosting;

@@ -1,5 +1,8 @@
 using System.Reflection;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 

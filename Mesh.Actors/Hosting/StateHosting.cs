@@ -1,6 +1,11 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
+using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
-using Mesh.Routing;
 using Mesh.Storage.Sqlite;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,7 +15,7 @@ namespace Mesh.Hosting;
 /// <summary>Gives typed services the store that the configuration names.</summary>
 internal static class StateHosting
 {
-    /// <summary>How long to wait for a key that was notified of its mail. If it takes longer, it goes on with its mail.</summary>
+    /// <summary>How long to wait for a key that was notified of its mail. A key that takes longer continues its work.</summary>
     private static readonly TimeSpan NotifyDeadline = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the options of a node whose typed services keep their state in its store, if it has one.</summary>
@@ -30,11 +35,11 @@ internal static class StateHosting
             : options with { Services = [.. options.Services.Select(DurableServices.Store)] };
     }
 
-    /// <summary>Returns a store that nobody has named only if it can be used.</summary>
+    /// <summary>Falls back to memory if the default store cannot be used.</summary>
     private static StateOptions OrMemory(this StateOptions state) =>
         state is { IsDefault: true, Provider: SqliteStoreProvider { Directory: var directory } }
-        && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } fault
-            ? StateOptions.Without($"the directory {directory} cannot be used: {fault}")
+        && WritableFolder.FaultOf(directory, () => RefuseNetwork(directory)) is { } error
+            ? StateOptions.Without($"the directory {directory} cannot be used: {error}")
             : state;
 
     private static void RefuseNetwork(string directory)
@@ -46,7 +51,7 @@ internal static class StateHosting
         }
     }
 
-    /// <summary>Returns a sentence for each service that lacks the store that it needs.</summary>
+    /// <summary>Returns an error for each service that lacks the store that it needs.</summary>
     internal static IEnumerable<string> MissingStores(this MeshOptions options, IEnumerable<ServiceClass> services) =>
         services.Select(options.FindMissingStore).OfType<string>();
 
@@ -70,45 +75,51 @@ internal static class StateHosting
             : null;
     }
 
-    internal static void AddNodeStore(this IServiceCollection services, PostgresRegistration? postgres)
+    internal static void AddStatefulKeys(this IServiceCollection services, PostgresRegistration? postgres)
     {
-        services.AddSingleton(provider =>
+        services.AddKeyComponents(BindView);
+        services.AddSingleton(provider => GetRuntime(provider).Node);
+        services.AddSingleton(provider => CreateSettings(GetRuntime(provider).Options, GetRuntime(provider).Node.Safeguards));
+        services.AddSingleton(provider => CreateConnection(provider, postgres ?? new()));
+        services.AddSingleton(provider => new CrashPolicy(GetRuntime(provider).Options.CrashLimit, BindView(provider)));
+        services.AddSingleton(provider => new MailNotices(CreateNotifier(GetRuntime(provider))));
+        services.AddSingleton(CreateSweep);
+    }
+
+    private static MeshRuntime GetRuntime(IServiceProvider provider) => provider.GetRequiredService<MeshRuntime>();
+
+    private static Func<MeshView> BindView(IServiceProvider provider)
+    {
+        var state = GetRuntime(provider).State;
+        return () => state.View;
+    }
+
+    private static KeySettings CreateSettings(MeshOptions options, Safeguards safeguards) => new(options.Requests.MaxPayloadBytes)
+    {
+        Json = options.Json,
+        HoldsReminders = options.HoldsReminders,
+        TrustsLease = !options.ComparesReads || !safeguards.IsOn(Safeguard.CompareWithStore),
+        BackgroundConnections = options.BackgroundConnections,
+    };
+
+    private static StoreConnection CreateConnection(IServiceProvider provider, PostgresRegistration postgres)
+    {
+        var runtime = GetRuntime(provider);
+        var connection = new StoreConnection(postgres.ApplyTo(runtime.Options.State, provider), runtime.Node, BindView(provider))
         {
-            var runtime = provider.GetRequiredService<MeshRuntime>();
-            var options = runtime.Options;
-            var state = (postgres ?? new()).ApplyTo(options.State, provider);
-            var connection = new StoreConnection(state, runtime.Node, () => runtime.State.View)
-            {
-                Membership = new(() => runtime.View, runtime.DescribeRow, runtime.Directory),
-                Decorator = provider.GetService<DatabaseDecorator>(),
-            };
-            runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
-            var trustsLease = !options.ComparesReads || !runtime.Node.Safeguards.IsOn(Safeguard.CompareWithStore);
-            return new NodeStore(connection, runtime.Node, options.Requests.MaxPayloadBytes, () => runtime.State.View, trustsLease)
-            {
-                Notices = new MailNotices(NotifierOf(runtime.Router, options.Requests)),
-                HoldsReminders = options.HoldsReminders,
-                CrashLimit = options.CrashLimit,
-                BackgroundConnections = options.BackgroundConnections,
-                Json = options.Json,
-                Warnings = new StateWarnings(runtime.Node, () => runtime.State.View),
-                StoredValues = new StoredValueCheck(runtime.Node),
-                EventTypes = provider.GetRequiredService<EventTypeCheck>(),
-                TopicCounts = provider.GetRequiredService<TopicCounts>(),
-                TransientEvents = provider.GetRequiredService<TransientPublisher>(),
-                GetSendFilters = provider.GetRequiredService<CallPipeline>().GetSendFilters,
-            };
-        });
-        services.AddSingleton(provider =>
-        {
-            var runtime = provider.GetRequiredService<MeshRuntime>();
-            return new MailSweep(
-                provider.GetRequiredService<NodeStore>(),
-                runtime.Node,
-                [.. runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name)],
-                () => runtime.State.View,
-                NotifierOf(runtime.Router, runtime.Options.Requests, service => PauseSweepAsync(runtime, service)));
-        });
+            Membership = new(() => runtime.View, runtime.DescribeRow, runtime.Directory),
+            Decorator = provider.GetService<DatabaseDecorator>(),
+        };
+        runtime.Lifecycle.Exited += reason => _ = connection.UnlistAsync();
+        return connection;
+    }
+
+    private static MailSweep CreateSweep(IServiceProvider provider)
+    {
+        var runtime = GetRuntime(provider);
+        var services = runtime.Options.Services.Where(service => service.ReceivesMessages).Select(service => service.Name).ToList();
+        var notify = CreateNotifier(runtime, service => PauseSweepAsync(runtime, service));
+        return ActivatorUtilities.CreateInstance<MailSweep>(provider, services, BindView(provider), notify);
     }
 
     private static Task PauseSweepAsync(MeshRuntime runtime, string service)
@@ -118,11 +129,11 @@ internal static class StateHosting
     }
 
     /// <summary>Notifies a key of its mail by an ordinary request, which goes to the owner of the key.</summary>
-    /// <param name="router">Sends the request.</param>
-    /// <param name="limits">Has the longest deadline.</param>
+    /// <param name="runtime">The node that sends the request.</param>
     /// <param name="onDelayed">Awaited if the key replies that it cannot check its mailbox soon.</param>
-    private static CheckMailbox NotifierOf(RequestRouter router, RequestLimits limits, Func<string, Task>? onDelayed = null)
+    private static CheckMailbox CreateNotifier(MeshRuntime runtime, Func<string, Task>? onDelayed = null)
     {
+        var (router, limits) = (runtime.Router, runtime.Options.Requests);
         var options = new RequestOptions
         {
             Deadline = NotifyDeadline < limits.MaxDeadline ? NotifyDeadline : limits.MaxDeadline,

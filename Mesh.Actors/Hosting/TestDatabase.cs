@@ -1,9 +1,9 @@
 using System.Data.Common;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;

@@ -1,4 +1,8 @@
+using Mesh.Broadcasting;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -89,7 +93,7 @@ internal static class TopicHosting
     /// <summary>Starts the topics of a node whose store is open, if it runs any.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
     internal static async Task StartTopicsAsync(
-        this MeshRuntime runtime, NodeStore store, MeshClient client, CancellationToken cancellation)
+        this MeshRuntime runtime, NodeTopics nodeTopics, MeshClient client, CancellationToken cancellation)
     {
         var topics = runtime.Options.DefinitionOf(TopicKey.Service);
         if (topics.Type != typeof(TopicService))
@@ -99,12 +103,12 @@ internal static class TopicHosting
 
         if (topics.IsDurable)
         {
-            await store.Topics.StartStoredAsync(runtime.Options.Subscriptions, cancellation).ConfigureAwait(false);
+            await nodeTopics.StartStoredAsync(runtime.Options.Subscriptions, cancellation).ConfigureAwait(false);
         }
         else
         {
-            store.Topics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline, runtime.Options.DefinitionOf);
-            runtime.ManagedNode.Drain.Add(store.Topics.Mail!);
+            nodeTopics.StartInMemory(client.SendAsync, runtime.Options.Requests.MaxDeadline, runtime.Options.DefinitionOf);
+            runtime.ManagedNode.Drain.Add(nodeTopics.Mail!);
         }
     }
 }

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;

@@ -1,5 +1,12 @@
+using Mesh.Administration;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Configuration;
-using Mesh.TypedServices;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -27,40 +34,42 @@ internal static class TypedServiceHosting
         });
         services.AddSingleton(provider => new QueryDispatcher(
             provider.GetRequiredService<MeshClient>(), provider.GetRequiredService<MeshRuntime>().Node.RequestClock, limits.MaxPayloadBytes));
+        services.AddSingleton<OperatorQueries>();
         services.AddSingleton(new ServiceRegistrations(services));
         services.AddSingleton(features);
         services.AddRequestServices(classes, options, features);
-        services.AddSingleton(provider => new TypedServiceSet(classes.Select(service => new TypedService(
-            service,
-            new ServiceInstances(service, provider, provider.GetRequiredService<TypedClient>(), provider.GetRequiredService<TimeProvider>())
-            {
-                Log = provider.GetRequiredService<MeshRuntime>().Node.Log,
-            },
-            limits.MaxPayloadBytes,
-            provider.GetRequiredService<TimeProvider>(),
-            options.Node.Name,
-            provider.GetRequiredService<MeshRuntime>().Node.RequestClock)
-        {
-            Warnings = provider.GetRequiredService<CallWarnings>(),
-        }), json));
+        services.AddSingleton(provider =>
+            new TypedServiceSet(classes.Select(service => CreateService(service, provider, limits.MaxPayloadBytes)), json));
         services.AddSingleton(provider => new CallWarnings(provider.GetRequiredService<MeshRuntime>().Node));
         services.AddSingleton(provider => new EventTypeCheck(
             classes.Select(service => service.Contract), json, provider.GetRequiredService<MeshRuntime>().Node.Log));
         services.AddSingleton(provider =>
         {
             var runtime = provider.GetRequiredService<MeshRuntime>();
-            var store = provider.GetRequiredService<NodeStore>();
+            var connection = provider.GetRequiredService<StoreConnection>();
+            var subscribers = provider.GetRequiredService<SubscriberDirectory>();
+            var state = provider.GetRequiredService<StateWarnings>();
+            var storedValues = provider.GetRequiredService<StoredValueCheck>();
             var calls = provider.GetRequiredService<CallWarnings>();
-            var abandonedData = new AbandonedData(store.Connection, store.Topics.Subscribers, runtime.Node, () => runtime.State.View);
-            return new VersionWatch(store.Connection, abandonedData, runtime.Node, ReviewWarnings, () => runtime.State.View);
+            var abandonedData = new AbandonedData(connection, subscribers, runtime.Node, () => runtime.State.View);
+            return new VersionWatch(connection, abandonedData, runtime.Node, ReviewWarnings, () => runtime.State.View);
 
             void ReviewWarnings()
             {
                 calls.Review();
-                store.Warnings?.Review();
-                store.StoredValues?.Review();
+                state.Review();
+                storedValues.Review();
             }
         });
+    }
+
+    private static TypedService CreateService(ServiceClass service, IServiceProvider provider, int maxReplyBytes)
+    {
+        var node = provider.GetRequiredService<MeshRuntime>().Node;
+        var client = provider.GetRequiredService<TypedClient>();
+        var clock = provider.GetRequiredService<TimeProvider>();
+        var check = new CallCheck(service, client.ContextTypes, provider.GetRequiredService<CallWarnings>(), node.Name);
+        return new(service, new(service, provider, client, clock, node.Log), check, maxReplyBytes, clock, node);
     }
 
     /// <summary>Lets the dependencies of a service resolve what belongs to its request.</summary>

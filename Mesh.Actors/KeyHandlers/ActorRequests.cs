@@ -1,7 +1,10 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Services;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Lets the actor of a key handle its requests with the key's state.</summary>
 /// <param name="actor">The actor.</param>

@@ -1,6 +1,7 @@
+using Mesh.Capabilities;
 using Mesh.Services;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>
 /// The <see cref="IState{T}"/> injected into a keyed actor's constructor. It delegates to the state of the current request.

@@ -2,11 +2,14 @@ using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Text.Json;
 using Akka.Actor;
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.Persistence;
 using Mesh.Services;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Keyed actors whose constructors take an <see cref="IState{T}"/>.</summary>
 internal static class ActorStates
@@ -14,13 +17,13 @@ internal static class ActorStates
     private static readonly ConcurrentDictionary<Type, ImmutableArray<Type>> Known = new();
 
     /// <summary>Returns the type of the state that an actor's constructor takes; null if it takes none.</summary>
-    public static Type? TypeOf(Type actor) => AllOf(actor).FirstOrDefault();
+    public static Type? TypeOf(Type actor) => GetStateTypes(actor).FirstOrDefault();
 
-    /// <summary>Returns what is wrong with the state of an actor, a sentence each.</summary>
-    /// <param name="actor">Its class.</param>
+    /// <summary>Returns an error for each problem with an actor's state.</summary>
+    /// <param name="actor">The actor's class.</param>
     /// <param name="json">How the state is stored.</param>
     public static IEnumerable<string> FaultsOf(Type actor, JsonSerializerOptions json) =>
-        StateParameters.FaultsOf(actor, AllOf(actor), json);
+        StateParameters.FaultsOf(actor, GetStateTypes(actor), json);
 
     /// <summary>Returns the producer of a service's actors.</summary>
     public static IIndirectActorProducer ProducerOf(ServiceDefinition service, IServiceProvider provider)
@@ -35,14 +38,18 @@ internal static class ActorStates
     /// <summary>Returns the factory that gives each key of a service an actor.</summary>
     /// <param name="service">The service.</param>
     /// <param name="props">The props of its actors.</param>
-    /// <param name="provider">Has the node's store.</param>
+    /// <param name="provider">The node's services.</param>
     public static IKeyHandlerFactory HandlerFactoryOf(ServiceDefinition service, Props props, IServiceProvider provider) =>
         TypeOf(service.Type!) is { } state
         ? (IKeyHandlerFactory)Activator.CreateInstance(
-            typeof(Keys<>).MakeGenericType(state), props, provider.GetRequiredService<NodeStore>(), service.IsDurable)!
+            typeof(Keys<>).MakeGenericType(state),
+            props,
+            provider.GetRequiredService<StatefulKeys>(),
+            provider.GetRequiredService<KeySettings>().MaxPayloadBytes,
+            service.IsDurable)!
         : new ActorKeys(props);
 
-    private static ImmutableArray<Type> AllOf(Type actor) => Known.GetOrAdd(actor, static actor =>
+    private static ImmutableArray<Type> GetStateTypes(Type actor) => Known.GetOrAdd(actor, static actor =>
     [
         .. actor.IsAssignableTo(typeof(KeyedActor)) ? actor.GetConstructors()
             .SelectMany(constructor => constructor.GetParameters())
@@ -52,13 +59,13 @@ internal static class ActorStates
             .Distinct() : [],
     ]);
 
-    private sealed class Keys<TState>(Props props, NodeStore store, bool isDurable) : ActorKeys(props)
+    private sealed class Keys<TState>(Props props, StatefulKeys keys, int maxReplyBytes, bool isDurable) : ActorKeys(props)
         where TState : class, new()
     {
         public override IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent)
         {
             var actor = (ActorKey)base.Create(activation, served, parent);
-            return StatefulKeys.Create<TState>(new ActorRequests(actor, store.MaxPayloadBytes), store, isDurable, activation, served);
+            return keys.Create<TState>(new ActorRequests(actor, maxReplyBytes), isDurable, activation, served);
         }
     }
 
@@ -68,10 +75,10 @@ internal static class ActorStates
 
         public ActorBase Produce()
         {
-            var taken = Activator.CreateInstance(state)!;
-            var made = (KeyedActor)ActivatorUtilities.CreateInstance(provider, actor, taken);
-            made.State = (IActorState)taken;
-            return made;
+            var actorState = Activator.CreateInstance(state)!;
+            var instance = (KeyedActor)ActivatorUtilities.CreateInstance(provider, actor, actorState);
+            instance.State = (IActorState)actorState;
+            return instance;
         }
 
         public void Release(ActorBase actor)

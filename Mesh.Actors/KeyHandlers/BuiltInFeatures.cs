@@ -1,4 +1,8 @@
-namespace Mesh.TypedServices;
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.Persistence;
+
+namespace Mesh.KeyHandlers;
 
 /// <summary>The features that every node has. Other packages add theirs to the node's builder.</summary>
 internal static class BuiltInFeatures

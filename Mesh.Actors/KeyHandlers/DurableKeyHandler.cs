@@ -1,8 +1,11 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Handles a key whose state is in a store. Passes each request to the processor for its <see cref="RequestKind"/>.</summary>
 internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
@@ -13,14 +16,12 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     private readonly RequestProcessor<TState> _requests;
     private readonly ReadProcessor<TState> _reads;
 
-    /// <inheritdoc cref="DurableKeyContext{TState}(IKeyRequests, NodeStore, DurableKey, ServedKey, CancellationToken)"/>
-    public DurableKeyHandler(IKeyRequests service, NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
+    public DurableKeyHandler(DurableKeyContext<TState> context, MailboxFactory mailboxes, StoredValueCheck storedValues)
     {
-        _context = new(service, store, key, served, stopping);
-        _mailbox = new(_context);
-        _requests = new(_context, _mailbox);
-        _reads = new(_context);
-        store.Receivers.Add(served.Host);
+        _context = context;
+        _mailbox = new(context, mailboxes);
+        _requests = new(context, new(context, _mailbox, storedValues));
+        _reads = new(context);
     }
 
     /// <inheritdoc/>
@@ -37,7 +38,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
 
     /// <inheritdoc/>
     public bool AnswersFromMemory(RequestKind kind) =>
-        kind == RequestKind.ReadOnlyCall && _context.Store.Authority.TrustsLease && _context.StoredKey.Loaded is not null;
+        kind == RequestKind.ReadOnlyCall && _context.Settings.TrustsLease && _context.StoredKey.Loaded is not null;
 
     /// <inheritdoc/>
     public ValueTask<Reply> ReadAsync(Request request, CancellationToken cancellation) => request.Kind switch
@@ -65,7 +66,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
             return false;
         }
 
-        if (loaded.Column.NextDue <= _context.Store.Clock.GetUtcNow() && !_context.Store.HoldsReminders)
+        if (loaded.Column.NextDue <= _context.Clock.GetUtcNow() && !_context.Settings.HoldsReminders)
         {
             _mailbox.RequestTurn();
         }
@@ -80,7 +81,7 @@ internal sealed class DurableKeyHandler<TState> : IKeyHandler, IReminderWatch
     public Reply RefuseForStore()
     {
         const string Detail = "the store is not responding, and an earlier request for this key is still waiting for it.";
-        _context.Store.Health.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
+        _context.Health.OnNotReached(_context.Key.Service, $"{_context.Key}: {Detail}");
         return StoreReplies.Unavailable(Detail);
     }
 

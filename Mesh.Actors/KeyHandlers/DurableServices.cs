@@ -1,6 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Lets services keep their state in a store.</summary>
 internal static class DurableServices

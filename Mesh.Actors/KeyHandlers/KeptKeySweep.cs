@@ -1,11 +1,15 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Activates the keys of one service that are kept active and that this node serves, and watches their reminders.</summary>
 /// <remarks>
@@ -23,7 +27,7 @@ internal sealed class KeptKeySweep(
 {
     private const int MaxActivationsInFlight = 64;
 
-    private static readonly TimeSpan Interval = MailSweep.Interval;
+    private static readonly TimeSpan Interval = MailRules.SweepInterval;
     private static readonly TimeSpan MaxSearchPause = TimeSpan.FromSeconds(30);
 
     private readonly bool _canKeepActive = service is { Class.CanKeepActive: true };

@@ -1,8 +1,10 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Adds timer turns and the deactivation hook to the handler of a key that has live objects, timers or hooks.</summary>
 /// <param name="key">The key's live parts.</param>

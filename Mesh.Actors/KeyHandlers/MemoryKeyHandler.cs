@@ -1,7 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Services;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Runs the requests of one key whose state is in memory.</summary>
 /// <param name="service">Runs the key's methods.</param>

@@ -1,6 +1,9 @@
+using Mesh.Capabilities;
+using Mesh.MailDelivery;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>A key in memory that publishes events. The events are sent as soon as a call has succeeded.</summary>
 /// <param name="state">The key's state.</param>

@@ -1,10 +1,13 @@
 using System.Runtime.CompilerServices;
 using Akka.Actor;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.Services;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Resolves a keyed actor that the application has registered from the container, in a scope that ends with the actor.</summary>
 /// <param name="provider">The root provider.</param>

@@ -1,65 +1,77 @@
 using Akka.Actor;
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Services;
-using Microsoft.Extensions.DependencyInjection;
+using Mesh.Storage;
+using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
-/// <summary>Creates the key handlers of a typed service that has state.</summary>
-internal static class StatefulKeys
+/// <summary>Creates the handlers of keys that have state: those of typed services, keyed actors and topics. Thread-safe.</summary>
+internal sealed class StatefulKeys(
+    DurableKeyContextFactory contexts,
+    MailboxFactory mailboxes,
+    StoredValueCheck storedValues,
+    NodeTopics topics,
+    OutboxSettings outbox,
+    KeySettings settings,
+    NodeContext node)
 {
-    /// <summary>Returns the key factory of a service.</summary>
-    /// <param name="service">The service.</param>
-    /// <param name="provider">Provides the node's typed services and its store.</param>
-    public static IKeyHandlerFactory Of(ServiceDefinition service, IServiceProvider provider) =>
+    /// <summary>Returns the factory for the keys of a typed service.</summary>
+    public IKeyHandlerFactory CreateFactory(ServiceDefinition definition, TypedService service) =>
         (IKeyHandlerFactory)Activator.CreateInstance(
-            typeof(Keys<>).MakeGenericType(DurableServices.StateOf(service)!),
-            provider.GetRequiredService<TypedServiceSet>().Find(service.Name),
-            provider.GetRequiredService<NodeStore>(),
-            service.IsDurable)!;
+            typeof(Factory<>).MakeGenericType(DurableServices.StateOf(definition)!), this, service, definition.IsDurable)!;
 
-    /// <summary>Creates the handler of a key with state.</summary>
+    /// <summary>Creates the handler of one key.</summary>
     /// <param name="requests">Runs the key's methods.</param>
-    /// <param name="store">The node's store.</param>
     /// <param name="isDurable">Whether the state is stored. Otherwise it is kept in memory.</param>
     /// <param name="activation">The key.</param>
     /// <param name="served">Reports whether the key is still served here.</param>
-    public static IKeyHandler Create<TState>(
-        IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
+    public IKeyHandler Create<TState>(IKeyRequests requests, bool isDurable, Activation activation, ServedKey served)
         where TState : class, new()
     {
         if (requests is not TypedService { Class.IsLive: true } service)
         {
-            return CreateHandler<TState>(requests, store, isDurable, activation, served);
+            return CreateHandler<TState>(requests, isDurable, activation, served);
         }
 
-        var key = new ActiveKey(service, activation.Key, served, store.Log)
+        var key = new ActiveKey(service, activation.Key, served, node.ThrottledLog)
         {
-            GuardsLiveObjects = store.Safeguards.IsOn(Safeguard.DropStaleLiveObjects),
+            GuardsLiveObjects = node.Safeguards.IsOn(Safeguard.DropStaleLiveObjects),
         };
-        return new LiveKeyHandler(key, CreateHandler<TState>(key, store, isDurable, activation, served), served);
+        return new LiveKeyHandler(key, CreateHandler<TState>(key, isDurable, activation, served), served);
     }
 
-    private static IKeyHandler CreateHandler<TState>(
-        IKeyRequests requests, NodeStore store, bool isDurable, Activation activation, ServedKey served)
+    /// <summary>Creates the handler of a topic key.</summary>
+    public IKeyHandler CreateTopic(bool isDurable, Activation activation, ServedKey served) =>
+        Create<TopicState>(new TopicRequests(topics, outbox, node.RequestClock, activation.Key, isDurable), isDurable, activation, served);
+
+    /// <summary>Creates the handler of a stored key, without timers and hooks.</summary>
+    public DurableKeyHandler<TState> CreateDurable<TState>(
+        IKeyRequests requests, DurableKey key, ServedKey served, CancellationToken stopping)
+        where TState : class, new() => new(contexts.Create<TState>(requests, key, served, stopping), mailboxes, storedValues);
+
+    private IKeyHandler CreateHandler<TState>(IKeyRequests requests, bool isDurable, Activation activation, ServedKey served)
         where TState : class, new()
     {
+        var key = new DurableKey(served.Service, activation.Key);
         if (isDurable)
         {
-            return new DurableKeyHandler<TState>(requests, store, new(served.Service, activation.Key), served, activation.Work);
+            return CreateDurable<TState>(requests, key, served, activation.Work);
         }
 
-        var state = new StateInMemory<TState>(store.Json);
-        var outbox = requests is TopicRequests or { Class.TakesEvents: true }
-            ? new MemoryOutbox(state, new(served.Service, activation.Key), store.Topics, store.Outbox)
-            : null;
-        return new MemoryKeyHandler<TState>(requests, state, outbox);
+        var state = new StateInMemory<TState>(settings.Json);
+        var publishes = requests is TopicRequests or { Class.TakesEvents: true };
+        return new MemoryKeyHandler<TState>(requests, state, publishes ? new MemoryOutbox(state, key, topics, outbox) : null);
     }
 
-    private sealed class Keys<TState>(TypedService service, NodeStore store, bool isDurable) : IKeyHandlerFactory
+    private sealed class Factory<TState>(StatefulKeys keys, TypedService service, bool isDurable) : IKeyHandlerFactory
         where TState : class, new()
     {
         public IKeyHandler Create(Activation activation, ServedKey served, IUntypedActorContext parent) =>
-            StatefulKeys.Create<TState>(service, store, isDurable, activation, served);
+            keys.Create<TState>(service, isDurable, activation, served);
     }
 }

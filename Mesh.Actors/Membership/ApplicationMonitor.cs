@@ -22,8 +22,8 @@ internal sealed class ApplicationMonitor(NodeContext node)
 
     /// <summary>Returns the roles with which a replica describes its application.</summary>
     /// <param name="application">The application's name.</param>
-    /// <param name="services">The services that the replica offers.</param>
-    public static IEnumerable<string> GetRoles(string application, IEnumerable<(string Name, Type Class)> services)
+    /// <param name="services">The services that the replica offers, with the names of their classes.</param>
+    public static IEnumerable<string> GetRoles(string application, IEnumerable<(string Name, string Class)> services)
     {
         var name = string.Concat(application.Take(MaxNameLength).Select(letter => IsAllowed(letter) ? letter : '-'));
         return services
@@ -32,8 +32,7 @@ internal sealed class ApplicationMonitor(NodeContext node)
 
         static bool IsAllowed(char letter) => char.IsLetterOrDigit(letter) || letter == '.';
 
-        // Unlike FullName, this text has no assembly versions for the arguments of a generic class.
-        static uint GetHash(Type type) => XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(type.ToString()));
+        static uint GetHash(string name) => XxHash32.HashToUInt32(Encoding.UTF8.GetBytes(name));
     }
 
     /// <summary>Compares this node with the other members.</summary>

@@ -1,6 +1,7 @@
+using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Querying;
 
 /// <summary>A condition as a range of index values. The ranges do not have the id of their index yet.</summary>
 /// <param name="Member">The member.</param>

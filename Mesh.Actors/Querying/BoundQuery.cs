@@ -1,9 +1,11 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Mesh.Capabilities;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Querying;
 
 /// <summary>A query that has been checked against the indexed members of its service. Pure.</summary>
 internal sealed class BoundQuery

@@ -1,8 +1,10 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Querying;
 
 /// <summary>Registers the indexes of one service, and fills in the keys that no commit has indexed. Thread-safe.</summary>
 /// <remarks>

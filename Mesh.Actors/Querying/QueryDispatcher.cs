@@ -1,8 +1,9 @@
 using System.Collections.Frozen;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Querying;
 
 /// <summary>Runs a query on this node if it offers the service, and otherwise sends it to a node that does. Thread-safe.</summary>
 /// <remarks>

@@ -1,12 +1,25 @@
 using System.Buffers;
 using System.Reflection;
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Querying;
 
 /// <summary>Runs the queries of one stored service against the store, without filters. Thread-safe.</summary>
-internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeStore store)
+internal sealed class ServiceQueries(
+    string service,
+    StateIndexes indexes,
+    NodeContext node,
+    KeySettings settings,
+    StoreConnection connection,
+    IStateAuthority authority,
+    ActiveIndexes activeIndexes,
+    ServiceVersions versions,
+    StateWarnings warnings)
 {
     private const int MaxPageBytes = 512 * 1024;
 
@@ -22,7 +35,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
 
     public StateIndexes Indexes => indexes;
 
-    public IndexBuilder Builder { get; } = new(service, indexes, store.ActiveIndexes, store.Connection, store.Clock, store.Log);
+    public IndexBuilder Builder { get; } = new(service, indexes, activeIndexes, connection, node.RequestClock, node.ThrottledLog);
 
     /// <summary>Returns a page or a count as JSON.</summary>
     /// <exception cref="MeshException">The query is refused.</exception>
@@ -30,7 +43,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
     public async Task<byte[]> RunAsync(QueryDocument document, CancellationToken cancellationToken)
     {
         var query = new BoundQuery(service, indexes, document);
-        if (store.Store.CollectionTablesError is { } error)
+        if (connection.Store.CollectionTablesError is { } error)
         {
             throw MeshException.Refused("not-queryable", $"Cannot query '{service}', because {error}.");
         }
@@ -47,7 +60,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
             if (step < MaxBuildSteps)
             {
                 await Builder.StepAsync().WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                statuses = await store.Store.Indexes.ListAsync(service, cancellationToken).ConfigureAwait(false);
+                statuses = await connection.Store.Indexes.ListAsync(service, cancellationToken).ConfigureAwait(false);
             }
         }
 
@@ -72,7 +85,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
     }
 
     private IndexStatus? Find(IReadOnlyList<IndexStatus> statuses, IndexedMember member) =>
-        store.ActiveIndexes.Find(service, member, statuses);
+        activeIndexes.Find(service, member, statuses);
 
     private void WritePage(Utf8JsonWriter json, BoundQuery query, KeyPage page)
     {
@@ -87,7 +100,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
         }
 
         json.WriteEndArray();
-        var token = page.HasMore ? query.CreateToken(page.Keys[^1].Position, store.Versions.AllNodesCheckTokenConditions(service)) : null;
+        var token = page.HasMore ? query.CreateToken(page.Keys[^1].Position, versions.AllNodesCheckTokenConditions(service)) : null;
         json.WriteString("continuationToken", token);
     }
 
@@ -104,7 +117,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
             var type = indexes.Json.GetTypeInfo(indexes.State);
             if (UnknownMembers.AreIn(key.State, type))
             {
-                store.Warnings?.OnUnknownMembers(new(service, key.Position.Key), key.State, type);
+                warnings.OnUnknownMembers(new(service, key.Position.Key), key.State, type);
             }
         }
         catch (Exception) // converters may throw anything
@@ -134,7 +147,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
                 return null;
             }
 
-            return await store.Authority.QueryAsync(ReadAsync, cancellationToken).ConfigureAwait(false);
+            return await authority.QueryAsync(ReadAsync, cancellationToken).ConfigureAwait(false);
         }
         catch (StoreRefusedException exception)
         {
@@ -146,12 +159,12 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
         {
             if (isCount)
             {
-                var count = await store.Store.Indexes.CountAsync(keys, cancellationToken).ConfigureAwait(false);
+                var count = await connection.Store.Indexes.CountAsync(keys, cancellationToken).ConfigureAwait(false);
                 return count is null ? null : Write(json => json.WriteNumber("count", count.Value));
             }
 
-            var maxBytes = Math.Min(MaxPageBytes, store.MaxPayloadBytes / 2);
-            var page = await store.Store.Indexes.QueryAsync(keys, query.Limit, maxBytes, cancellationToken).ConfigureAwait(false);
+            var maxBytes = Math.Min(MaxPageBytes, settings.MaxPayloadBytes / 2);
+            var page = await connection.Store.Indexes.QueryAsync(keys, query.Limit, maxBytes, cancellationToken).ConfigureAwait(false);
             if (page?.Keys is [var first, ..])
             {
                 InspectState(first);
@@ -195,7 +208,7 @@ internal sealed class ServiceQueries(string service, StateIndexes indexes, NodeS
         return query.ToKeyQuery(member => ids[member], onLocalTimes);
 
         Task<KeyPage?> ReadAsync(KeyQuery keys, int limit, int maxBytes) =>
-            store.Store.Indexes.QueryAsync(keys, limit, maxBytes, cancellationToken);
+            connection.Store.Indexes.QueryAsync(keys, limit, maxBytes, cancellationToken);
     }
 
     /// <exception cref="MeshException">Some of the values are local times, and others are not.</exception>

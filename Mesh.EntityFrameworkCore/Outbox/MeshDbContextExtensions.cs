@@ -1,5 +1,5 @@
 using Mesh.EntityFrameworkCore.Outbox;
-using Mesh.TypedServices;
+using Mesh.MailDelivery;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;

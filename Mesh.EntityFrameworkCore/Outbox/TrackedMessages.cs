@@ -1,7 +1,7 @@
 using System.Transactions;
 using Mesh.EntityFrameworkCore.Tables;
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 

@@ -1,7 +1,7 @@
 using System.Data;
 using System.Data.Common;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Diagnostics;

@@ -1,8 +1,8 @@
 using System.Data;
 using System.Data.Common;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;

@@ -1,5 +1,6 @@
 using Mesh.Contracts;
-using Mesh.TypedServices;
+using Mesh.Persistence;
+using Mesh.Telemetry;
 using Mesh.Workflows;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -24,7 +25,7 @@ internal static partial class PlainContextCheck
         }
 
         var services = context.GetService<IDbContextOptions>().FindExtension<CoreOptionsExtension>()?.ApplicationServiceProvider;
-        if (services?.GetService<NodeStore>()?.Log.Of(call.Service) is not { } log)
+        if (services?.GetService<NodeContext>()?.ThrottledLog.Of(call.Service) is not { } log)
         {
             return;
         }

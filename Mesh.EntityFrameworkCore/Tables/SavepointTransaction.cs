@@ -1,5 +1,5 @@
 using System.Data.Common;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 

@@ -1,4 +1,5 @@
 using Mesh.Gateway.Events;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 
 namespace Mesh.Gateway.Documentation;

@@ -1,7 +1,8 @@
+using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Access;
 using Mesh.Gateway.Http;
-using Mesh.TypedServices;
+using Mesh.Invoking;
 
 namespace Mesh.Gateway.Events;
 

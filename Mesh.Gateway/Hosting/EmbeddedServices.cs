@@ -1,11 +1,13 @@
 using System.Diagnostics.Metrics;
 using System.Text;
 using Mesh.Administration;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
 using Mesh.Gateway.Dashboard.Hosting;
 using Mesh.Gateway.Forwarding;
-using Mesh.TypedServices;
+using Mesh.Invoking;
+using Mesh.Querying;
 using Mesh.Upstreams;
 using Mesh.Workflows;
 using Microsoft.AspNetCore.Hosting.Server;

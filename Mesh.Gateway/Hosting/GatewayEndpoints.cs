@@ -12,8 +12,8 @@ using Mesh.Gateway.Forwarding;
 using Mesh.Gateway.Http;
 using Mesh.Gateway.Services;
 using Mesh.Gateway.State;
+using Mesh.Invoking;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 

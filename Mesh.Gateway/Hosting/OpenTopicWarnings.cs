@@ -1,7 +1,8 @@
+using Mesh.Broadcasting;
 using Mesh.Gateway.Documentation;
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
-using Mesh.TypedServices;
+using Mesh.Invoking;
 
 namespace Mesh.Gateway.Hosting;
 

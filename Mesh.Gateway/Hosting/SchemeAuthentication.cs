@@ -2,8 +2,8 @@ using System.Security.Claims;
 using Mesh.Contracts;
 using Mesh.Gateway.Events;
 using Mesh.Gateway.Http;
+using Mesh.Invoking;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authorization;
 

@@ -1,7 +1,7 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Gateway.Http;
-using Mesh.TypedServices;
+using Mesh.Querying;
 
 namespace Mesh.Gateway.Services;
 

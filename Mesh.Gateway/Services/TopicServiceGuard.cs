@@ -1,6 +1,7 @@
+using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Gateway.Http;
-using Mesh.TypedServices;
+using Mesh.KeyHandlers;
 
 namespace Mesh.Gateway.Services;
 

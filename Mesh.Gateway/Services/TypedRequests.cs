@@ -1,7 +1,9 @@
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Gateway.Http;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 
 namespace Mesh.Gateway.Services;

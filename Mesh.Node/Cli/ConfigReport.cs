@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
 using Mesh.Node.Startup;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 
 namespace Mesh.Node.Cli;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Text;
 using Mesh.Administration;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Node.Cli;
 

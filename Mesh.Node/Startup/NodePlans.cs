@@ -5,10 +5,10 @@ using Mesh.Configuration;
 using Mesh.Gateway.Configuration;
 using Mesh.Hosting;
 using Mesh.Node.Telemetry;
+using Mesh.Persistence;
 using Mesh.Primitives;
-using Mesh.Transport;
 using Mesh.Storage.Sqlite;
-using Mesh.TypedServices;
+using Mesh.Transport;
 
 namespace Mesh.Node.Startup;
 

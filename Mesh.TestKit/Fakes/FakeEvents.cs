@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh;

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 
@@ -32,7 +33,7 @@ public sealed class FakeMessages : IMessages
 
     private FakeMessages(JsonSerializerOptions json)
     {
-        var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: null, ThrottledLog.None);
+        var settings = new OutboxSettings(MaxBytes, static _ => null, json, GetSendFilters: static () => [], ThrottledLog.None);
         _messages = new(new RequestAccess(isReadOnly: false), settings);
         _recorder = new(settings, _messages);
     }

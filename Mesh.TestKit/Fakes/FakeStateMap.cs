@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.TypedServices;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh;
 
@@ -18,6 +20,7 @@ public sealed class FakeStateMap<TKey, TValue> : IStateMap<TKey, TValue>
     private const string Name = "fake";
 
     private readonly ValueJson<TValue> _json;
+    private readonly StoredValueCheck _check = new(new(Name, TimeProvider.System, NullLogger.Instance));
     private CollectionChanges _entries = CollectionChanges.AllCleared;
 
     /// <summary>Creates an empty collection.</summary>
@@ -83,7 +86,7 @@ public sealed class FakeStateMap<TKey, TValue> : IStateMap<TKey, TValue>
 
     private (RequestCollections Collections, StateMap<TKey, TValue> Map) Begin()
     {
-        var collections = new RequestCollections(new(isReadOnly: false), NoEntries.Instance, _entries);
+        var collections = new RequestCollections(new(isReadOnly: false), NoEntries.Instance, _entries) { Check = _check };
         return (collections, new(collections, Name, _json));
     }
 

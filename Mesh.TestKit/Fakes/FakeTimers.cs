@@ -1,4 +1,6 @@
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 
 namespace Mesh;

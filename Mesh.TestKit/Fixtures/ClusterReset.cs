@@ -1,7 +1,7 @@
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
-using Mesh.TypedServices;
 
 namespace Mesh.TestKit.Fixtures;
 
@@ -22,8 +22,8 @@ internal static class ClusterReset
 
     private static async Task RunAsync(NodeReset[] nodes, Func<Task>? resetDatabase, TestDeadline deadline)
     {
-        var storing = Array.Find(nodes, node => node.Store.Connection.IsOpen); // the nodes of a test share one store
-        var store = storing?.Store.Store;
+        var storing = Array.Find(nodes, node => node.Connection.IsOpen); // the nodes of a test share one store
+        var store = storing?.Connection.Store;
         if (store?.Nodes is { } table)
         {
             await ThrowIfSharedAsync(table, storing!.Runtime.ClusterId?.ToString(), deadline).ConfigureAwait(false);
@@ -33,7 +33,7 @@ internal static class ClusterReset
         try
         {
             // If the test has already dropped or emptied the tables, work that needs them cannot end before they are restored.
-            if (storing?.Store is { Connection.Provider.SupportsApplicationTables: true, Health: var health }
+            if (storing is { Connection.Provider.SupportsApplicationTables: true, Health: var health }
                 && !await health.CheckAsync(CancellationToken.None).ConfigureAwait(false))
             {
                 if (await TryUseStoreAsync(() => store!.Archive.PingAsync(deadline.Token), deadline).ConfigureAwait(false) is { } missing)

@@ -1,8 +1,9 @@
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit.Fixtures;
@@ -32,7 +33,7 @@ internal static class IdleWait
     }
 
     private static long CountCommits(IServiceProvider node) =>
-        node.GetRequiredService<NodeStore>().Health.Commits.All.Sum(commits => commits.Count);
+        node.GetRequiredService<StoreHealth>().Commits.All.Sum(commits => commits.Count);
 
     private static IEnumerable<KeyedHost> GetHosts(IServiceProvider node) =>
         node.GetRequiredService<MeshRuntime>().Services.Keyed;
@@ -44,7 +45,7 @@ internal static class IdleWait
             .Where(host => host.Background.Count.Running > 0 || host.Activations.Any(key => key.Value.GetRunning() is not null))
             .Select(host => $"a method of '{host.Definition.Name}'")
             .Concat(node.GetServices<IBackgroundWork>().SelectMany(work => work.DescribeRunning()));
-        return node.GetRequiredService<NodeStore>().Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true }
+        return node.GetRequiredService<NodeTopics>() is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true }
             ? running.Append("events in memory")
             : running;
     }
@@ -59,25 +60,26 @@ internal static class IdleWait
             return [];
         }
 
-        if (nodes.Select(node => node.GetRequiredService<NodeStore>()).FirstOrDefault(node => node.Connection.IsOpen) is not { } storing)
+        if (nodes.FirstOrDefault(node => node.GetRequiredService<StoreConnection>().IsOpen) is not { } storing)
         {
             return ["the store to open"];
         }
 
-        var (store, keys) = (storing.Store, new List<DurableKey>());
+        var (store, keys) = (storing.GetRequiredService<StoreConnection>().Store, new List<DurableKey>());
         foreach (var service in await store.FindServicesWithMailAsync(services, cancellationToken).ConfigureAwait(false))
         {
             var isStrict = hosts.Any(host => host.Definition.Name == service && host.Definition.MessageOrder == MessageOrder.Strict);
             keys.AddRange(await FindReadyMailAsync(store, service, isStrict, cancellationToken).ConfigureAwait(false));
         }
 
-        var due = storing.HoldsReminders ? [] : await store.FindServicesWithDueWorkAsync(services, cancellationToken).ConfigureAwait(false);
+        var holdsReminders = storing.GetRequiredService<KeySettings>().HoldsReminders;
+        var due = holdsReminders ? [] : await store.FindServicesWithDueWorkAsync(services, cancellationToken).ConfigureAwait(false);
         foreach (var service in due)
         {
             keys.AddRange((await store.FindDueAsync(service, from: null, TimeSpan.Zero, cancellationToken).ConfigureAwait(false)).Keys);
         }
 
-        keys.ForEach(key => storing.Notices?.TryAdd(key, isNewMessage: false));
+        keys.ForEach(key => storing.GetRequiredService<MailNotices>().TryAdd(key, isNewMessage: false));
         return keys.DistinctBy(key => key.Service).Select(key => $"a message or reminder of {key}");
     }
 

@@ -1,7 +1,12 @@
 using Akka.Actor;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Services;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.TestKit.Fixtures;
@@ -17,7 +22,11 @@ internal sealed class NodeReset(IServiceProvider services)
 
     public MeshRuntime Runtime { get; } = services.GetRequiredService<MeshRuntime>();
 
-    public NodeStore Store { get; } = services.GetRequiredService<NodeStore>();
+    public StoreConnection Connection { get; } = services.GetRequiredService<StoreConnection>();
+
+    public StoreHealth Health { get; } = services.GetRequiredService<StoreHealth>();
+
+    private NodeTopics Topics { get; } = services.GetRequiredService<NodeTopics>();
 
     /// <summary>Makes the node reject or accept new work.</summary>
     public void SetSuspended(bool isSuspended)
@@ -50,13 +59,13 @@ internal sealed class NodeReset(IServiceProvider services)
         }
 
         remaining.AddRange(Runtime.Router.CancelWaiting(IsSuspended).Select(service => $"a method of '{service}'"));
-        Store.Topics.Mail?.RetryNow();
-        if (Store.Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true })
+        Topics.Mail?.RetryNow();
+        if (Topics is { Mail.IsEmpty: false } or { Transient.HasUnsentEvents: true })
         {
             remaining.Add("events in memory");
         }
 
-        if (Store.Connection.IsOpen && Store.Store.IsBusy)
+        if (Connection.IsOpen && Connection.Store.IsBusy)
         {
             remaining.Add("the store");
         }
@@ -74,8 +83,8 @@ internal sealed class NodeReset(IServiceProvider services)
     {
         Runtime.Services.ForgetReplies();
         Runtime.Node.ThrottledLog.Clear(); // an error of this test must not hide the same error in the next test's log
-        Store.Mailboxes.Clear();
-        Store.FailingReminders.Clear();
+        services.GetRequiredService<MailboxLimits>().Clear();
+        services.GetRequiredService<FailingReminders>().Clear();
         if (!Runtime.Options.TransientTopics.IsEmpty)
         {
             services.GetRequiredService<TransientFeeds>().DropEvents();

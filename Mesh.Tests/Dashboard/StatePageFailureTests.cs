@@ -1,8 +1,8 @@
 using System.Net;
 using System.Reflection;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Dashboard;

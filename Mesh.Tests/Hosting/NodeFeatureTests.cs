@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Mesh.Hosting;
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Upstreams;
 using Microsoft.Extensions.DependencyInjection;

@@ -1,7 +1,9 @@
 using Akka.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.Persistence;
 using Mesh.Tests.Support;
 using Mesh.Tests.TypedServices.Durable;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Hosting;
@@ -23,7 +25,7 @@ public sealed class StateHostingTests : IDisposable
             .AddMesh(config, mesh => mesh.AddService<ICounter, Counter<Total>>())
             .BuildServiceProvider();
 
-        await provider.GetRequiredService<NodeStore>().Connection.OpenAsync(_ => { }, default);
+        await provider.GetRequiredService<StoreConnection>().OpenAsync(_ => { }, default);
 
         Assert.Equal(opens, _directory.EnumerateFiles().Any());
     }

@@ -1,4 +1,6 @@
+using Mesh.Broadcasting;
 using Mesh.Configuration;
+using Mesh.KeyHandlers;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
@@ -21,6 +23,12 @@ public sealed class ApplicationMonitorTests
         _node = new("a", new FakeTimeProvider(), _log);
         _monitor = new(_node);
     }
+
+    [Theory]
+    [InlineData(typeof(TopicService), "Mesh.TypedServices.TopicService")]
+    [InlineData(typeof(TransientTopicService), "Mesh.TypedServices.TransientTopicService")]
+    public void ClassName_OfABuiltInService_IsThatOfEarlierReleases(Type service, string name) =>
+        Assert.Equal(name, AkkaConfig.GetClassName(service));
 
     [Fact]
     public void Update_OtherApplicationHasAnotherClassForAService_ReportsOnceAndRaisesAnAlarmUntilItLeaves()
@@ -73,7 +81,11 @@ public sealed class ApplicationMonitorTests
     }
 
     private static MeshMember CreateMember(string name, string application, Type order) =>
-        Members.Of(name) with { Services = ["order"], Roles = [.. ApplicationMonitor.GetRoles(application, [("order", order)])] };
+        Members.Of(name) with
+        {
+            Services = ["order"],
+            Roles = [.. ApplicationMonitor.GetRoles(application, [("order", AkkaConfig.GetClassName(order))])],
+        };
 
     private static MeshMember WithName(MeshMember member, string cluster) =>
         member with { Roles = member.Roles.Add(NodeRoles.ClusterNamePrefix + cluster) };

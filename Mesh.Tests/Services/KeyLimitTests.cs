@@ -1,5 +1,4 @@
 using Mesh.Hosting;
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,9 +1,9 @@
 using Akka.Actor;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Services;
 

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation;
 

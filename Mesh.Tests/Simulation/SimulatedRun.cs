@@ -1,5 +1,3 @@
-using Mesh.Primitives;
-
 namespace Mesh.Tests.Simulation;
 
 /// <summary>

@@ -1,7 +1,10 @@
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -20,9 +23,7 @@ public sealed class HotReloadGuardTests
         _guard = new(_ => HotReloadGuard.DescribeMembers(_currentCart));
         _guard.Track(typeof(Before.Cart));
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICart), typeof(CartService)).Class!;
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var instances = new ServiceInstances(service, new ServiceCollection().BuildServiceProvider(), client, TimeProvider.System);
-        _service = new(service, instances, 1_000, TimeProvider.System, "a") { HotReload = _guard };
+        _service = TestServices.Create(service, new ServiceCollection().BuildServiceProvider(), 1_000, TimeProvider.System, _guard);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices;

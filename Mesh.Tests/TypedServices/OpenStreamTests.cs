@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Routing;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

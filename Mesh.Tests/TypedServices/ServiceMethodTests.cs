@@ -1,6 +1,7 @@
 using System.Text;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices;
 

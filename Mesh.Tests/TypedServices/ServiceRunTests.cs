@@ -1,3 +1,6 @@
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -41,9 +44,7 @@ public sealed class ServiceRunTests
     public async Task AReaderThatChangesAListInItsStateFails(string method)
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(INotes), typeof(Notes)).Class!;
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
-        var notes = new TypedService(service, instances, 1_000, TimeProvider.System, "a");
+        var notes = TestServices.Create(service, _services.BuildServiceProvider(), 1_000, TimeProvider.System);
         var state = new StateInMemory<List<string>>();
 
         var fault = await Assert.ThrowsAsync<InvalidOperationException>(() => notes.HandleAsync(Call(method), state, default).AsTask());
@@ -56,8 +57,7 @@ public sealed class ServiceRunTests
     public void BeginChanges_ServiceTakesOnlyState_CreatesNoUnitOfWork()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter)).Class!;
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
+        var instances = TestServices.CreateInstances(service, _services.BuildServiceProvider(), TimeProvider.System);
 
         Assert.IsAssignableFrom<IState<Total>>(instances.BeginChanges(Call("add"), new(_state), isReadOnly: false));
     }
@@ -67,9 +67,7 @@ public sealed class ServiceRunTests
     private TypedService ServiceOf<T>()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(T)).Class!;
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // these services call no others
-        var instances = new ServiceInstances(service, _services.BuildServiceProvider(), client, TimeProvider.System);
-        return new(service, instances, 1_000, TimeProvider.System, "a");
+        return TestServices.Create(service, _services.BuildServiceProvider(), 1_000, TimeProvider.System);
     }
 
     [MeshService("counter")]

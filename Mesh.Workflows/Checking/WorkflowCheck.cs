@@ -2,9 +2,9 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Mesh.Administration;
+using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

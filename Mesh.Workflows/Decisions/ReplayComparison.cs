@@ -1,5 +1,5 @@
 using System.Text;
-using Mesh.TypedServices;
+using Mesh.Capabilities;
 
 namespace Mesh.Workflows;
 

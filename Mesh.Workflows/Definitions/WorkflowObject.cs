@@ -1,5 +1,5 @@
+using Mesh.Invoking;
 using Mesh.Primitives;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

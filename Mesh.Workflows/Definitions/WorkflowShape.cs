@@ -1,4 +1,5 @@
 using System.Reflection;
+using Mesh.KeyHandlers;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

@@ -2,6 +2,9 @@ using System.Diagnostics.Metrics;
 using System.Text.Json;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Services;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
@@ -56,7 +59,7 @@ internal sealed class WorkflowHosting : IMeshExtension
         _workflows.ForEach(workflow => workflow.AddAlias(services));
         services.AddSingleton(provider => new NodeLimits(Limits, provider.GetRequiredService<MeshRuntime>().Node)
         {
-            IsMissing = provider.GetRequiredService<NodeStore>().Peers.IsMissing,
+            IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
             Calls = CreateCalls(provider),
         });
         services.AddSingleton(provider => new SuspectSteps(provider.GetRequiredService<MeshRuntime>().Node.RequestClock));
@@ -81,14 +84,14 @@ internal sealed class WorkflowHosting : IMeshExtension
     private static WorkflowEngine CreateEngine(WorkflowDefinition definition, IServiceProvider provider)
     {
         var (runtime, client) = (provider.GetRequiredService<MeshRuntime>(), provider.GetRequiredService<MeshClient>());
-        var (store, queries) = (provider.GetRequiredService<NodeStore>(), provider.GetRequiredService<QueryDispatcher>());
+        var (store, queries) = (provider.GetRequiredService<StoreConnection>(), provider.GetRequiredService<QueryDispatcher>());
         var host = new EngineHost(
-            new(store, () => queries.Find(definition.Service)?.Queries),
-            new InstancePlacement(definition.Service, store, () => runtime.State.View),
+            new(store, runtime.Node, () => queries.Find(definition.Service)?.Queries),
+            new InstancePlacement(definition.Service, runtime.Node.Name, store, runtime.Options.HoldsReminders, () => runtime.State.View),
             provider.GetRequiredService<SuspectSteps>(),
             CreateCalls(provider))
         {
-            IsMissing = store.Peers.IsMissing,
+            IsMissing = provider.GetRequiredService<StorePeers>().IsMissing,
         };
         var engine = new WorkflowEngine(
             definition,

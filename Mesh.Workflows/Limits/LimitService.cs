@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Mesh.Invoking;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

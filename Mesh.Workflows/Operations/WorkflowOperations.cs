@@ -1,14 +1,18 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Mesh.Contracts;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
 /// <inheritdoc/>
 internal sealed class WorkflowOperations(
-    IEnumerable<WorkflowEngine> engines, NodeLimits limits, MeshClient client, QueryDispatcher queries, NodeStore store)
+    IEnumerable<WorkflowEngine> engines, NodeLimits limits, MeshClient client, QueryDispatcher queries, KeySettings settings,
+    NodeContext node)
     : IWorkflowOperations
 {
     /// <summary>The number of pages that one search for retried steps reads at most.</summary>
@@ -107,7 +111,7 @@ internal sealed class WorkflowOperations(
         {
             throw MeshException.Refused(
                 "unknown-limit",
-                $"{store.NodeName} has no limit '{name}'. Its limits: {string.Join(", ", Limits.DefaultIfEmpty("none"))}.");
+                $"{node.Name} has no limit '{name}'. Its limits: {string.Join(", ", Limits.DefaultIfEmpty("none"))}.");
         }
 
         var reply = await SendAsync(
@@ -143,9 +147,10 @@ internal sealed class WorkflowOperations(
     }
 
     private WorkflowEngine Find(string service) => _engines.GetValueOrDefault(service) ?? throw MeshException.Refused(
-        "unknown-workflow", $"{store.NodeName} has no workflow '{service}'. Its workflows: {string.Join(", ", Services)}.");
+        "unknown-workflow", $"{node.Name} has no workflow '{service}'. Its workflows: {string.Join(", ", Services)}.");
 
-    private MeshQuery<WorkflowInfo> CreateQuery(string service) => new(new OperatorQuerySender(Find(service).Definition.Service, queries, store), new());
+    private MeshQuery<WorkflowInfo> CreateQuery(string service) =>
+        new(new OperatorQuerySender(Find(service).Definition.Service, queries, settings, node), new());
 
     private async Task<T> CallAsync<T>(string service, string key, string method, object arguments, bool isReadOnly, CancellationToken cancellationToken)
     {
@@ -164,18 +169,18 @@ internal sealed class WorkflowOperations(
         return result.IsReplied ? result.Payload : throw MeshException.Of(NameSyntax.DescribeKey(service, key), result);
     }
 
-    private sealed class OperatorQuerySender(string service, QueryDispatcher queries, NodeStore store) : IQuerySender
+    private sealed class OperatorQuerySender(string service, QueryDispatcher queries, KeySettings settings, NodeContext node) : IQuerySender
     {
         private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(15);
 
         public string Service => service;
 
-        public JsonSerializerOptions Json => store.Json;
+        public JsonSerializerOptions Json => settings.Json;
 
         public async ValueTask<ReadOnlyMemory<byte>> SendAsync(QueryDocument query, CancellationToken cancellationToken)
         {
-            var handler = queries.Find(service)?.Queries ?? throw CreateUnavailable($"{store.NodeName} is waiting for its store.");
-            using var deadline = new StoreDeadline(store.Clock, Timeout, cancellationToken);
+            var handler = queries.Find(service)?.Queries ?? throw CreateUnavailable($"{node.Name} is waiting for its store.");
+            using var deadline = new StoreDeadline(node.RequestClock, Timeout, cancellationToken);
             try
             {
                 return await handler.RunAsync(query, deadline.OrStopped).ConfigureAwait(false);

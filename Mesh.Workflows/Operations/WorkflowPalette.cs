@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Text.Json;
 using Mesh.Administration;
 using Mesh.Inspection;
-using Mesh.TypedServices;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;
@@ -118,7 +118,7 @@ internal static class WorkflowPalette
                 return ChangeOneAsync(context, action, change).ExplainFailuresAsync();
             }
 
-            var clock = context.Services.GetRequiredService<NodeStore>().Clock;
+            var clock = context.Services.GetRequiredService<NodeContext>().RequestClock;
             return new BulkInstanceCommand(operations, action, InstanceFilter.Parse(context.Arguments, action), change, clock)
                 .RunAsync(isConfirmed: !action.IsDestructive || context.Arguments.Has("yes"), context.Cancellation)
                 .ExplainFailuresAsync();

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;

@@ -1,5 +1,5 @@
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

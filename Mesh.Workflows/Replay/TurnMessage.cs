@@ -1,5 +1,5 @@
+using Mesh.Broadcasting;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

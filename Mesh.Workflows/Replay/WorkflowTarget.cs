@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.TypedServices;
 

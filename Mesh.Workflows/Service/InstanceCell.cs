@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Invoking;
 
 namespace Mesh.Workflows;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

@@ -1,5 +1,7 @@
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
+using Mesh.KeyHandlers;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;
@@ -7,8 +9,8 @@ namespace Mesh.Workflows;
 /// <summary>What a request to a workflow instance or a limit adds to its commit, besides its state and its collections.</summary>
 /// <param name="work">The request's unit of work.</param>
 /// <param name="reminders">The reminders of the instance's key.</param>
-/// <param name="transient">Sends transient events; null only in tests.</param>
-internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders, TransientPublisher? transient)
+/// <param name="transient">Sends transient events.</param>
+internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders, TransientPublisher transient)
 {
     /// <summary>The features that the service of a workflow uses.</summary>
     public static KeyFeatures Features { get; } = BuiltInFeatures.All.With(new Feature());
@@ -28,7 +30,7 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
     /// <summary>Adds a message or an event to the commit. An event of a transient topic is published after the commit instead.</summary>
     public void Send(TurnMessage message)
     {
-        if (message.Event is { } published && transient is not null && transient.Topics.IsDeclared(published.To.Topic))
+        if (message.Event is { } published && transient.Topics.IsDeclared(published.To.Topic))
         {
             TransientEventPart.Add(work, transient, published.To, published.Json);
             return;
@@ -45,7 +47,7 @@ internal sealed class WorkflowCommit(UnitOfWork work, RequestReminders reminders
         private static ParameterFactory Bind(ParameterSite site)
         {
             var prototype = RequestReminders.Of(site.Contract);
-            var transient = site.Services.GetService<TransientPublisher>();
+            var transient = site.Services.GetRequiredService<TransientPublisher>();
             return (in call) => new WorkflowCommit(call.Work, ReminderPart.Get(call.Work).GetReminders(prototype), transient);
         }
     }

@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
+using Mesh.Invoking;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Workflows;

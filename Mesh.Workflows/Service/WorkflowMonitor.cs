@@ -1,5 +1,5 @@
+using Mesh.Capabilities;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

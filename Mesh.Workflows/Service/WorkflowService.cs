@@ -1,7 +1,8 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.TypedServices;
+using Mesh.Invoking;
 
 namespace Mesh.Workflows;
 

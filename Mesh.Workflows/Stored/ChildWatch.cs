@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Capabilities;
 
 namespace Mesh.Workflows;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json.Serialization;
-using Mesh.TypedServices;
+using Mesh.Capabilities;
 
 namespace Mesh.Workflows;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 

@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
+using Mesh.Querying;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

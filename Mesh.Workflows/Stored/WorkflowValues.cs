@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;

@@ -1,3 +1,4 @@
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.TypedServices;
 

@@ -1,5 +1,5 @@
 using Mesh.Membership;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 
 namespace Mesh.Workflows;
 
@@ -16,15 +16,16 @@ internal interface IInstancePlacement
 }
 
 /// <inheritdoc/>
-internal sealed class InstancePlacement(string service, NodeStore store, Func<MeshView> getView) : IInstancePlacement
+internal sealed class InstancePlacement(
+    string service, string nodeName, StoreConnection connection, bool holdsReminders, Func<MeshView> getView) : IInstancePlacement
 {
     public long? Version =>
-        store.Connection.IsOpen && !store.HoldsReminders && store.Connection.Sharing.RunsMail(service) ? Offered?.RingVersion : null;
+        connection.IsOpen && !holdsReminders && connection.Sharing.RunsMail(service) ? Offered?.RingVersion : null;
 
     public bool HasOlderNodes => Offered?.Members.Any(static member => !member.ReadsWorkflowQueues) == true;
 
     private ServiceView? Offered => getView().Services.GetValueOrDefault(service);
 
     public bool Owns(string key) =>
-        Offered is { Members.IsEmpty: false } offered && offered.Members[offered.Ring.OwnerAt(Ring.PositionOf(key))].Name == store.NodeName;
+        Offered is { Members.IsEmpty: false } offered && offered.Members[offered.Ring.OwnerAt(Ring.PositionOf(key))].Name == nodeName;
 }

@@ -1,14 +1,19 @@
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.TypedServices;
 
 namespace Mesh.Workflows;
 
 /// <summary>Reads the queues of one workflow from the store. See <see cref="WaitPlace"/>. Thread-safe.</summary>
 /// <remarks>The index is read even while it is incomplete, which it is as long as nodes of release 1.5 write instances.</remarks>
-/// <param name="store">The node's store.</param>
+/// <param name="connection">The node's store.</param>
+/// <param name="node">The node's name and clock.</param>
 /// <param name="findQueries">Returns the workflow's indexes; null until the store is open.</param>
-internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueries)
+internal sealed class WaitIndex(StoreConnection connection, NodeContext node, Func<ServiceQueries?> findQueries)
 {
     public const int PageSize = 256;
 
@@ -33,7 +38,7 @@ internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueri
     {
         var page = await RunAsync(
             queue,
-            (query, token) => store.Store.Indexes.QueryAsync(query with { After = after }, limit, MaxPageBytes, token),
+            (query, token) => connection.Store.Indexes.QueryAsync(query with { After = after }, limit, MaxPageBytes, token),
             cancellationToken).ConfigureAwait(false);
         return new([.. page!.Keys.Select(Parse).OfType<WaitingInstance>()], page.HasMore ? page.Keys[^1].Position : null);
     }
@@ -70,7 +75,7 @@ internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueri
     public async Task<long> CountAsync(string queue, CancellationToken cancellationToken)
     {
         var count = await RunAsync(
-            queue, (query, token) => store.Store.Indexes.CountAsync(query, WorkflowBacklog.MaxCount, token), cancellationToken)
+            queue, (query, token) => connection.Store.Indexes.CountAsync(query, WorkflowBacklog.MaxCount, token), cancellationToken)
             .ConfigureAwait(false);
         return count!.Value;
     }
@@ -80,7 +85,7 @@ internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueri
     public Task<bool> IsCompleteAsync(CancellationToken cancellationToken) => RunAsync(
         WaitPlace.Worker,
         async (query, token) =>
-            await store.Store.Indexes.CountAsync(query with { AllowsIncomplete = false }, 1, token).ConfigureAwait(false) is not null,
+            await connection.Store.Indexes.CountAsync(query with { AllowsIncomplete = false }, 1, token).ConfigureAwait(false) is not null,
         cancellationToken);
 
     /// <summary>Returns null if the state is unreadable, or if a node without the index has changed the state since.</summary>
@@ -104,8 +109,8 @@ internal sealed class WaitIndex(NodeStore store, Func<ServiceQueries?> findQueri
 
     private async Task<T> RunAsync<T>(string queue, Func<KeyQuery, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
-        var queries = findQueries() ?? throw CreateUnavailable($"{store.NodeName} is waiting for its store.");
-        using var deadline = new StoreDeadline(store.Clock, Timeout, cancellationToken);
+        var queries = findQueries() ?? throw CreateUnavailable($"{node.Name} is waiting for its store.");
+        using var deadline = new StoreDeadline(node.RequestClock, Timeout, cancellationToken);
         if (!IsRegistered)
         {
             await queries.Builder.StepAsync().WaitAsync(deadline.OrStopped).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

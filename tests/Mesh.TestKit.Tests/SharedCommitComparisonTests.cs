@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Configuration;
+using Mesh.Persistence;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -115,7 +115,7 @@ public sealed class SharedCommitComparisonTests(ITestOutputHelper output, Postgr
     }
 
     private static long CountSharingCalls(MeshTestCluster cluster) =>
-        cluster.Nodes.Sum(node => node.Services.GetRequiredService<NodeStore>().Health.Commits.SharingCalls.Sum(service => service.Value));
+        cluster.Nodes.Sum(node => node.Services.GetRequiredService<StoreHealth>().Commits.SharingCalls.Sum(service => service.Value));
 
     private async Task CompareAsync(bool isMutable, Func<string, string> getHocon, bool sharesStore = false)
     {

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using Mesh.Configuration;
-using Mesh.TypedServices;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.Persistence;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;
@@ -55,8 +57,8 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Task.WhenAll(calls);
 
-        var store = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<NodeStore>();
-        Assert.InRange(Assert.Single(store.Health.Commits.SharingCalls).Value, 2, 21);
+        var health = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<StoreHealth>();
+        Assert.InRange(Assert.Single(health.Commits.SharingCalls).Value, 2, 21);
     }
 
     [Fact]
@@ -128,8 +130,8 @@ public sealed class SharedCommitTests(ITestOutputHelper output)
         var started = Queue(cluster, calls);
         _clock.Advance(TimeSpan.FromSeconds(1));
         await Task.WhenAll(started);
-        var store = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<NodeStore>();
-        return store.Health.Commits.SharingCalls.Sum(service => service.Value);
+        var health = cluster.OwnerOf<ILikes>("post").Services.GetRequiredService<StoreHealth>();
+        return health.Commits.SharingCalls.Sum(service => service.Value);
     }
 
     private Task<MeshTestCluster> StartAsync(Action<MeshBuilder> configure) =>

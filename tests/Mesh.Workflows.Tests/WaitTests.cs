@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Invoking;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 

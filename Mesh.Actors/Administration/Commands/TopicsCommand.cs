@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
-using Mesh.TypedServices;
+using Mesh.MailDelivery;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -25,7 +25,7 @@ internal static class TopicsCommand
     private static IAsyncEnumerable<Output> Run(CommandContext context)
     {
         var node = context.Services.GetRequiredService<IMeshState>().NodeName;
-        var topics = context.Services.GetService<NodeStore>() is { } store ? TopicSnapshot.Of(store.Topics) : [];
+        var topics = context.Services.GetService<NodeTopics>() is { } nodeTopics ? TopicSnapshot.Of(nodeTopics) : [];
         return Output.Only(
             new JsonObject { ["node"] = node, ["topics"] = new JsonArray([.. topics.Select(DocumentOf)]) },
             topics.IsEmpty

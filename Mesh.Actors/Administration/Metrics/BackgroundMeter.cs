@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
-using Mesh.TypedServices;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 
 namespace Mesh.Administration;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics.Metrics;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

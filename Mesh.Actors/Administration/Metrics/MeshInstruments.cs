@@ -1,6 +1,10 @@
 using System.Diagnostics.Metrics;
+using Mesh.Broadcasting;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.Hosting;
 
@@ -15,7 +19,12 @@ internal sealed class MeshInstruments : IHostedService
         ManagedNode node,
         IEnumerable<IRefusingPort> ports,
         DroppedMessages dropped,
-        NodeStore store,
+        StoreConnection connection,
+        StoreHealth health,
+        SendCounts sends,
+        TopicCounts topics,
+        Suspects suspects,
+        ConnectionBudget budget,
         StoreBacklog backlog,
         TypedServiceSet typedServices,
         QueryDispatcher queries,
@@ -23,9 +32,9 @@ internal sealed class MeshInstruments : IHostedService
     {
         RequestMeter.Create(meters.Create(MeshMeters.Requests), node.Router);
         ServiceMeter.Create(meters.Create(MeshMeters.Services), node.Services);
-        StateMeter.Create(meters.Create(MeshMeters.Services), store, backlog);
-        TopicMeter.Create(meters.Create(MeshMeters.Services), store.Topics.Counts);
-        BackgroundMeter.Create(meters.Create(MeshMeters.Services), store.Suspects, store.ConnectionBudget);
+        StateMeter.Create(meters.Create(MeshMeters.Services), connection, health, sends, backlog);
+        TopicMeter.Create(meters.Create(MeshMeters.Services), topics);
+        BackgroundMeter.Create(meters.Create(MeshMeters.Services), suspects, budget);
         LiveMeter.Create(meters.Create(MeshMeters.Services), typedServices);
         QueryMeter.Create(meters.Create(MeshMeters.Services), queries);
         LinkMeter.Create(meters.Create(MeshMeters.Links), node.Plane);

@@ -1,36 +1,38 @@
 using System.Diagnostics.Metrics;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
 /// <summary>Metrics of the state that typed services store.</summary>
 internal static class StateMeter
 {
-    public static void Create(Meter meter, NodeStore store, StoreBacklog backlog)
+    public static void Create(Meter meter, StoreConnection connection, StoreHealth health, SendCounts sends, StoreBacklog backlog)
     {
         meter.CreateObservableCounter(
             "mesh.state.commits",
-            () => store.Health.Commits.All.Select(one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
+            () => health.Commits.All.Select(
+                one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{commit}",
             "Attempts by this node to commit a request's changes to the state store, by outcome.");
         meter.CreateObservableCounter(
             "mesh.state.calls.shared",
-            () => store.Health.Commits.SharingCalls.Select(one => Labels.Of(one.Value, Labels.Service, one.Key)),
+            () => health.Commits.SharingCalls.Select(one => Labels.Of(one.Value, Labels.Service, one.Key)),
             "{call}",
             "Calls that have shared a successful commit with other calls to the same key.");
-        store.Health.Commits.Durations = meter.CreateHistogram(
+        health.Commits.Durations = meter.CreateHistogram(
             "mesh.state.commit.duration",
             "s",
             "Time to commit a request's changes and its reply to the state store.", null, HistogramBuckets.Requests);
-        store.Health.Commits.Sizes = meter.CreateHistogram(
+        health.Commits.Sizes = meter.CreateHistogram(
             "mesh.state.commit.size",
             "By",
             "Size of a request's commit, including state, reminders, messages and the reply.", null, HistogramBuckets.Sizes);
         meter.CreateObservableCounter(
             "mesh.state.sends",
-            () => store.Sends.All.Select(
+            () => sends.All.Select(
                 one => Labels.Of(one.Count, Labels.Service, one.Service, Labels.Outcome, EnumNames.Of(one.Outcome))),
             "{send}",
             "Durable sends from this node, counted for each receiving key, by outcome.");
@@ -61,11 +63,14 @@ internal static class StateMeter
             "s",
             "Time since the oldest late reminder was due.");
         meter.CreateObservableGauge(
-            "mesh.state.store.up", () => UpOf(store), "{state}", "Whether the state store accepts writes from this node: 1 or 0.");
+            "mesh.state.store.up",
+            () => MeasureUp(connection, health),
+            "{state}",
+            "Whether the state store accepts writes from this node: 1 or 0.");
     }
 
-    private static IEnumerable<Measurement<int>> UpOf(NodeStore store) =>
-        store.Connection.IsOpen ? [new(store.Health.CheckError is null && store.Health.RequestError is null ? 1 : 0)]
-        : store.Connection.WaitReason is not null ? [new(0)]
+    private static IEnumerable<Measurement<int>> MeasureUp(StoreConnection connection, StoreHealth health) =>
+        connection.IsOpen ? [new(health.CheckError is null && health.RequestError is null ? 1 : 0)]
+        : connection.WaitReason is not null ? [new(0)]
         : [];
 }

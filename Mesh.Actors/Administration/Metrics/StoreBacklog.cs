@@ -1,8 +1,9 @@
+using Mesh.MailDelivery;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -10,7 +11,7 @@ namespace Mesh.Administration;
 /// The messages and reminders that wait in the store, counted when somebody asks for them, and at most every 10 s. The nodes that sweep for a
 /// service count for it: most of the time that is one. Thread-safe.
 /// </summary>
-internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshView> view)
+internal sealed class StoreBacklog(NodeContext node, StoreConnection connection, SweepTakeovers takeovers, Func<MeshView> view)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
@@ -42,7 +43,7 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
     private IReadOnlyList<Backlog>? GetRecentCounts()
     {
         var (now, askedAt) = (node.Clock.Monotonic(), Volatile.Read(ref _askedAt));
-        if (store.Connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
+        if (connection.IsOpen && (askedAt == long.MinValue || now.Ticks - askedAt >= Interval.Ticks)
             && Interlocked.CompareExchange(ref _askedAt, now.Ticks, askedAt) == askedAt)
         {
             _ = CountAsync(now);
@@ -56,14 +57,15 @@ internal sealed class StoreBacklog(NodeContext node, NodeStore store, Func<MeshV
     private IEnumerable<string> Services()
     {
         var members = view();
-        return members.Self?.Services.Where(service => SweepRules.IsFirst(service, node.Name, members) || store.SweepTakeovers.IsActive(service)) ?? [];
+        return members.Self?.Services.Where(service => SweepRules.IsFirst(service, node.Name, members) || takeovers.IsActive(service))
+            ?? [];
     }
 
     private async Task CountAsync(TimeSpan now)
     {
         try
         {
-            var open = store.Store;
+            var open = connection.Store;
             var counts = await open.Jobs.RunAsync(StoreJobs.BacklogCount, () => open.Archive.CountAsync(node.Clock.GetUtcNow()))
                 .ConfigureAwait(false);
             _last = new(counts, now);

@@ -1,7 +1,8 @@
 using Mesh.Inspection;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Remoting;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -20,7 +21,8 @@ internal static class TelemetryServices
         services.AddSingleton(provider =>
         {
             var node = provider.GetRequiredService<ManagedNode>();
-            return new StoreBacklog(node.Context, provider.GetRequiredService<NodeStore>(), () => node.State.View);
+            var connection = provider.GetRequiredService<StoreConnection>();
+            return new StoreBacklog(node.Context, connection, provider.GetRequiredService<SweepTakeovers>(), () => node.State.View);
         });
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IHostedService, MeshInstruments>());
     }

@@ -1,6 +1,6 @@
 using System.Diagnostics.Metrics;
+using Mesh.Broadcasting;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

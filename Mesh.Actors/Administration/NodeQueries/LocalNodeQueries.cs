@@ -2,7 +2,6 @@ using System.Text.Json;
 using Mesh.Inspection;
 using Mesh.Routing;
 using Mesh.Transport;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -11,7 +10,8 @@ internal static class LocalNodeQueries
 {
     /// <summary>One handler for each of <see cref="NodeQueryKinds"/>.</summary>
     public static IEnumerable<NodeQueryHandler.Handler> Of(
-        ManagedNode node, Func<IEnumerable<CertificateExpiry>> certificates, Func<Audit> audit, Func<NodeStore?> store) =>
+        ManagedNode node, Func<IEnumerable<CertificateExpiry>> certificates, Func<Audit> audit, Func<StoreAnswer> describeStore,
+        JsonSerializerOptions json) =>
     [
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Opinions, (_, _) => OpinionsAnswer.Of(node.State)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Services, (_, _) => ServicesOf(node.Router)),
@@ -20,19 +20,15 @@ internal static class LocalNodeQueries
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Drain, (question, _) => Drain(node, audit(), question)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Traffic, (_, _) => TrafficAnswer.Of(node)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Busiest, (question, _) => BusiestKeysAnswer.Of(node.Services, question)),
-        NodeQueryHandler.Handler.Of(NodeQueryKinds.Methods, (question, _) =>
-            MethodsAnswer.Of(node.Services, question, store()?.Json ?? ContractJson.Options)),
+        NodeQueryHandler.Handler.Of(NodeQueryKinds.Methods, (question, _) => MethodsAnswer.Of(node.Services, question, json)),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Certificates, (_, _) => new CertificatesAnswer([.. certificates()], node.Context.Clock.GetUtcNow())),
-        NodeQueryHandler.Handler.Of(NodeQueryKinds.Store, (_, _) => StoreOf(store())),
+        NodeQueryHandler.Handler.Of(NodeQueryKinds.Store, (_, _) => describeStore()),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.Voters, (query, _) => query.IsValid() ? node.Voters.Answer(query.Question) : throw new JsonException()),
         NodeQueryHandler.Handler.Of(NodeQueryKinds.History, (question, _) => HistoryAnswer.Of(node, question)),
     ];
 
     private static ServicesAnswer ServicesOf(RequestRouter router) => new(
         [.. router.Routes.Services.Keys.Order(StringComparer.Ordinal).Take(ServicesAnswer.MaxNames)]);
-
-    private static StoreAnswer StoreOf(NodeStore? store) =>
-        store is { Health.MayBeLost: true } ? new(IsLost: true) : new(IsLost: false, TakesWrites: store is { Connection.IsOpen: true });
 
     private static DrainAnswer Drain(ManagedNode node, Audit audit, DrainQuery question)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Mesh.TypedServices;
+using Mesh.Broadcasting;
+using Mesh.MailDelivery;
 
 namespace Mesh.Administration;
 
@@ -23,7 +24,7 @@ internal sealed record TopicSnapshot(string Name, ImmutableArray<string> ByContr
     public static ImmutableArray<TopicSnapshot> Of(NodeTopics topics)
     {
         var (subscriptions, counts) = (topics.Subscribers.All.ToLookup(one => one.Topic), topics.Counts.Read());
-        var transient = topics.Transient?.Topics.InCluster ?? [];
+        var transient = topics.Transient.Topics.InCluster;
         return
         [
             .. subscriptions.Select(topic => topic.Key).Union(counts.Keys).Union(transient).Order(StringComparer.Ordinal)

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

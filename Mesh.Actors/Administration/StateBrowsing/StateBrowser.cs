@@ -1,9 +1,13 @@
 using System.Collections.Immutable;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Membership;
+using Mesh.Persistence;
+using Mesh.Querying;
 using Mesh.Storage;
+using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -38,10 +42,10 @@ internal sealed class StateBrowser(IServiceProvider services)
     /// <summary>Returns the members that a query on this node can use. A service that this node does not offer has none.</summary>
     public Task<ImmutableArray<IndexSummary>> ListIndexesAsync(string service, CancellationToken cancellationToken) =>
         ReadAsync<ImmutableArray<IndexSummary>>(
-            async (node, deadline) =>
+            async (store, deadline) =>
             {
                 var members = services.GetRequiredService<QueryDispatcher>().Find(service)?.Queries?.Indexes.Queryable.ToArray() ?? [];
-                var statuses = members.Length == 0 ? [] : await node.Store.Indexes.Tables.ListAsync(service).WaitAsync(deadline);
+                var statuses = members.Length == 0 ? [] : await store.Indexes.Tables.ListAsync(service).WaitAsync(deadline);
                 return [.. members.Select(member => IndexSummary.Create(member, statuses))];
             },
             cancellationToken);
@@ -49,10 +53,10 @@ internal sealed class StateBrowser(IServiceProvider services)
     /// <summary>Returns a page of keys; see <see cref="OperatorQueries.RunAsync"/>.</summary>
     public Task<KeyList> ListKeysAsync(string service, QueryDocument query, string? conditions, CancellationToken cancellationToken) =>
         ReadAsync(
-            async (node, deadline) =>
+            async (_, deadline) =>
             {
-                var dispatcher = services.GetRequiredService<QueryDispatcher>();
-                var page = await OperatorQueries.RunAsync(dispatcher, node, service, query with { Limit = PageSize }, conditions, deadline);
+                var queries = services.GetRequiredService<OperatorQueries>();
+                var page = await queries.RunAsync(service, query with { Limit = PageSize }, conditions, deadline);
                 return new KeyList(
                     [.. page.GetProperty("items").EnumerateArray().Select(ToPreview)], page.GetProperty("continuationToken").GetString());
             },
@@ -60,9 +64,9 @@ internal sealed class StateBrowser(IServiceProvider services)
 
     /// <summary>Returns what is stored for a key; null if nothing is.</summary>
     public Task<KeyDetails?> ReadKeyAsync(string service, string key, CancellationToken cancellationToken) => ReadAsync(
-        async (node, deadline) =>
+        async (store, deadline) =>
         {
-            var view = await StoredKeyView.ReadAsync(node.Store, CreateKey(service, key), PageSize, deadline);
+            var view = await StoredKeyView.ReadAsync(store, CreateKey(service, key), PageSize, deadline);
             return view is null ? null : KeyDetails.Create(view);
         },
         cancellationToken);
@@ -70,7 +74,7 @@ internal sealed class StateBrowser(IServiceProvider services)
     /// <summary>Returns a page of one of the collections that <see cref="ReadKeyAsync"/> has listed.</summary>
     public Task<EntryList> ListEntriesAsync(
         string service, string key, string collection, EntryCursor cursor, CancellationToken cancellationToken) => ReadAsync(
-        async (node, deadline) =>
+        async (store, deadline) =>
         {
             if (cursor.Entry is not null && EntryKeys.Validate(cursor.Entry) is { } error)
             {
@@ -80,7 +84,7 @@ internal sealed class StateBrowser(IServiceProvider services)
             var readsDown = cursor.IsDescending != cursor.IsBackward;
             var range = cursor.Entry is null ? TextRange.All : TextRange.All.Skip(cursor.Entry, readsDown);
             var read = new EntryRead(CreateKey(service, key), collection, range, readsDown, PageSize + 1);
-            var page = await node.Store.Collections.ReadAsync(read, deadline);
+            var page = await store.Collections.ReadAsync(read, deadline);
             var entries = page.Entries.Take(PageSize).Select(entry => new KeyPreview(entry.Key, Excerpts.FromValue(entry.Value)));
             var hasPassedEntries = cursor.Entry is not null;
             return cursor.IsBackward
@@ -103,27 +107,28 @@ internal sealed class StateBrowser(IServiceProvider services)
         return result.Fault() is { } error ? throw BoundQuery.Invalid(error) : result;
     }
 
-    private NodeStore GetStore() => services.GetService<NodeStore>() is { Connection.IsOpen: true, Store.HasArchive: true } node
-        ? node
+    private StateStore GetStore() => services.GetService<StoreConnection>() is { IsOpen: true, Store: { HasArchive: true } store }
+        ? store
         : throw MeshException.Refused(NoStore, StoreAccess.DescribeMissingStore(services, "open the dashboard of"));
 
-    private async Task<T> ReadAsync<T>(Func<NodeStore, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
+    private async Task<T> ReadAsync<T>(Func<StateStore, CancellationToken, Task<T>> read, CancellationToken cancellationToken)
     {
-        var node = GetStore();
-        using var deadline = new StoreDeadline(node.Clock, Timeout, cancellationToken);
+        var store = GetStore();
+        var node = services.GetRequiredService<NodeContext>();
+        using var deadline = new StoreDeadline(node.RequestClock, Timeout, cancellationToken);
         try
         {
-            return await read(node, deadline.OrStopped);
+            return await read(store, deadline.OrStopped);
         }
         catch (Exception exception) when (exception is DatabaseException or StoreUnavailableException or StoreRefusedException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            throw MeshException.Refused(StoreUnavailable, $"Cannot read from the store of {node.NodeName}: {exception.Message}");
+            throw MeshException.Refused(StoreUnavailable, $"Cannot read from the store of {node.Name}: {exception.Message}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             throw MeshException.Refused(
-                StoreUnavailable, $"Cannot read from the store of {node.NodeName}: it did not answer within {Timeout.TotalSeconds} seconds.");
+                StoreUnavailable, $"Cannot read from the store of {node.Name}: it did not answer within {Timeout.TotalSeconds} seconds.");
         }
     }
 }

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

@@ -1,6 +1,6 @@
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

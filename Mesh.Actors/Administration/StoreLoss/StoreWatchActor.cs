@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Mesh.Capabilities;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 
@@ -21,7 +22,9 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(6);
 
     private readonly NodeContext _node;
-    private readonly NodeStore _store;
+    private readonly StoreConnection _connection;
+    private readonly StoreHealth _health;
+    private readonly bool _trustsLease;
     private readonly TimeSpan _interval;
     private readonly Quorum _voters;
     private readonly INodeQueryClient _queryClient;
@@ -36,7 +39,9 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     private bool _isAsking;
 
     /// <param name="node">The node's name, clock and log.</param>
-    /// <param name="store">The store.</param>
+    /// <param name="connection">The store.</param>
+    /// <param name="health">Checks the store.</param>
+    /// <param name="trustsLease">Whether reads continue while the store accepts no writes.</param>
     /// <param name="interval">The time between two checks.</param>
     /// <param name="voters">The voters.</param>
     /// <param name="queryClient">Queries the other nodes.</param>
@@ -45,7 +50,9 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     /// <param name="publish">Receives all alarms of this kind whenever they change.</param>
     public StoreWatchActor(
         NodeContext node,
-        NodeStore store,
+        StoreConnection connection,
+        StoreHealth health,
+        bool trustsLease,
         TimeSpan interval,
         Quorum voters,
         INodeQueryClient queryClient,
@@ -53,7 +60,8 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         Action<StoreFault?> setFault,
         Action<ImmutableArray<Alarm>> publish)
     {
-        (_node, _store, _interval, _voters, _queryClient) = (node, store, interval, voters, queryClient);
+        (_node, _interval, _voters, _queryClient) = (node, interval, voters, queryClient);
+        (_connection, _health, _trustsLease) = (connection, health, trustsLease);
         (_leave, _setFault, _publish) = (leave, setFault, publish);
         _findings = new(node);
         Receive<MeshView>(view => _view = view);
@@ -69,10 +77,10 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
 
     private void OnCheck()
     {
-        if (!_isAsking && _store.Connection.IsOpen)
+        if (!_isAsking && _connection.IsOpen)
         {
             _isAsking = true;
-            _checked = _store.Store;
+            _checked = _connection.Store;
             AskAsync(_view).PipeTo(Self);
         }
     }
@@ -81,7 +89,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     {
         var began = _node.Clock.Monotonic();
         using var timeout = new CancellationTokenSource(CheckTimeout, _node.Clock);
-        if (await _store.Health.CheckAsync(timeout.Token).ConfigureAwait(false))
+        if (await _health.CheckAsync(timeout.Token).ConfigureAwait(false))
         {
             return Reached.Instance;
         }
@@ -109,11 +117,11 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
     {
         _isAsking = false;
         _checked?.Jobs.Reset();
-        var reason = _store.Health.CheckError?.TrimEnd('.');
+        var reason = _health.CheckError?.TrimEnd('.');
         if (!facts.OthersDoBetter)
         {
             _worseSince = null; // its keys would be no better off elsewhere
-            var requests = _store.Authority.TrustsLease ? "change" : "read or change";
+            var requests = _trustsLease ? "change" : "read or change";
             Publish(new($"the state store is not accepting writes: {reason}. Requests that {requests} state fail.", OthersDoBetter: false));
             return;
         }
@@ -153,7 +161,7 @@ internal sealed class StoreWatchActor : ReceiveActor, IWithTimers
         }
         else if (_published is null)
         {
-            _node.Log.StoreTakesNoWrites(_store.Health.CheckError ?? "");
+            _node.Log.StoreTakesNoWrites(_health.CheckError ?? "");
         }
     }
 

@@ -1,5 +1,7 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Mesh.Capabilities;
+using Mesh.Querying;
 using Mesh.TypedServices;
 
 namespace Mesh.Administration;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
+using Mesh.Invoking;
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

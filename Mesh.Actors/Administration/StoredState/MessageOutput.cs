@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Mesh.Capabilities;
 using Mesh.Inspection;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

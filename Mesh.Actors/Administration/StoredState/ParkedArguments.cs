@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Mesh.Capabilities;
 using Mesh.Inspection;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

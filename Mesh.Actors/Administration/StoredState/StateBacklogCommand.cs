@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Mesh.Inspection;
 using Mesh.Storage;
-using Mesh.TypedServices;
+using Mesh.Telemetry;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
 
@@ -20,7 +20,7 @@ internal static class StateBacklogCommand
     private static async IAsyncEnumerable<Output> RunAsync(CommandContext context)
     {
         var archive = StoreAccess.StoreOf(context).Archive;
-        var services = await archive.CountAsync(context.Services.GetRequiredService<NodeStore>().Clock.GetUtcNow());
+        var services = await archive.CountAsync(context.Services.GetRequiredService<NodeContext>().RequestClock.GetUtcNow());
         var workflows = new Dictionary<string, WorkflowBacklog>();
         var errors = new List<string>(); // they must not hide the other counts
         if (context.Services.GetService<IWorkflowBacklogs>() is { } backlogs)

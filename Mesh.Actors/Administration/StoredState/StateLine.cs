@@ -2,10 +2,10 @@ using System.Buffers;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Identity;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

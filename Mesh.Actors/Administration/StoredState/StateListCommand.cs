@@ -40,9 +40,7 @@ internal static class StateListCommand
             ContinuationToken = arguments.Value("after"),
             Count = arguments.Has("total"),
         };
-        var result = await context.UseStoreAsync(_ => OperatorQueries.RunAsync(
-            context.Services.GetRequiredService<QueryDispatcher>(),
-            context.Services.GetRequiredService<NodeStore>(),
+        var result = await context.UseStoreAsync(_ => context.Services.GetRequiredService<OperatorQueries>().RunAsync(
             arguments.Required("service"),
             query,
             arguments.Value("where"),

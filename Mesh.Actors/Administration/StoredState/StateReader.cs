@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Administration;
 

@@ -1,8 +1,9 @@
 using System.Text.Json.Nodes;
 using Mesh.Identity;
 using Mesh.Inspection;
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -47,11 +48,11 @@ internal static class StateUnsubscribeCommand
                 + "Repeat the command with --yes to confirm.");
         }
 
-        var store = context.Services.GetRequiredService<NodeStore>();
-        using var giveUp = new CancellationTokenSource(StoreTime, store.Clock);
+        var subscribers = context.Services.GetRequiredService<SubscriberDirectory>();
+        using var timeout = new CancellationTokenSource(StoreTime, context.Services.GetRequiredService<NodeContext>().RequestClock);
         try
         {
-            await store.Topics.Subscribers.RetireAsync(gone, giveUp.Token);
+            await subscribers.RetireAsync(gone, timeout.Token);
         }
         catch (StoreUnavailableException fault)
         {

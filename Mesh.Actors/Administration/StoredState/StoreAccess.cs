@@ -1,7 +1,8 @@
 using System.Globalization;
 using Mesh.Inspection;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Administration;
@@ -16,8 +17,8 @@ internal static class StoreAccess
     /// <summary>Returns the store.</summary>
     /// <exception cref="CommandFailedException">The node has none, or has not opened it yet.</exception>
     public static StateStore StoreOf(CommandContext context) =>
-        context.Services.GetService<NodeStore>() is { Connection.IsOpen: true } node
-            ? node.Store
+        context.Services.GetService<StoreConnection>() is { IsOpen: true } connection
+            ? connection.Store
             : throw new CommandFailedException(DescribeMissingStore(context.Services, "run the command on"));
 
     /// <summary>Asks the store once, and waits for its answer whatever the client does: it may have changed something.</summary>
@@ -47,7 +48,7 @@ internal static class StoreAccess
     public static ParkedSelection SelectParked(this CommandContext context, string service) => new(
         StoreOf(context).Archive.Parked,
         ParkedArguments.ParseFilter(context.Arguments, service),
-        context.Services.GetRequiredService<NodeStore>().Clock);
+        context.Services.GetRequiredService<NodeContext>().RequestClock);
 
     /// <summary>Converts the store's failures during an enumeration into errors of the command.</summary>
     public static async IAsyncEnumerable<T> ExplainFailuresAsync<T>(this IAsyncEnumerable<T> source)
@@ -72,7 +73,7 @@ internal static class StoreAccess
     public static string DescribeMissingStore(IServiceProvider services, string remedy)
     {
         var state = services.GetRequiredService<IMeshState>();
-        if (services.GetService<NodeStore>()?.Connection.WaitReason is { } why)
+        if (services.GetService<StoreConnection>()?.WaitReason is { } why)
         {
             return $"{state.NodeName} is waiting for its store: {why}.";
         }

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Broadcasting;
 
 /// <summary>What a listener reads at one time: a gap, events with consecutive numbers, or a gap and then such events.</summary>
 /// <param name="Missed">The gap before the events; null for none.</param>

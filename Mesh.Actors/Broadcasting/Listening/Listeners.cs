@@ -1,7 +1,8 @@
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>The listeners of a node. It asks each key of a topic for events once, however many listen to it. Thread-safe.</summary>
 /// <param name="send">Asks the keys.</param>

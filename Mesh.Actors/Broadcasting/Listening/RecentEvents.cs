@@ -1,6 +1,7 @@
 using Mesh.Primitives;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>
 /// The last events of the topics' keys that a node has, from which other nodes fetch them for their listeners. Adding one never waits: the
@@ -39,7 +40,7 @@ internal sealed class RecentEvents(TimeProvider clock)
         private bool _isClosed;
 
         /// <summary>Adds an event whose commit holds.</summary>
-        /// <param name="since">See <see cref="TopicState.Since"/>.</param>
+        /// <param name="since">See <see cref="MailDelivery.TopicState.Since"/>.</param>
         /// <param name="live">The event.</param>
         public void Add(long since, LiveEvent live)
         {

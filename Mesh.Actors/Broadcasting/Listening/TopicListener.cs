@@ -1,7 +1,8 @@
 using System.Threading.Channels;
 using Mesh.Primitives;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>One listener of a topic and key, whose events this node polls from the topic's actor, on whatever node that is.</summary>
 /// <remarks>One thread at a time reads; any may end it.</remarks>

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Broadcasting;
 
 /// <summary>The events that the listeners of a node have not read, and when that is too much. Thread-safe.</summary>
 internal sealed class UnreadEvents

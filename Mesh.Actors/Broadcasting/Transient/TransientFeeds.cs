@@ -1,7 +1,8 @@
 using Mesh.Membership;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>The keys of transient topics that are on this node. Thread-safe.</summary>
 internal sealed class TransientFeeds : IDisposable

@@ -4,7 +4,7 @@ using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>Sends the transient events of a node, with one batch in flight for each topic key. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,7 @@
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>The built-in service that takes batches from publishing nodes, and answers the polls of listening nodes.</summary>
 /// <param name="feeds">The topic keys on this node.</param>

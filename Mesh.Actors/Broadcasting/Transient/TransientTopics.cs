@@ -3,7 +3,7 @@ using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Membership;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Broadcasting;
 
 /// <summary>Knows which topics are transient. Thread-safe.</summary>
 /// <remarks>

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Capabilities;
 
 /// <summary>Provides the key of a call, and the <see cref="IMesh"/> for calls to other services.</summary>
 internal sealed class CallFeature : IKeyFeature

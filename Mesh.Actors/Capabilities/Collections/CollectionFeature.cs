@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IStateMap{TKey, TValue}"/>.</summary>
 internal sealed class CollectionFeature : IKeyFeature

@@ -1,8 +1,9 @@
 using System.Reflection;
 using System.Text.Json;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>A constructor parameter of the type <see cref="IStateMap{TKey, TValue}"/>.</summary>
 internal sealed class CollectionParameter(ParameterInfo info)

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Reads the committed entries of one key's collections.</summary>
 /// <exception cref="EntryReadException">From every read.</exception>

@@ -1,7 +1,7 @@
 using System.Runtime.CompilerServices;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>One request's view of its key's collections: the committed entries, overlaid with uncommitted changes. Thread-safe.</summary>
 /// <param name="access">Whether the request may still read or write.</param>
@@ -21,8 +21,8 @@ internal sealed class RequestCollections(RequestAccess access, ICommittedEntries
     /// <summary>The key that the collections belong to.</summary>
     public DurableKey Key { get; init; }
 
-    /// <summary>Reports entries that do not match their types; null only in tests.</summary>
-    public StoredValueCheck? Check { get; init; }
+    /// <summary>Reports entries that do not match their types.</summary>
+    public required StoredValueCheck Check { get; init; }
 
     /// <summary>All uncommitted changes, including those of earlier requests.</summary>
     public CollectionChanges Changes => _changes;

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Converts the keys and values of one collection for one request.</summary>
 internal sealed class StateMap<TKey, TValue>(RequestCollections collections, string name, ValueJson<TValue> json) : IStateMap<TKey, TValue>
@@ -42,13 +43,12 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
         var value = await collections.FindAsync(name, key, cancellationToken).ConfigureAwait(false);
 
         // After a change of the key type, every lookup misses without an error. Any text is a valid string key.
-        if (value is null && typeof(TKey) != typeof(string) && collections.Check is { } check
-            && check.TryBeginKeyCheck(collections.Key.Service, name))
+        if (value is null && typeof(TKey) != typeof(string) && collections.Check.TryBeginKeyCheck(collections.Key.Service, name))
         {
             var entries = collections.EnumerateAsync(name, TextRange.All, isDescending: false, expectedCount: 1, cancellationToken);
             if (await entries.Take(1).AnyAsync(entry => !EntryKeys.IsKey<TKey>(entry.Key), cancellationToken).ConfigureAwait(false))
             {
-                check.OnEntryKeyMismatch(collections.Key, name, typeof(TKey));
+                collections.Check.OnEntryKeyMismatch(collections.Key, name, typeof(TKey));
             }
         }
 
@@ -62,7 +62,7 @@ internal sealed class StateMap<TKey, TValue>(RequestCollections collections, str
             var read = json.Read(value, out var isExactMatch) ?? throw new JsonException("The stored value is null.");
             if (!isExactMatch)
             {
-                collections.Check?.InspectEntry(collections.Key, name, json.Type, value);
+                collections.Check.InspectEntry(collections.Key, name, json.Type, value);
             }
 
             return new(EntryKeys.Parse<TKey>(key), read);

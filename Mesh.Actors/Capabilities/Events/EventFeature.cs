@@ -1,6 +1,7 @@
+using Mesh.Broadcasting;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IEvents"/>. Events and changes of subscriptions leave as messages, in the <see cref="MessagePart"/>.</summary>
 internal sealed class EventFeature : IKeyFeature
@@ -17,7 +18,7 @@ internal sealed class EventFeature : IKeyFeature
 
     private static ParameterFactory Bind(ParameterSite site)
     {
-        var transient = site.Services.GetService<TransientPublisher>();
+        var transient = site.Services.GetRequiredService<TransientPublisher>();
         return (in call) =>
         {
             var work = call.Work;

@@ -1,4 +1,7 @@
-namespace Mesh.TypedServices;
+using Mesh.Broadcasting;
+using Mesh.TypedServices;
+
+namespace Mesh.Capabilities;
 
 /// <summary>The events and subscriptions of one request: messages to the keys of topics. Thread-safe.</summary>
 /// <param name="messages">The request's messages, which these join in their order.</param>
@@ -11,8 +14,8 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
     /// <summary>The request, which keeps transient events until its commit.</summary>
     public required UnitOfWork Work { get; init; }
 
-    /// <summary>Sends transient events; null only in tests.</summary>
-    public TransientPublisher? Transient { get; init; }
+    /// <summary>Sends transient events.</summary>
+    public required TransientPublisher Transient { get; init; }
 
     /// <inheritdoc/>
     public void Publish<T>(T value)
@@ -24,7 +27,7 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
     {
         if (messages.PublishUnlessTransient(key, value) is var (to, json))
         {
-            TransientEventPart.Add(Work, Transient!, to, json);
+            TransientEventPart.Add(Work, Transient, to, json);
         }
     }
 
@@ -33,7 +36,7 @@ internal sealed class RequestEvents(MessageRecorder messages, RequestSubscriptio
         where T : notnull
     {
         var to = TopicKey.Checked(Topic.Taken<T>(contract.Json).Name, key);
-        if (Transient?.Topics.IsDeclared(to.Topic) == true)
+        if (Transient.Topics.IsDeclared(to.Topic))
         {
             throw new ArgumentException(
                 $"Cannot subscribe to '{to.Topic}', because the topic is transient, and its events reach only listeners. Use IMesh.Listen, "

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.Broadcasting;
+
+namespace Mesh.Capabilities;
 
 /// <summary>The transient events of one call, which leave after its commit. Thread-safe.</summary>
 /// <param name="work">The call.</param>

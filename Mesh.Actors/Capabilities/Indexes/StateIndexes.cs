@@ -6,8 +6,9 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The members of a state type that have <see cref="IndexedAttribute"/>. Immutable.</summary>
 internal sealed class StateIndexes

@@ -1,6 +1,7 @@
 using System.Reflection;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Finds methods that look like activation hooks, but never run.</summary>
 /// <remarks>The methods of <see cref="IKeyLifecycle"/> have default implementations, so the compiler accepts any other signature.</remarks>

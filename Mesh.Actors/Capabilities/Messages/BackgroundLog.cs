@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Log events about background work that waits or fails: 2380 to 2399 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class BackgroundLog

@@ -1,6 +1,8 @@
 using System.Text.Json;
+using Mesh.Broadcasting;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Validates and serializes an event that is being published.</summary>
 internal static class EventCheck

@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using Mesh.TypedServices;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Detects an event that would reach a subscriber of this node as another type of the same name. Thread-safe.</summary>
 /// <remarks>

@@ -3,7 +3,7 @@ using Mesh.Contracts;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>A <see cref="KeyState"/> that takes the messages and events of calls that have succeeded.</summary>
 internal interface IKeyOutbox
@@ -27,13 +27,13 @@ internal interface IKeyOutbox
 /// <param name="MaxPayloadBytes">The maximum size of a message.</param>
 /// <param name="ValidateReceiver">Returns why a service cannot receive messages; null if it can.</param>
 /// <param name="Json">How arguments are stored.</param>
-/// <param name="GetSendFilters">Returns the node's send filters; null only in tests.</param>
+/// <param name="GetSendFilters">Returns the node's send filters, which are created on first use.</param>
 /// <param name="Log">The node's log.</param>
 internal sealed record OutboxSettings(
     int MaxPayloadBytes,
     Func<string, string?> ValidateReceiver,
     JsonSerializerOptions Json,
-    Func<IMeshSendFilter[]>? GetSendFilters,
+    Func<IMeshSendFilter[]> GetSendFilters,
     ThrottledLog Log)
 {
     /// <summary>Checks events against the types that subscribers take; null for no check.</summary>

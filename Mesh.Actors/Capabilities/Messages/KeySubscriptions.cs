@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
+using Mesh.Broadcasting;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// The topic keys to which a key has subscribed. Topic keys know their subscribers; the key records this copy so that

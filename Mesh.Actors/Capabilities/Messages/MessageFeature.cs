@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IMessages"/>.</summary>
 internal sealed class MessageFeature : IKeyFeature

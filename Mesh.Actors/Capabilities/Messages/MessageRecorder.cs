@@ -1,7 +1,9 @@
+using Mesh.Broadcasting;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Takes recorded messages: a key's commit, a transaction of the application, or the inbox.</summary>
 internal interface IMessageDestination
@@ -73,7 +75,7 @@ internal sealed record MessageRecorder(OutboxSettings Settings, IMessageDestinat
     public RequestContext? RunFilters(MeshSendKind kind, string service, string key, string? method = null)
     {
         var context = RequestContext.Merge(AmbientContext.Current, Context);
-        if (Settings.GetSendFilters?.Invoke() is { Length: > 0 } filters)
+        if (Settings.GetSendFilters() is { Length: > 0 } filters)
         {
             var check = new SendCheck(filters, Sender?.Service ?? "", Sender?.Key ?? "") { Json = Settings.Json };
             AmbientContext.Run(context, () => check.Run(kind, service, key, method));

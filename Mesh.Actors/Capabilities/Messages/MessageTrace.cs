@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// The span that has sent a message, as the last of its arguments: <c>"$trace":"00-…-01"</c>, a W3C traceparent. No parameter has such a

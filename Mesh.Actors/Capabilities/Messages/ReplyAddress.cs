@@ -2,8 +2,9 @@ using System.Buffers;
 using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Where the answer to a message goes. The receiver's commit consumes the message and sends the answer, so both happen once.</summary>
 /// <remarks>

@@ -1,6 +1,8 @@
+using Mesh.Broadcasting;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The messages of one request, which leave when its changes are stored. Thread-safe.</summary>
 /// <param name="access">Whether the request may send.</param>

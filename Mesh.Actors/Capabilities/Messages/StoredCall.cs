@@ -4,7 +4,7 @@ using System.Text.Json;
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The call of a message, an event or a reminder, together with what Mesh stores beside its arguments.</summary>
 /// <remarks>

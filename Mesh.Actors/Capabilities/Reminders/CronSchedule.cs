@@ -1,6 +1,6 @@
 using Cronos;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>A cron expression in a time zone. Immutable.</summary>
 /// <remarks>

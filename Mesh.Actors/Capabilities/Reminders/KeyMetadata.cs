@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>What Mesh stores about a key for its own use. The store keeps it in the <see cref="ReminderColumn"/>.</summary>
 /// <remarks>

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The reminders and the <see cref="KeyMetadata"/> of a key, as the store keeps them: together in one column. Immutable.</summary>
 /// <remarks>

@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Provides <see cref="IReminders{T}"/>.</summary>
 internal sealed class ReminderFeature : IKeyFeature

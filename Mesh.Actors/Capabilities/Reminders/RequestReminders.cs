@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The reminders of a key as one request sees and changes them; also the <see cref="IReminders{T}"/> of its service.</summary>
 internal abstract class RequestReminders

@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Finds time zones by name, in any letter case. Thread-safe.</summary>
 /// <remarks>

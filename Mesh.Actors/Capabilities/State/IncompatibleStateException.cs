@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// The stored state of a key and this version of its service do not fit. The request is refused with a text that says what does not fit,

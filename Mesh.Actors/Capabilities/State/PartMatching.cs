@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization.Metadata;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// Matches the parts of a key's state before and after a change, so that members unknown to this build move with their part. A part that is

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <content>
 /// State that is also stored: each request that may change it gets a copy, which replaces the original once it is stored.

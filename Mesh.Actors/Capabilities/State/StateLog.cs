@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Log events about stored state: 2300 to 2329 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class StateLog

@@ -3,8 +3,9 @@ using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Reports stored state that has members which no running version knows, or that approaches the size limit. Thread-safe.</summary>
 /// <param name="node">The node's log, alarms and clock.</param>

@@ -4,8 +4,9 @@ using System.Text.Json.Serialization.Metadata;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Reports stored values, other than state and arguments, that this version reads with empty members. Thread-safe.</summary>
 /// <param name="node">The node's log, alarms and clock.</param>

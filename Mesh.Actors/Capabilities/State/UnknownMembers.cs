@@ -1,8 +1,9 @@
 using System.Buffers;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// Members of stored state that this build's types do not have, wherever they are in it. Another version has written them, and gets them

@@ -1,7 +1,8 @@
 using System.Text.Json.Serialization.Metadata;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// Stored state that does not fit its type in this build. It stays as it is until a method assigns another one, or clears it.

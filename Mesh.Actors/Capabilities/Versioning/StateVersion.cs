@@ -3,8 +3,9 @@ using System.IO.Hashing;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// Identifies a version of a state's type, and which of two may be newer. Nodes publish it in a role, so that others know whether some node

@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The changes of one method call. The key gets all of them or none.</summary>
 /// <remarks>

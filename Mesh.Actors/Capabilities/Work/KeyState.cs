@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The data of one key between its method calls: the key in memory, or a working copy of a stored key.</summary>
 internal abstract class KeyState

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>The method call for which a <see cref="ParameterFactory"/> creates a value.</summary>
 /// <param name="request">The request.</param>

@@ -1,6 +1,7 @@
 using System.Reflection;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Creates the value of a constructor parameter for one method call.</summary>
 internal delegate object? ParameterFactory(in MethodContext call);

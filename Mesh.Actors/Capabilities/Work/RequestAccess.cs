@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>Whether a service may still use what it got for a request. Thread-safe.</summary>
 /// <param name="isReadOnly">Whether the method of the request only reads.</param>

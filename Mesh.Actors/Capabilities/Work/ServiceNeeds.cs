@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>What a node must provide to a service because of a constructor parameter. A value includes the values that it depends on.</summary>
 [Flags]

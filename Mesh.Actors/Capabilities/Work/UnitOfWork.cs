@@ -1,6 +1,7 @@
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Capabilities;
 
 /// <summary>
 /// Everything that one method call or hook changes: the state, and a <see cref="WorkPart"/> for each other feature that the call uses.

@@ -3,12 +3,16 @@ using System.Globalization;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Mesh.Administration;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
 using Mesh.Serialization;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Mesh.Upstreams;
 
 namespace Mesh.Configuration;
@@ -95,6 +99,14 @@ public static class AkkaConfig
     /// <param name="tls">Whether the cluster uses TLS. Either all nodes of a cluster use TLS, or none do.</param>
     public static string AddressOf(HostPort node, bool tls = false) => ControlPlaneAddress.Of(node, tls);
 
+    /// <summary>Returns the name by which replicas compare the classes of their services.</summary>
+    /// <remarks>
+    /// Built-in services must have the same name in every release, whatever their namespace is. Unlike <c>FullName</c>, <c>ToString</c>
+    /// has no assembly versions for the arguments of a generic class.
+    /// </remarks>
+    internal static string GetClassName(Type type) =>
+        type == typeof(TopicService) || type == typeof(TransientTopicService) ? $"Mesh.TypedServices.{type.Name}" : type.ToString();
+
     /// <summary>Only replicas need these roles, because a node with seeds names the cluster that it joins.</summary>
     private static IEnumerable<string> GetApplicationRoles(MeshOptions options, string[] services)
     {
@@ -105,7 +117,7 @@ public static class AkkaConfig
 
         var classes = options.Services
             .Where(service => service.Type is not null && services.Contains(service.Name))
-            .Select(service => (service.Name, ServiceClass.Of(service.Type!)));
+            .Select(service => (service.Name, GetClassName(ServiceClass.Of(service.Type!))));
         return ApplicationMonitor.GetRoles(application, classes);
     }
 

@@ -1,6 +1,7 @@
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Primitives;
-using Mesh.TypedServices;
 
 namespace Mesh.Hosting;
 

@@ -4,9 +4,9 @@ using System.Net;
 using Akka.Configuration;
 using Mesh.Administration;
 using Mesh.Hosting;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Primitives;
-using Mesh.TypedServices;
 using Mesh.Upstreams;
 using Microsoft.Extensions.Logging;
 

@@ -2,10 +2,11 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Mesh.Configuration;
 using Mesh.Identity;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Routing;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Hosting;
 

@@ -1,9 +1,9 @@
 using Mesh.Configuration;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
-using Mesh.TypedServices;
 using Npgsql;
 
 namespace Mesh.Hosting;

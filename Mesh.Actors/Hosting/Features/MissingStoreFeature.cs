@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Mesh.Administration;
+using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Services;
-using Mesh.TypedServices;
 
 namespace Mesh.Hosting;
 

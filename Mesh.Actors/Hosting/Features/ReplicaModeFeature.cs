@@ -1,5 +1,5 @@
 using Mesh.Administration;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 
 namespace Mesh.Hosting;
 

@@ -1,6 +1,6 @@
 using Mesh.Administration;
+using Mesh.Persistence;
 using Mesh.Primitives;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Hosting;
@@ -19,9 +19,13 @@ internal sealed class StoreWatchFeature(ManagedNode node, IServiceProvider servi
     public FeatureActor? DescribeActor(FeatureContext context)
     {
         Action<StoreFault?> setFault = fault => node.State.StoreFault = fault;
-        return services.GetService<NodeStore>() is { Connection.Provider.HealthCheckInterval: { } interval } store
+        var connection = services.GetRequiredService<StoreConnection>();
+        var health = services.GetRequiredService<StoreHealth>();
+        var trustsLease = services.GetRequiredService<KeySettings>().TrustsLease;
+        var voters = node.Plane.Leases.Voters;
+        return connection.Provider?.HealthCheckInterval is { } interval
             ? new(Name, publish => ActorProps.Create(() => new StoreWatchActor(
-                node.Context, store, interval, node.Plane.Leases.Voters, context.Queries, context.Leave, setFault, publish)))
+                node.Context, connection, health, trustsLease, interval, voters, context.Queries, context.Leave, setFault, publish)))
             : null;
     }
 }

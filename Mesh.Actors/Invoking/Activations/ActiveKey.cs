@@ -1,8 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Services;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>
 /// One activation of a key that has live objects, timers or hooks. Runs the key's methods, and keeps these parts consistent with the key's

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.Capabilities;
+
+namespace Mesh.Invoking;
 
 /// <summary>Provides <see cref="ILocal{T}"/>, <see cref="ITimers{T}"/> and <see cref="IKeyActivation"/>.</summary>
 internal sealed class LiveFeature : IKeyFeature

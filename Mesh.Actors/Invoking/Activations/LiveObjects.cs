@@ -1,7 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The live objects of one active key, by type. Thread-safe.</summary>
 internal sealed class LiveObjects(TypedService service, string key, ThrottledLog log) : IRequestServices

@@ -1,4 +1,7 @@
-namespace Mesh.TypedServices;
+using Mesh.Capabilities;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
 
 /// <summary>What one call does with the live objects, the timers and the activation of its key.</summary>
 internal sealed class LivePart : WorkPart, IKeyActivation

@@ -1,7 +1,9 @@
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The changes that one request makes to the timers of its key. Thread-safe.</summary>
 /// <param name="access">Whether the request may make changes.</param>

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>What a timer calls, and when.</summary>
 /// <param name="Payload">The method's name and its arguments.</param>

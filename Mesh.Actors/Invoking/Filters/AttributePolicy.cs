@@ -1,6 +1,6 @@
 using Microsoft.AspNetCore.Authorization;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Combines authorization attributes into a policy, by the rules of ASP.NET Core's authorization middleware.</summary>
 internal static class AttributePolicy

@@ -2,7 +2,7 @@ using System.Text;
 using Mesh.Contracts;
 using Mesh.Membership;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Marks a message whose sender could not evaluate <c>[Authorize]</c>, because its process lacks the receiver's class.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>A message from outside a key, as a policy sees it before the message is stored.</summary>
 internal sealed class SendCall : MeshCall

@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Reads a call's arguments. Those that the method has no parameter for are ignored: newer callers may send more.</summary>
 internal static class ArgumentReader

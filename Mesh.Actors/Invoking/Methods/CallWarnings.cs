@@ -1,7 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Reports calls that do not fit the code of this node. Thread-safe.</summary>
 /// <param name="node">The node's log, alarms and clock.</param>

@@ -1,7 +1,9 @@
 using System.Reflection;
+using Mesh.Capabilities;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Finds what the dependencies of a service take from the request, as far as their constructors show it.</summary>
 /// <remarks>

@@ -1,7 +1,8 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Services;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Runs requests against the state that a key handler provides. Implemented for typed services, actors and topics.</summary>
 internal interface IKeyRequests

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
 
 /// <summary>A request that was matched to a method of the contract, with its arguments deserialized.</summary>
 /// <param name="Method">The method.</param>

@@ -1,7 +1,8 @@
 using System.Runtime.ExceptionServices;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>
 /// Runs the calls of one typed service, except for streams. For each call it creates the service object, invokes the method through the
@@ -27,7 +28,7 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
             return RunFilteredAsync(incoming, request.Context, method, call);
         }
 
-        return instances.NeedDisposal || request.Context is not null || instances.NeedsUnitOfWork(target.State)
+        return instances.NeedsDisposal || request.Context is not null || instances.NeedsUnitOfWork(target.State)
             ? RunUnfilteredAsync(request, method, call, target, cancellationToken)
             : RunDirectly(request, method, call, target.State?.Begin(method.IsReadOnly), cancellationToken);
     }
@@ -110,104 +111,108 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         var changes = instances.BeginChanges(request, target, method.IsReadOnly);
         using var logScope = instances.BeginLogScope(call.Method.Name, request.Key);
         var context = AmbientContext.Begin(request.Context);
+        MethodOutcome outcome;
         try
         {
-            ReadOnlyMemory<byte> result;
             var instance = await instances.CreateAsync(request, changes).ConfigureAwait(false);
             try
             {
                 // The result is serialized before the scoped services that it may refer to are disposed of.
-                result = await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
-                    .ConfigureAwait(false);
+                outcome = new(await method.Call!.InvokeAndSerializeAsync(instance.Service, call.Arguments, call.Format, cancellationToken)
+                    .ConfigureAwait(false));
             }
             finally
             {
                 await instance.DisposeAsync().ConfigureAwait(false);
             }
+        }
+        catch (Exception exception) // FinishAsync answers or rethrows it
+        {
+            outcome = new() { Exception = exception };
+        }
 
-            await PrepareAsync(changes, result, cancellationToken).ConfigureAwait(false);
-            Accept(method, changes, result, cancellationToken);
-            return Reply.With(result);
-        }
-        catch (Exception exception) when (changes?.FindCause(exception) is { } cause)
-        {
-            return AnswerOrThrow(cause, cancellationToken);
-        }
-        catch (Exception exception) when (method.IsAnswer(exception))
-        {
-            return method.ToReply(exception);
-        }
-        finally
-        {
-            await EndAsync(changes, context).ConfigureAwait(false);
-        }
+        return await FinishAsync(method, changes, context, outcome, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<Reply> RunFilteredAsync(IncomingCall incoming, RequestContext? requestContext, PreparedMethod method, MethodCall call)
     {
         using var logScope = instances.BeginLogScope(call.Method.Name, incoming.Key);
         var context = AmbientContext.Begin(requestContext);
+        MethodOutcome outcome;
         try
         {
-            ReadOnlyMemory<byte> result = default;
             try
             {
                 await incoming.RunAsync().ConfigureAwait(false);
-                if (call.Method.ResultType is { } type)
-                {
-                    result = method.Call!.SerializeResult(incoming.GetCheckedResult(type, incoming.HasSucceeded), call.Format);
-                }
+                var result = call.Method.ResultType is { } type
+                    ? method.Call!.SerializeResult(incoming.GetCheckedResult(type, incoming.HasSucceeded), call.Format)
+                    : default;
+                outcome = new(result) { IsFromFilter = !incoming.HasSucceeded, Exception = incoming.Cause };
             }
             finally
             {
                 await incoming.Instance.DisposeAsync().ConfigureAwait(false);
             }
+        }
+        catch (Exception exception) // FinishAsync answers or rethrows it
+        {
+            outcome = new() { Exception = exception };
+        }
 
-            if (incoming.HasSucceeded)
+        return await FinishAsync(method, incoming.Changes, context, outcome, incoming.CancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Takes the changes of a call through the steps of the unit of work, and returns the call's reply.</summary>
+    private async ValueTask<Reply> FinishAsync(
+        PreparedMethod method, CallChanges? changes, AmbientContext? context, MethodOutcome outcome, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (outcome.Exception is null && !outcome.IsFromFilter && changes is not null && Fits(outcome.Result))
             {
-                await PrepareAsync(incoming.Changes, result, incoming.CancellationToken).ConfigureAwait(false);
-                Accept(method, incoming.Changes, result, incoming.CancellationToken);
+                await changes.PrepareAsync(cancellationToken).ConfigureAwait(false);
+                Accept(method, changes, outcome.Result, cancellationToken);
             }
+        }
+        catch (Exception exception) // a part may run the application's code
+        {
+            outcome = new() { Exception = exception };
+        }
 
-            return incoming.Cause is { } hidden ? AnswerOrThrow(hidden, incoming.CancellationToken) : Reply.With(result);
-        }
-        catch (Exception exception) when (incoming.Changes?.FindCause(exception) is { } cause)
+        try
         {
-            return AnswerOrThrow(cause, incoming.CancellationToken);
-        }
-        catch (Exception exception) when (method.IsAnswer(exception))
-        {
-            return method.ToReply(exception);
+            return outcome.Exception is { } failure
+                ? AnswerOrThrow(method, changes, failure, cancellationToken)
+                : Reply.With(outcome.Result);
         }
         finally
         {
-            await EndAsync(incoming.Changes, context).ConfigureAwait(false);
+            var ending = changes?.EndAsync() ?? default;
+            context?.End();
+            await ending.ConfigureAwait(false);
         }
     }
 
-    /// <summary>A method that has run out of time has failed, even if the server has ended its transaction because of that.</summary>
-    private static Reply AnswerOrThrow(Exception cause, CancellationToken cancellationToken)
+    private static Reply AnswerOrThrow(
+        PreparedMethod method, CallChanges? changes, Exception exception, CancellationToken cancellationToken)
     {
-        if (cause is not RolledBackException || cancellationToken.IsCancellationRequested)
+        // A method that has run out of time has failed, even if the server has ended its transaction because of that.
+        var cause = changes?.FindCause(exception);
+        if (cause is RolledBackException rolledBack && !cancellationToken.IsCancellationRequested)
         {
-            ExceptionDispatchInfo.Throw(cause);
+            return rolledBack.Answer;
         }
 
-        return ((RolledBackException)cause).Answer;
-    }
+        if (cause is not null || !method.IsAnswer(exception))
+        {
+            ExceptionDispatchInfo.Throw(cause ?? exception);
+        }
 
-    private static ValueTask EndAsync(CallChanges? changes, AmbientContext? context)
-    {
-        var ending = changes?.EndAsync() ?? default;
-        context?.End();
-        return ending;
+        return method.ToReply(exception);
     }
 
     /// <summary>An oversized result fails the request, so its changes are discarded.</summary>
     private bool Fits(ReadOnlyMemory<byte> result) => result.Length <= maxReplyBytes;
-
-    private ValueTask PrepareAsync(CallChanges? changes, ReadOnlyMemory<byte> result, CancellationToken cancellationToken) =>
-        changes is not null && Fits(result) ? changes.PrepareAsync(cancellationToken) : default;
 
     /// <summary>Hands the changes of a method that has returned to its key.</summary>
     private void Accept(PreparedMethod method, CallChanges? changes, ReadOnlyMemory<byte> result, CancellationToken cancellationToken)
@@ -223,5 +228,14 @@ internal sealed class MethodRunner(ServiceInstances instances, int maxReplyBytes
         }
 
         changes.Accept(); // throws if a read-only method has changed something
+    }
+
+    /// <summary>The serialized result of a method and its filters, or their exception.</summary>
+    private readonly record struct MethodOutcome(ReadOnlyMemory<byte> Result)
+    {
+        public Exception? Exception { get; init; }
+
+        /// <summary>Whether a filter has supplied the result of a method that has not returned. Its changes are then discarded.</summary>
+        public bool IsFromFilter { get; init; }
     }
 }

@@ -1,6 +1,7 @@
 using Mesh.Primitives;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>A stream that a caller reads part by part. One part is read at a time.</summary>
 internal abstract class OpenStream

@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using Mesh.Contracts;
 using Mesh.Routing;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The streams of a service that callers read from this node.</summary>
 /// <remarks>Their number and the time between two parts are limited, so that callers that went away leave nothing behind.</remarks>

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
+using Mesh.Capabilities;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>A method of a service with everything that its calls need, so that a call uses no reflection.</summary>
 internal sealed class PreparedMethod

@@ -1,6 +1,7 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>
 /// A call whose method waits for later commits of its key. The method runs beside the key's turn, as a read-only method does, and makes

@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
 
 /// <summary>Connects a dependency injection scope to the request that it was created for. Empty in any other scope.</summary>
 internal sealed class RequestScope

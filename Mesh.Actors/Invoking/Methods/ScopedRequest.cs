@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.Capabilities;
+
+namespace Mesh.Invoking;
 
 /// <summary>Gives the dependencies of a service the same key, state and calling context as the service's constructor. Thread-safe.</summary>
 /// <param name="instances">Creates the values of the service's parameters.</param>

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>A class that implements a contract, and what its constructor says about how it runs.</summary>
 /// <param name="Contract">What it implements.</param>

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The object that handles one request, with the scope that its dependencies live in.</summary>
 /// <param name="Service">The object.</param>

@@ -1,19 +1,21 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Creates the object that handles a request.</summary>
-/// <param name="service">Its class.</param>
+/// <param name="service">The service's class.</param>
 /// <param name="provider">Supplies what does not come from the request.</param>
 /// <param name="client">Sends the calls of the service.</param>
 /// <param name="clock">The clock of the deadlines.</param>
-internal sealed class ServiceInstances(ServiceClass service, IServiceProvider provider, TypedClient client, TimeProvider clock)
+/// <param name="log">Opens the logging scope of each request.</param>
+internal sealed class ServiceInstances(ServiceClass service, IServiceProvider provider, TypedClient client, TimeProvider clock, ILogger log)
 {
     private readonly ObjectFactory _create = service.Fake is { } fake
         ? (_, _) => fake
@@ -42,23 +44,17 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
 
     public ServiceClass Class => service;
 
-    /// <summary>Whether a request without a key can't be handled.</summary>
-    public bool NeedsKey { get; } = service.Has(ServiceNeeds.Key);
-
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline => client.Pipeline;
 
     /// <summary>The node's root provider.</summary>
     public IServiceProvider Provider => provider;
 
-    /// <summary>Opens the logging scope of each request; null only in tests.</summary>
-    public ILogger? Log { get; init; }
-
     /// <summary>See <see cref="UseRegistration"/>.</summary>
     public bool UsesRegistration => _registeredType is not null;
 
-    /// <summary>Whether something is to be disposed of after a request.</summary>
-    public bool NeedDisposal => _isDisposable || _scopes is not null;
+    /// <summary>Whether the object or its scope must be disposed of after a request.</summary>
+    public bool NeedsDisposal => _isDisposable || _scopes is not null;
 
     /// <summary>Resolves the objects from the container instead of calling their constructor. Call it before the first request.</summary>
     /// <param name="registeredType">The class or the contract.</param>
@@ -70,7 +66,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
     /// method, which keeps the scope out of its caller's execution context.
     /// </summary>
     public IDisposable? BeginLogScope(string method, string? key) =>
-        _scopes is null ? null : Log?.BeginScope(new RequestLogScope(service.Contract.Name, key, method));
+        _scopes is null ? null : log.BeginScope(new RequestLogScope(service.Contract.Name, key, method));
 
     /// <summary>Whether a call can change more than the state of its key.</summary>
     public bool NeedsUnitOfWork(KeyState? state) => state is not null && (_needsUnitOfWork || state.HasMoreThanState);
@@ -127,14 +123,14 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
                 : new ServiceInstance(services.GetRequiredService(_registeredType), IsDisposable: false, scope); // the container owns it
             return new(instance with { Request = scoped });
         }
-        catch (Exception fault)
+        catch (Exception exception)
         {
             scoped.End();
-            return FailAsync(scope, fault);
+            return FailAsync(scope, exception);
         }
     }
 
-    /// <summary>What the constructor takes from the request.</summary>
+    /// <summary>Creates the constructor arguments that belong to the request.</summary>
     private object?[] CreateArguments(in MethodContext call, IServiceProvider? scope = null)
     {
         var arguments = _parameters.Length == 0 ? [] : new object?[_parameters.Length];
@@ -147,15 +143,15 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
         return arguments;
     }
 
-    private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, CallerOf(request));
+    private RequestMesh CreateMesh(in Request request) => new(client, clock.Monotonic() + request.TimeLeft, GetCaller(request));
 
-    private CallingRequest? CallerOf(in Request request) =>
+    private CallingRequest? GetCaller(in Request request) =>
         request is { IsStored: true, AttemptsId: { } id }
             ? new CallingRequest(request.Service, request.Key, request.MayHaveRun, id, clock.GetTimestamp())
             : null;
 
     /// <summary>Disposes of what was created for a constructor that threw, and throws its exception again.</summary>
-    private static async ValueTask<ServiceInstance> FailAsync(AsyncServiceScope scope, Exception fault)
+    private static async ValueTask<ServiceInstance> FailAsync(AsyncServiceScope scope, Exception exception)
     {
         try
         {
@@ -166,7 +162,7 @@ internal sealed class ServiceInstances(ServiceClass service, IServiceProvider pr
             // The constructor's exception is the cause, and the one that helps.
         }
 
-        ExceptionDispatchInfo.Throw(fault);
+        ExceptionDispatchInfo.Throw(exception);
         return default;
     }
 }

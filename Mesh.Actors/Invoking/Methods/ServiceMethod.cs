@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
 
 /// <summary>Invokes one method of a service, and serializes its result. Prepared once, so that a call needs no reflection.</summary>
 /// <remarks>

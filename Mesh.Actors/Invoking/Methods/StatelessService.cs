@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Hosts a service without state: its requests run at the same time.</summary>
 internal sealed class StatelessService<TContract, TService>(TypedService service) : IServiceHandler, ITypedHost

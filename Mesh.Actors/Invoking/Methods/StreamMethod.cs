@@ -1,4 +1,6 @@
-namespace Mesh.TypedServices;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
 
 /// <summary>Opens the streams of one method of a service. Prepared once.</summary>
 internal abstract class StreamMethod

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The call that opened a stream. Filters check only that call, so only the same caller can read further pages.</summary>
 /// <param name="Method">The method.</param>

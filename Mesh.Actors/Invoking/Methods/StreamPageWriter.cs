@@ -1,7 +1,8 @@
 using System.Buffers;
 using System.Text;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Writes a part of a stream, a <see cref="StreamPage{T}"/>: as JSON, or in the format that its caller has asked in.</summary>
 internal abstract class StreamPageWriter<T>

@@ -1,6 +1,8 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>Opens and continues the streams of one typed service.</summary>
 /// <param name="instances">Creates the service objects.</param>

@@ -1,8 +1,9 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The typed services of this node, with their contracts: what a document of its HTTP API describes.</summary>
 /// <param name="services">The services.</param>

@@ -1,9 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Invoking;
 
 /// <summary>The <see cref="IMesh"/> of a node. Sends typed calls like any other request.</summary>
 /// <param name="client">Sends the requests.</param>
@@ -15,17 +18,17 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 {
     private static readonly TimeSpan ShortestDeadline = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>The listeners of the node; null only in tests that have none.</summary>
-    public Listeners? Listeners { get; init; }
+    /// <summary>The listeners of the node.</summary>
+    public required Listeners Listeners { get; init; }
 
-    /// <summary>Sends transient events; null only in tests that have none.</summary>
-    public TransientPublisher? TransientEvents { get; init; }
+    /// <summary>Sends transient events.</summary>
+    public required TransientPublisher TransientEvents { get; init; }
 
-    /// <summary>Sends queries; null only in tests that have none.</summary>
-    public Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>>? SendQuery { get; init; }
+    /// <summary>Sends queries.</summary>
+    public required Func<string, ReadOnlyMemory<byte>, RequestOptions, CancellationToken, ValueTask<RequestResult>> SendQuery { get; init; }
 
-    /// <summary>Stores durable messages; null only in tests. The test kit's client stores them through another node.</summary>
-    public Func<Action<IOutgoingMessages>, SendOptions, RequestContext?, CancellationToken, ValueTask>? SendMessages { get; set; }
+    /// <summary>Stores durable messages. The test kit's client stores them through another node.</summary>
+    public required Func<Action<IOutgoingMessages>, SendOptions, RequestContext?, CancellationToken, ValueTask> SendMessages { get; set; }
 
     /// <summary>The node's filters and context types.</summary>
     public CallPipeline Pipeline { get; init; } = CallPipeline.Empty;
@@ -42,7 +45,7 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
 
     public override ValueTask PublishWithAsync<T>(RequestContext? context, string key, T value, CancellationToken cancellationToken)
     {
-        var publisher = TransientEvents!;
+        var publisher = TransientEvents;
         var (to, serialized) = EventCheck.Serialize(key, value, Json, publisher.MaxPayloadBytes);
         if (!publisher.Topics.IsDeclared(to.Topic))
         {
@@ -70,12 +73,12 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         string service, ReadOnlyMemory<byte> query, RequestOptions options, CancellationToken cancellationToken)
     {
         await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
-        return await SendQuery!(service, query, options, cancellationToken).ConfigureAwait(false);
+        return await SendQuery(service, query, options, cancellationToken).ConfigureAwait(false);
     }
 
     public override ValueTask SendMessagesAsync(
         Action<IOutgoingMessages> write, SendOptions options, RequestContext? context, CancellationToken cancellationToken) =>
-        SendMessages!(write, options, context, cancellationToken);
+        SendMessages(write, options, context, cancellationToken);
 
     /// <summary>Makes a nested call end by the deadline of the request that makes it.</summary>
     /// <param name="options">The settings of the nested call.</param>
@@ -103,13 +106,13 @@ internal sealed class TypedClient(MeshClient client, TimeSpan defaultDeadline, T
         }
 
         await RunningCall.BeforeLeavingAsync().ConfigureAwait(false);
-        await TransientEvents!.PublishAsync(to, serialized, cancellationToken).ConfigureAwait(false);
+        await TransientEvents.PublishAsync(to, serialized, cancellationToken).ConfigureAwait(false);
     }
 
     private async IAsyncEnumerable<MeshEvent<T>> ReadAsync<T>(
         Topic<T> topic, TopicKey key, TopicListenOptions options, [EnumeratorCancellation] CancellationToken cancellation)
     {
-        using var listener = Listeners!.Add(key, options.After);
+        using var listener = Listeners.Add(key, options.After);
         if (options.OnListening is { } onListening && await listener.TryBeginAsync(cancellation).ConfigureAwait(false))
         {
             await onListening().ConfigureAwait(false);

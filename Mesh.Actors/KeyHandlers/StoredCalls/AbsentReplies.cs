@@ -1,8 +1,9 @@
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Finds out in one round trip which of a key's waiting calls have no stored reply. Not thread-safe.</summary>
 /// <remarks>

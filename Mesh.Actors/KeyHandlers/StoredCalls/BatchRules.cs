@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>The limits of a batch of calls that share one commit. Pure.</summary>
 internal static class BatchRules

@@ -1,9 +1,10 @@
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>
 /// Runs the calls that wait for a stored key one at a time, each on a copy of the previous call's result, and commits them together. The
@@ -32,7 +33,7 @@ internal sealed class CallBatch<TState>(
     private readonly HashSet<string> _callNames = new(StringComparer.Ordinal);
     private AbsentReplies? _absentReplies;
     private KeyChanges<TState> _latest = null!; // of the last call that has not thrown
-    private (BatchMember<TState> Member, Task Run)? _joined; // passes a call from JoinAsync to CollectAsync, on the same thread
+    private (BatchMember<TState> Member, Task Run)? _joined; // set only during StartWaitingCall
     private TimeSpan _earliestDeadline = TimeSpan.MaxValue;
     private TimeSpan _latestDeadline = TimeSpan.MinValue;
     private long _bytes; // of messages and replies
@@ -45,9 +46,7 @@ internal sealed class CallBatch<TState>(
 
     public bool IsCommitting => _commit.IsCommitting;
 
-    private NodeStore Store => context.Store;
-
-    private bool ExpectsMore => expected is not null && _commit.Members.Count < expected.Count && expected.IsDue(Store.Clock.Monotonic());
+    private bool ExpectsMore => expected is not null && _commit.Members.Count < expected.Count && expected.IsDue(context.Clock.Monotonic());
 
     /// <summary>Starts the batch with a call whose changes need a commit. Returns that call's answer.</summary>
     public Task<Reply> Start(PendingCall<TState> call)
@@ -61,7 +60,7 @@ internal sealed class CallBatch<TState>(
     /// <summary>Handles the call that the batch has just started through <see cref="SharedTurn.Start"/>.</summary>
     public async ValueTask<Reply> JoinAsync(Request request, CancellationToken cancellationToken)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        using var deadline = context.CreateDeadline(request.TimeLeft);
         var member = new BatchMember<TState>(new(request, deadline, cancellationToken));
         _joined = (member, RunMethodAsync(member.Call));
         return await member.Completion.ConfigureAwait(false);
@@ -70,7 +69,7 @@ internal sealed class CallBatch<TState>(
     private async Task RunAsync()
     {
         BatchMember<TState>? late;
-        using (Store.Clock.CreateTimer(_ => OnTimeUp(), null, BatchRules.MaxTime, Timeout.InfiniteTimeSpan))
+        using (context.Clock.CreateTimer(_ => OnTimeUp(), null, BatchRules.MaxTime, Timeout.InfiniteTimeSpan))
         {
             late = await CollectAsync().ConfigureAwait(false);
         }
@@ -95,7 +94,7 @@ internal sealed class CallBatch<TState>(
 
     private void OnTimeUp()
     {
-        if (Store.Safeguards.IsOn(Safeguard.BatchTimeLimit))
+        if (context.Safeguards.IsOn(Safeguard.BatchTimeLimit))
         {
             _commit.Start();
         }
@@ -122,9 +121,7 @@ internal sealed class CallBatch<TState>(
                 continue;
             }
 
-            _joined = null;
-            _turn.Start(next);
-            if (_joined is not var (member, run))
+            if (StartWaitingCall(next) is not var (member, run))
             {
                 continue;
             }
@@ -149,6 +146,19 @@ internal sealed class CallBatch<TState>(
         return null;
     }
 
+    /// <summary>Starts the method of a waiting call. Returns null if the host has answered the call instead.</summary>
+    /// <remarks>
+    /// The host checks the call's deadline and the lease, and begins its trace span, as for any other call. It then calls the key's handler
+    /// synchronously, which passes the call to <see cref="JoinAsync"/>.
+    /// </remarks>
+    private (BatchMember<TState> Member, Task Run)? StartWaitingCall(KeyedCall call)
+    {
+        _turn.Start(call);
+        var joined = _joined;
+        _joined = null;
+        return joined;
+    }
+
     private bool MayJoin(KeyedCall call)
     {
         // A call without an ID is not idempotent. It must run at most once, but a refused commit would make it run again.
@@ -159,17 +169,17 @@ internal sealed class CallBatch<TState>(
 
         // A second attempt of a call waits for the next turn, where it finds the reply that this batch stores.
         var isRepeated = _callNames.Contains(ParsedRequestId.Parse(id).CallName);
-        var (now, timeLeft) = (Store.Clock.Monotonic(), call.TimeLeft);
+        var (now, timeLeft) = (context.Clock.Monotonic(), call.TimeLeft);
         var (least, most) = (Min(timeLeft, _earliestDeadline - now), Max(timeLeft, _latestDeadline - now));
-        return (!isRepeated || !Store.Safeguards.IsOn(Safeguard.OneAttemptPerBatch))
-            && (BatchRules.AllowsDeadlines(least, most) || !Store.Safeguards.IsOn(Safeguard.SimilarDeadlines));
+        return (!isRepeated || !context.Safeguards.IsOn(Safeguard.OneAttemptPerBatch))
+            && (BatchRules.AllowsDeadlines(least, most) || !context.Safeguards.IsOn(Safeguard.SimilarDeadlines));
     }
 
     /// <summary>Runs the method of a call that has joined, unless an earlier attempt has stored its reply.</summary>
     private async Task RunMethodAsync(PendingCall<TState> call)
     {
         if (runner.NeedsLookup(call)
-            && !await (_absentReplies ??= new(Store.Store, context.Key, _turn))
+            && !await (_absentReplies ??= new(context.Store, context.Key, _turn))
                 .ContainsAsync(call.Id!.Value.Text, call.Deadline).ConfigureAwait(false)
             && await runner.FindEarlierReplyAsync(call).ConfigureAwait(false) is { } earlierReply)
         {
@@ -269,7 +279,7 @@ internal sealed class CallBatch<TState>(
     }
 
     /// <summary>A commit must not start after the call's deadline, because the caller may have read the key to learn the outcome.</summary>
-    private bool HasExpired(PendingCall<TState> call) => call.Deadline.At <= Store.Clock.Monotonic();
+    private bool HasExpired(PendingCall<TState> call) => call.Deadline.At <= context.Clock.Monotonic();
 
     /// <summary>Finishes one call. Returns the state that later calls have seen; null if that state was not stored.</summary>
     private async Task<LoadedState<TState>?> FinishAsync(BatchMember<TState> member, LoadedState<TState> before)

@@ -1,22 +1,24 @@
 using System.Runtime.ExceptionServices;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>
 /// The two steps of a request that may change a stored key: running its method, and committing its changes with its reply.
 /// </summary>
 /// <param name="context">The key.</param>
 /// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
-internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
+/// <param name="storedValues">Reports a stored reply that does not match its type.</param>
+internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox, StoredValueCheck storedValues)
     where TState : class, new()
 {
-    private NodeStore Store => context.Store;
-
     /// <summary>Whether the store must be asked for the reply of an earlier attempt before the method runs.</summary>
     public bool NeedsLookup(PendingCall<TState> call) =>
-        call.Id is not null && call.Request.MayHaveRun && Store.Safeguards.IsOn(Safeguard.StoredReplies);
+        call.Id is not null && call.Request.MayHaveRun && context.Safeguards.IsOn(Safeguard.StoredReplies);
 
     /// <summary>Returns the stored reply of an earlier attempt, or a rejection if the lookup fails; null if the method must run.</summary>
     public async Task<Reply?> FindEarlierReplyAsync(PendingCall<TState> call)
@@ -25,11 +27,11 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         try
         {
             var replyKey = ReplyKey.Create(context.Key, id, request.Payload.Span, isChange: true, request.CallerIdentity);
-            var stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
+            var stored = await context.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
             if (stored is null && id.IsNestedCall) // for other ids, both keys are the same
             {
                 replyKey = ReplyKey.Create(context.Key, id, request.Payload.Span, isChange: false, request.CallerIdentity);
-                stored = await Store.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
+                stored = await context.Store.FindReplyAsync(replyKey.Id, deadline.Token).ConfigureAwait(false);
             }
 
             if (stored is null)
@@ -47,7 +49,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             var reply = StoredReplyFormat.Read(stored.Answer);
             if (reply.Reason == Reason.None && context.Service.Class is { } service)
             {
-                Store.StoredValues?.InspectReply(context.Key, service.Contract, request.Payload.Span, reply.Payload);
+                storedValues.InspectReply(context.Key, service.Contract, request.Payload.Span, reply.Payload);
             }
 
             return reply;
@@ -103,7 +105,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
 
         // Stale state may be why the method has thrown.
         var mustVerify = call.Decision.Action == CommitAction.VerifyState
-            || (call.Exception is not null && !Store.Authority.TrustsLease && !call.CancellationToken.IsCancellationRequested);
+            || (call.Exception is not null && !context.Settings.TrustsLease && !call.CancellationToken.IsCancellationRequested);
         if (mustVerify && await VerifyStateAsync(call, loaded).ConfigureAwait(false) is { } failure)
         {
             return failure;
@@ -132,7 +134,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
         }
 
         // The store refuses a commit before it checks the claim and the version.
-        var stale = result.Outcome == CommitOutcome.Refused && !Store.Authority.TrustsLease
+        var stale = result.Outcome == CommitOutcome.Refused && !context.Settings.TrustsLease
             ? await VerifyStateAsync(call, loaded).ConfigureAwait(false)
             : null;
         return stale ?? StoreReplies.FromCommit(result, call.Reply);
@@ -160,7 +162,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
             HasStarted = hasStarted,
             IsChanged = isChanged,
             Reason = reply.Reason,
-            IsReplyStorable = StoredReplyFormat.CanStore(reply, Store.MaxPayloadBytes),
+            IsReplyStorable = StoredReplyFormat.CanStore(reply, context.Settings.MaxPayloadBytes),
             HasContext = request.Context is not null,
             HasId = call.Id is not null,
             MayHaveRun = request.MayHaveRun,
@@ -180,7 +182,7 @@ internal sealed class CallRunner<TState>(DurableKeyContext<TState> context, Mail
 
     private void StartDueReminders(LoadedState<TState> before, KeyChanges<TState> changes)
     {
-        if (changes.GetColumn() is var column && column != before.Column && column.NextDue <= Store.Clock.GetUtcNow())
+        if (changes.GetColumn() is var column && column != before.Column && column.NextDue <= context.Clock.GetUtcNow())
         {
             mailbox.RequestTurn();
         }

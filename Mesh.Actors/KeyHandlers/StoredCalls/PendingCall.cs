@@ -1,8 +1,9 @@
-using Mesh.Contracts;
 using System.Runtime.ExceptionServices;
+using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>One run of a request that may change a stored key, from the start of its method until its answer is known.</summary>
 internal sealed class PendingCall<TState>(Request request, StoreDeadline deadline, CancellationToken cancellationToken)

@@ -1,15 +1,16 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Runs the requests that only read a stored key. They do not wait in the key's queue. Thread-safe.</summary>
 internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     where TState : class, new()
 {
     private const int MaxAttempts = 4;
-
-    private NodeStore Store => context.Store;
 
     /// <summary>Runs a read-only method against the last committed state.</summary>
     public ValueTask<Reply> ReadAsync(in Request request, CancellationToken cancellationToken)
@@ -30,7 +31,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     /// <summary>Handles <see cref="KeyCalls.Refresh"/>.</summary>
     public async ValueTask<Reply> RefreshAsync(Request request)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping);
+        using var deadline = new StoreDeadline(context.Clock, request.TimeLeft, context.Stopping);
         try
         {
             await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
@@ -45,13 +46,14 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     /// <summary>Returns the state in memory if a read may use it without asking the store or the voters; otherwise null.</summary>
     private LoadedState<TState>? FindReadableState(in Request request)
     {
-        if (Store.Authority.TrustsLease)
+        if (context.Settings.TrustsLease)
         {
             return request.IsConfirmed || !context.Served.NeedsConfirmation ? context.StoredKey.Loaded : null;
         }
 
         var staleReads = context.Served.Definition.StaleReads;
-        return staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && Store.Health.MayBeLost) ? FindRecentState() : null;
+        var mayBeStale = staleReads == StaleReads.Always || (staleReads == StaleReads.DuringOutage && context.Health.MayBeLost);
+        return mayBeStale ? FindRecentState() : null;
     }
 
     private LoadedState<TState>? FindRecentState() => context.StoredKey.FindConfirmedWithin(context.Served.Definition.MaxStaleness);
@@ -60,14 +62,14 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     private async Task<LoadedState<TState>?> LoadOrFindRecentStateAsync(Request request)
     {
         var timeLeft = request.TimeLeft / 2 < ReadRules.Outage ? request.TimeLeft / 2 : ReadRules.Outage;
-        using var deadline = new StoreDeadline(Store.Clock, timeLeft, context.Stopping);
+        using var deadline = new StoreDeadline(context.Clock, timeLeft, context.Stopping);
         var (loaded, rejection) = await context.LoadAsync(request, deadline).ConfigureAwait(false);
         return loaded ?? (rejection.Reason == Reason.StoreUnavailable ? FindRecentState() : null);
     }
 
     private async ValueTask<(LoadedState<TState>? Loaded, Reply Rejection)> LoadAsync(Request request, StoreDeadline deadline)
     {
-        var mayBeStale = !Store.Authority.TrustsLease && context.Served.Definition.StaleReads == StaleReads.DuringOutage
+        var mayBeStale = !context.Settings.TrustsLease && context.Served.Definition.StaleReads == StaleReads.DuringOutage
             && FindRecentState() is not null;
         return mayBeStale && await LoadOrFindRecentStateAsync(request).ConfigureAwait(false) is { } recent
             ? (recent, default)
@@ -76,7 +78,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
 
     private async ValueTask<Reply> LoadAndReadAsync(Request request, CancellationToken cancellationToken)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        using var deadline = context.CreateDeadline(request.TimeLeft);
         var (loaded, rejection) = await LoadAsync(request, deadline).ConfigureAwait(false);
         if (loaded is null)
         {
@@ -93,7 +95,7 @@ internal sealed class ReadProcessor<TState>(DurableKeyContext<TState> context)
     /// </summary>
     private async ValueTask<Reply> ReadWithCollectionsAsync(CommitGate gate, Request request, CancellationToken cancellationToken)
     {
-        using var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        using var deadline = context.CreateDeadline(request.TimeLeft);
         for (var attempt = 1; attempt <= MaxAttempts; attempt++)
         {
             using var pause = attempt > 1 ? gate.JoinPause() : null;

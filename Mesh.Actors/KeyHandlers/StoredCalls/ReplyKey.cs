@@ -5,7 +5,7 @@ using System.Text.Unicode;
 using Mesh.Contracts;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>Identifies the stored reply of a request, so that any node recognizes a repeated request.</summary>
 /// <param name="Id">A hash of the service, the key and the request id. It is cryptographic, because callers choose these texts.</param>

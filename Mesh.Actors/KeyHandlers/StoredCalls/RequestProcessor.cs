@@ -1,26 +1,24 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>
 /// Runs the requests that may change a stored key. A call that is alone gets its own commit. If other calls wait, it starts a
 /// <see cref="CallBatch{TState}"/>, and the key's next calls join that batch.
 /// </summary>
 /// <param name="context">The key.</param>
-/// <param name="mailbox">Runs a reminder that is already due when a request commits it.</param>
-internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context, MailboxProcessor<TState> mailbox)
+/// <param name="runner">Runs and commits calls.</param>
+internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context, CallRunner<TState> runner)
     where TState : class, new()
 {
-    private readonly CallRunner<TState> _runner = new(context, mailbox);
     private volatile CallBatch<TState>? _batch; // has the key's turn
     private ExpectedCalls? _expected; // null unless the key's last commit was shared
 
     /// <summary>Whether a shared commit is in progress, possibly while the method of a later call waits for it.</summary>
     public bool IsCommittingBatch => _batch is { IsCommitting: true };
-
-    private NodeStore Store => context.Store;
 
     /// <summary>
     /// Actors and topics have no class. A participant, such as a transaction of the application, belongs to one call's commit.
@@ -39,7 +37,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
     /// <summary>Is not an async method, because a state machine would hold a second copy of the request.</summary>
     private ValueTask<Reply> RunAsync(in Request request, bool mayStartBatch, CancellationToken cancellationToken)
     {
-        var deadline = new StoreDeadline(Store.Clock, request.TimeLeft, context.Stopping, Store.Deadlines);
+        var deadline = context.CreateDeadline(request.TimeLeft);
         return RunAsync(new(request, deadline, cancellationToken), mayStartBatch);
     }
 
@@ -52,24 +50,24 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return rejection;
         }
 
-        if (_runner.NeedsLookup(call) && await _runner.FindEarlierReplyAsync(call).ConfigureAwait(false) is { } earlierReply)
+        if (runner.NeedsLookup(call) && await runner.FindEarlierReplyAsync(call).ConfigureAwait(false) is { } earlierReply)
         {
             return earlierReply;
         }
 
-        await _runner.RunMethodAsync(call, loaded, context.BeginChanges(loaded, deadline)).ConfigureAwait(false);
+        await runner.RunMethodAsync(call, loaded, context.BeginChanges(loaded, deadline)).ConfigureAwait(false);
 
         // A call that needs no commit starts no batch, so that it does not wait for the store because of later calls.
         var reply = mayStartBatch && call.Decision.Action == CommitAction.Commit && TryStartBatch(call, loaded) is { } shared
             ? new(shared)
-            : _runner.FinishAsync(call, loaded);
+            : runner.FinishAsync(call, loaded);
         return await reply.ConfigureAwait(false);
     }
 
     /// <summary>Returns the call's answer if the call has started a batch; null if it must commit alone.</summary>
     private Task<Reply>? TryStartBatch(PendingCall<TState> call, LoadedState<TState> loaded)
     {
-        if (_expected is not null && !_expected.IsDue(Store.Clock.Monotonic()))
+        if (_expected is not null && !_expected.IsDue(context.Clock.Monotonic()))
         {
             _expected = null;
         }
@@ -90,7 +88,7 @@ internal sealed class RequestProcessor<TState>(DurableKeyContext<TState> context
             return null;
         }
 
-        var batch = _batch = new(context, _runner, loaded, _expected)
+        var batch = _batch = new(context, runner, loaded, _expected)
         {
             RunAlone = (request, cancellationToken) => RunAsync(request, mayStartBatch: false, cancellationToken),
             OnEnded = expected => (_expected, _batch) = (expected, null),

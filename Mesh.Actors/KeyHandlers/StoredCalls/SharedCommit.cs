@@ -1,8 +1,9 @@
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.KeyHandlers;
 
 /// <summary>
 /// The calls that share one commit. Takes calls until the commit starts, and answers them when it has ended. Thread-safe.
@@ -41,9 +42,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
     /// Whether nothing was stored, for a reason that may lie with one call: its data, or its deadline. The calls have no answers then.
     /// </summary>
     public bool MustSeparate => (Result.Outcome is CommitOutcome.Refused or CommitOutcome.Unavailable)
-        && Store.Safeguards.IsOn(Safeguard.SplitRefusedBatch);
-
-    private NodeStore Store => context.Store;
+        && context.Safeguards.IsOn(Safeguard.SplitRefusedBatch);
 
     /// <summary>Adds a call whose method has ended; false if the commit has started.</summary>
     public bool TryAdd(BatchMember<TState> member)
@@ -58,7 +57,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
             _members.Add(member);
         }
 
-        if (member.Call.Decision.Action != CommitAction.Commit && !Store.Safeguards.IsOn(Safeguard.RepliesAwaitBatch))
+        if (member.Call.Decision.Action != CommitAction.Commit && !context.Safeguards.IsOn(Safeguard.RepliesAwaitBatch))
         {
             member.AnswerWithOutcome();
         }
@@ -104,12 +103,12 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
 
     async ValueTask IEarlierCalls.CommitAsync()
     {
-        if (!Store.Safeguards.IsOn(Safeguard.CommitBeforeCalls))
+        if (!context.Safeguards.IsOn(Safeguard.CommitBeforeCalls))
         {
             return;
         }
 
-        await RunAsync(Store.Store.Resumption).ConfigureAwait(false);
+        await RunAsync(context.Store.Resumption).ConfigureAwait(false);
         if (Result.Outcome != CommitOutcome.Committed)
         {
             throw new InvalidOperationException(
@@ -126,7 +125,7 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
             var changes = KeyChanges<TState>.Merge([.. calls.Where(call => call.Exception is null).Select(call => call.Changes!)]);
             StoredReply[] replies = [.. calls.Select(call => call.StoredReply).OfType<StoredReply>()];
             var deadline = calls.MinBy(call => call.Deadline.At)!.Deadline;
-            var startedAt = Store.Clock.Monotonic();
+            var startedAt = context.Clock.Monotonic();
             Result = await runner.CommitTogetherAsync(loaded, changes, replies, deadline).ConfigureAwait(false);
             if (Result.Outcome == CommitOutcome.Committed)
             {
@@ -152,14 +151,14 @@ internal sealed class SharedCommit<TState>(DurableKeyContext<TState> context, Ca
 
     private void OnCommitted(KeyChanges<TState> changes, TimeSpan startedAt)
     {
-        var (commitTime, waiting) = (Store.Clock.Monotonic() - startedAt, context.Served.WaitingCount);
+        var (commitTime, waiting) = (context.Clock.Monotonic() - startedAt, context.Served.WaitingCount);
         Committed = loaded.Apply(changes);
         if (_members.Count > 1)
         {
-            Store.Health.Commits.AddShared(context.Key.Service, _members.Count);
+            context.Health.Commits.AddShared(context.Key.Service, _members.Count);
         }
 
         _members.ForEach(member => member.AnswerWithOutcome());
-        Expected = ExpectedCalls.After(_members.Count, waiting, commitTime, Store.Clock.Monotonic());
+        Expected = ExpectedCalls.After(_members.Count, waiting, commitTime, context.Clock.Monotonic());
     }
 }

@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>One key's access to the node's places for running suspects. Only the key's mailbox turn may enter and exit.</summary>
 /// <param name="suspects">The node's calls that may have crashed a process.</param>

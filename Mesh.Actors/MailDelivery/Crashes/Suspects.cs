@@ -1,7 +1,8 @@
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Limits the suspects that run on a node, by <see cref="SuspectRules"/>. A suspect is a message or reminder that may have crashed a

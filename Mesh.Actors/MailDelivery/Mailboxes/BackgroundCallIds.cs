@@ -2,10 +2,13 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Creates the request ids under which messages and reminders run. Every attempt has the same id, so a nested call that has already
@@ -38,7 +41,7 @@ internal static class BackgroundCallIds
 
         var originId = GetOriginId(key, callName, reminder);
         var marker = reminder.Id?.ToString() ?? JsonSerializer.Serialize(reminder.Due, ContractJson.Options);
-        using var deadline = new StoreDeadline(clock, MailRules.LoadTime, default);
+        using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Load, default);
         await store.NoteReminderAsync(originId, key, marker, deadline.Token).ConfigureAwait(false);
         return ParsedRequestId.FormatBackgroundCall(callName, new CallOrigin(null, originId).ToString());
     }

@@ -1,7 +1,8 @@
 using Mesh.Contracts;
 using Mesh.Services;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// The system calls that every stored key answers. No method of a contract can have their names. They are harmless from any caller.

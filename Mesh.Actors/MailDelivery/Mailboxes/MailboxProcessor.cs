@@ -1,23 +1,23 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Runs the background work of a stored key in mailbox turns: its messages, its due reminders and its expiry.</summary>
 /// <remarks>Most keys never have background work, so the parts that do it are created on first use.</remarks>
-internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context)
+internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context, MailboxFactory factory)
     where TState : class, new()
 {
     /// <summary>A turn has nothing left to do when a step for reminders and a step for messages have both found no work.</summary>
     private const int IdleStepsToFinish = 2;
 
     private MailboxTurns? _turns; // any thread may create it
-    private Processors? _processors; // created by the first turn; turns never overlap
+    private MailProcessors<TState>? _processors; // created by the first turn; turns never overlap
 
     /// <summary>Whether the key waits for a turn, or for its place among the suspects. Thread-safe.</summary>
     public bool IsWaiting => Volatile.Read(ref _turns) is { HasTurn: true } || _processors is { SuspectGate.IsWaiting: true };
-
-    private NodeStore Store => context.Store;
 
     private MailboxTurns Turns => Volatile.Read(ref _turns) ?? CreateTurns();
 
@@ -29,7 +29,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public MailboxTake? TryReserveTake()
     {
         var canStart = MayTakeAhead && !context.UsesTables && !IsWaiting && context.Served.IsIdle && context.Served.IsHere
-            && Store.Connection.Sharing.RunsMail(context.Key.Service);
+            && context.Connection.Sharing.RunsMail(context.Key.Service);
         return canStart && context.StoredKey.Loaded is { } loaded
             ? Turns.TryReserve(loaded.Version.Claim, _processors?.Messages.Limit ?? MailboxBatch.FirstLimit)
             : null;
@@ -61,8 +61,8 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     public async ValueTask<Reply> RunTurnAsync(Request request, CancellationToken cancellationToken)
     {
         Turns.OnTurnStarted();
-        var (messages, reminders, _) = _processors ??= CreateProcessors();
-        var turn = new RunningTurn(request, context.Served.Definition, Store.Clock, context.Stopping, cancellationToken);
+        var (messages, reminders, _) = _processors ??= factory.CreateProcessors(context, Turns);
+        var turn = new RunningTurn(request, context.Served.Definition, context.Clock, context.Stopping, cancellationToken);
         try
         {
             var foundWork = false;
@@ -76,7 +76,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     return StoreReplies.Moved;
                 }
 
-                if (!Store.Connection.Sharing.RunsMail(context.Key.Service))
+                if (!context.Connection.Sharing.RunsMail(context.Key.Service))
                 {
                     return Reply.Empty; // another cluster on the same store runs this work, and its sweep finds it
                 }
@@ -84,7 +84,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                 // A batch that was taken ahead is marked as started, so it must not wait for another turn.
                 if (turn.IsTimeUp && !Turns.Ahead.HasBatch)
                 {
-                    if (!turn.HasEmptiedMailbox || context.StoredKey.LastKnown?.Column.NextDue <= Store.Clock.GetUtcNow())
+                    if (!turn.HasEmptiedMailbox || context.StoredKey.LastKnown?.Column.NextDue <= context.Clock.GetUtcNow())
                     {
                         RequestTurn();
                     }
@@ -92,7 +92,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
                     break;
                 }
 
-                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping, Store.Deadlines);
+                using var deadline = context.CreateDeadline(BackgroundTimeouts.Load);
                 var firstBatch = MayTakeAhead && !foundWork && context.StoredKey.LastKnown is null
                     ? Turns.Ahead.Offer(messages.Limit)
                     : null;
@@ -129,7 +129,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
             if (!foundWork) // the node that woke the key may have seen a newer version of it in the store
             {
-                using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+                using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Load, context.Stopping);
                 await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
             }
 
@@ -154,7 +154,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     {
         if (Volatile.Read(ref _turns) is { Ahead.IsPending: true })
         {
-            _processors ??= CreateProcessors();
+            _processors ??= factory.CreateProcessors(context, Turns);
         }
 
         return _processors?.Messages.StopAsync(cancellationToken) ?? Task.CompletedTask;
@@ -178,11 +178,12 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
     private async Task<Reply> HandleUnreadableKeyAsync(MessageProcessor<TState> messages, IncompatibleStateException cause)
     {
         var key = context.Key;
-        Store.Log.Of($"{key.Service} unreadable").KeyUnreadable(key.Service, key.Key, cause.Message);
-        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping);
+        context.Log.Of($"{key.Service} unreadable").KeyUnreadable(key.Service, key.Key, cause.Message);
+        using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Commit, context.Stopping);
         try
         {
-            await context.StoredKey.PauseUnreadableAsync(Store.Clock.GetUtcNow(), deadline.OrStopped).ConfigureAwait(false);
+            await context.StoredKey.PauseUnreadableAsync(context.Clock.GetUtcNow(), MailRules.VersionPause, deadline.OrStopped)
+                .ConfigureAwait(false);
             await messages.FailWaitingAsync(cause.Message, deadline).ConfigureAwait(false);
             return cause.ToReply();
         }
@@ -194,20 +195,7 @@ internal sealed class MailboxProcessor<TState>(DurableKeyContext<TState> context
 
     private MailboxTurns CreateTurns()
     {
-        var created = new MailboxTurns(context.Key, context.Served, Store.Clock, Store.Log)
-        {
-            Budget = context.UsesTables ? Store.ConnectionBudget : null,
-            Ahead = new(context.Key, context.Served, Store.Store.Resumption),
-            Notices = Store.Notices,
-        };
+        var created = factory.CreateTurns(context);
         return Interlocked.CompareExchange(ref _turns, created, null) ?? created;
     }
-
-    private Processors CreateProcessors()
-    {
-        var suspectGate = new SuspectGate(Store.Suspects, Turns.RequestAsync, Store.Clock, Store.Store.Resumption, context.Stopping);
-        return new(new(context, suspectGate, Turns.Ahead), new(context, suspectGate), suspectGate);
-    }
-
-    private sealed record Processors(MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders, SuspectGate SuspectGate);
 }

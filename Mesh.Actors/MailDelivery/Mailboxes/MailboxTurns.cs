@@ -1,10 +1,12 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Schedules the turns in which a key processes its mailbox, between the requests of its callers. All notifications that arrive before a
@@ -33,7 +35,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
     public required TakeAhead Ahead { get; init; }
 
     /// <summary>Notifies the key's owner if a reserved turn fails, because the sender has sent no notification.</summary>
-    public MailNotices? Notices { get; init; }
+    public required MailNotices Notices { get; init; }
 
     private TimeSpan Now => clock.Monotonic();
 
@@ -178,7 +180,7 @@ internal sealed class MailboxTurns(DurableKey key, ServedKey served, TimeProvide
         OnEnded(turn, answer);
         if (turn.IsReserved && answer.Outcome != Outcome.Replied)
         {
-            Notices?.TryAdd(key, isNewMessage: true);
+            Notices.TryAdd(key, isNewMessage: true);
         }
     }
 

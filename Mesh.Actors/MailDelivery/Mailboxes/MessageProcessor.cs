@@ -1,17 +1,25 @@
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Runs the messages of a stored key, including the events that it subscribes to. Several messages share one commit. A message that fails
 /// contributes nothing to that commit, and is retried later. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate, TakeAhead ahead)
+internal sealed class MessageProcessor<TState>(
+    DurableKeyContext<TState> context,
+    SuspectGate suspectGate,
+    TakeAhead ahead,
+    MessageCall calls,
+    CrashPolicy crashes,
+    ParkGrace parkGrace,
+    ServiceVersions versions)
     where TState : class, new()
 {
     private readonly StoredMailbox _mailbox =
-        new(context.Store.Connection, context.Key, context.Served, context.Store.Clock, context.Store.Log, context.Stopping)
+        new(context.Connection, context.Key, context.Served, context.Clock, context.Log, context.Stopping)
         {
             Ahead = ahead,
         };
@@ -23,8 +31,6 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     /// <inheritdoc cref="StoredMailbox.Limit"/>
     public int Limit => _mailbox.Limit;
-
-    private NodeStore Store => context.Store;
 
     private DurableKey Key => context.Key;
 
@@ -77,14 +83,14 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         var messages = await _mailbox.TakeAsync(claim: null, deadline).ConfigureAwait(false);
         foreach (var message in _mailbox.HasStrictOrder ? messages.Take(1) : messages)
         {
-            var failure = new DeliveryFailure(detail, NeedsOtherVersion: Store.Versions.HasNewerVersion(Key.Service));
+            var failure = new DeliveryFailure(detail, NeedsOtherVersion: versions.HasNewerVersion(Key.Service));
             await _mailbox.RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
     }
 
     /// <inheritdoc cref="StoredMailbox.ReleaseTakenAsync"/>
     public Task StopAsync(CancellationToken cancellationToken) =>
-        _mailbox.ReleaseTakenAsync(Store.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
+        _mailbox.ReleaseTakenAsync(context.Safeguards.IsOn(Safeguard.ReleasePrefetchedMessages), cancellationToken);
 
     /// <summary>Handles what the previous batch has left. Returns null if the messages may run.</summary>
     private async Task<CommitResult?> CheckRetryAsync(IReadOnlyList<StoredMessage> messages, StoreDeadline deadline)
@@ -103,7 +109,8 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return new(CommitOutcome.Refused, failure.Detail);
         }
 
-        if (Store.Clock.Monotonic() < retry.ResumesAt || await context.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false))
+        if (context.Clock.Monotonic() < retry.ResumesAt
+            || await context.Committer.IsHeldUpAsync(retry.Receivers, deadline).ConfigureAwait(false))
         {
             _retry = retry;
             return new(CommitOutcome.Unavailable, retry.Result.Detail);
@@ -114,7 +121,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     private async Task<CommitResult?> RunAndCommitAsync(IReadOnlyList<StoredMessage> messages, LoadedState<TState> loaded, RunningTurn turn)
     {
-        var startedAt = Store.Clock.Monotonic();
+        var startedAt = context.Clock.Monotonic();
         var outage = OutageCheck.Begin(context);
         var changes = context.BeginChanges(loaded);
         var failed = new List<FailedMessage>(0);
@@ -123,7 +130,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             return null;
         }
 
-        var isSlow = context.UsesTables || Store.Clock.Monotonic() - startedAt >= MailRules.TurnTime;
+        var isSlow = context.UsesTables || context.Clock.Monotonic() - startedAt >= MailRules.TurnTime;
 
         // As after a failed commit, the messages stay in the mailbox, and the attempt does not count.
         if (changes.Entries?.Failure is { } readFailure)
@@ -178,7 +185,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             await RecordFailureAsync(message, failure).ConfigureAwait(false);
         }
 
-        if (failed.Count > 0 && !Store.Authority.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
+        if (failed.Count > 0 && !context.Settings.TrustsLease) // stale state may be why they have failed, unnoticed by any commit
         {
             await RefreshAsync().ConfigureAwait(false);
         }
@@ -222,13 +229,13 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
     private CommitResult Pause(MessageName message, TimeSpan time, string? detail)
     {
-        _retry = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = Store.Clock.Monotonic() + time };
+        _retry = new(message, new(CommitOutcome.Unavailable, detail)) { ResumesAt = context.Clock.Monotonic() + time };
         return _retry.Result;
     }
 
     private async Task RefreshAsync()
     {
-        using var deadline = new StoreDeadline(Store.Clock, MailRules.LoadTime, context.Stopping);
+        using var deadline = new StoreDeadline(context.Clock, BackgroundTimeouts.Load, context.Stopping);
         await context.StoredKey.RefreshAsync(deadline.OrStopped).ConfigureAwait(false);
     }
 
@@ -244,10 +251,10 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
         {
             var tries = _mailbox.Track(message);
             var unknownEnds = context.Service.IsTrusted ? 0 : tries.UnknownEnds;
-            var step = Store.ChooseStep(Key.Service, tries.Failures, unknownEnds, _mailbox.GetRetries(message));
-            if (Store.HoldsReminders && tries.Failures > 0)
+            var step = crashes.ChooseStep(Key.Service, tries.Failures, unknownEnds, _mailbox.GetRetries(message));
+            if (context.Settings.HoldsReminders && tries.Failures > 0)
             {
-                var recheckAt = Store.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
+                var recheckAt = context.Clock.GetUtcNow() + MailRules.HoldRecheckInterval;
                 await _mailbox.ReturnAsync(message.Name, tries, recheckAt).ConfigureAwait(false);
                 if (_mailbox.HasStrictOrder)
                 {
@@ -262,7 +269,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
                 break;
             }
 
-            if (!TryBeginStep(message, step, unknownEnds >= Store.CrashLimit))
+            if (!TryBeginStep(message, step, unknownEnds >= crashes.Limit))
             {
                 return false;
             }
@@ -276,9 +283,9 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
             var failure = step switch
             {
-                MailStep.Park when unknownEnds < Store.CrashLimit => DeliveryFailure.NoAttemptsLeft,
+                MailStep.Park when unknownEnds < crashes.Limit => DeliveryFailure.NoAttemptsLeft,
                 MailStep.Park => DeliveryFailure.CrashedProcesses,
-                _ => await MessageCall.RunAsync(context, message, changes, turn).ConfigureAwait(false),
+                _ => await calls.RunAsync(context, message, changes, turn).ConfigureAwait(false),
             };
             if (changes.Entries?.Failure is not null)
             {
@@ -295,7 +302,7 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
             }
             else // an interrupted attempt proves nothing, so a suspect stays a suspect
             {
-                var due = MailRules.GetImmediateDueTime(Store.Clock.GetUtcNow());
+                var due = MailRules.GetImmediateDueTime(context.Clock.GetUtcNow());
                 await _mailbox.ReturnAsync(message.Name, tries, due).ConfigureAwait(false);
             }
 
@@ -319,12 +326,12 @@ internal sealed class MessageProcessor<TState>(DurableKeyContext<TState> context
 
         // The message stays due during its grace period, so the sweep wakes the key again. A reminder that was converted into a message
         // has no grace period, because it was converted only to be parked.
-        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && Store.ParkGrace.MayStillRun(Key, message.Name))
+        if (hasReachedCrashLimit && ParkedReminder.FindCallName(message.Body) is null && parkGrace.MayStillRun(Key, message.Name))
         {
             return false;
         }
 
-        Store.ParkGrace.Forget(Key, message.Name);
+        parkGrace.Forget(Key, message.Name);
         return true;
     }
 

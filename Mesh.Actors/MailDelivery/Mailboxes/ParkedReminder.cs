@@ -1,8 +1,9 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Converts a reminder into a parked message (a dead letter) to its own key.</summary>
 /// <remarks>

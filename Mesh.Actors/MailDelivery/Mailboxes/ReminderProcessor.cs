@@ -1,26 +1,26 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Runs the due reminders of a stored key. One commit records the attempt before the method starts. A second commit stores the method's
 /// changes and removes the reminder. Only the key's mailbox turn may use this object.
 /// </summary>
-internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate)
+internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> context, SuspectGate suspectGate, CrashPolicy crashes)
     where TState : class, new()
 {
     private Attempt? _lastAttempt;
-
-    private NodeStore Store => context.Store;
 
     private MailRetries Retries => MailRetries.ForReminders(context.Served.Definition);
 
     /// <summary>Runs or parks the first due reminder. Returns null if no reminder is due, or if the reminder has to wait.</summary>
     public async Task<CommitResult?> ProcessNextAsync(LoadedState<TState> loaded, RunningTurn turn)
     {
-        if (Store.HoldsReminders
-            || loaded.Reminders.DueAt(Store.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
+        if (context.Settings.HoldsReminders
+            || loaded.Reminders.DueAt(context.Clock.GetUtcNow()).FirstOrDefault() is not { Name: { } name, Reminder: { } reminder })
         {
             return null;
         }
@@ -33,7 +33,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         // The store refused even the record of the attempt, so the reminder stays due. Leave it to the next sweep, because this turn
         // would retry it without a pause.
-        LogFailure(name, reminder, DeliveryFailure.FromCommit(result.Value), MailSweep.Interval);
+        LogFailure(name, reminder, DeliveryFailure.FromCommit(result.Value), MailRules.SweepInterval);
         return null;
     }
 
@@ -52,7 +52,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         // Failures are checked when an attempt fails.
-        var step = Store.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, Retries);
+        var step = crashes.ChooseStep(context.Key.Service, failures: 0, reminder.UnknownEnds, Retries);
         if (step == MailStep.Park)
         {
             return await ParkAsync(loaded, name, reminder).ConfigureAwait(false);
@@ -81,9 +81,9 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     private async Task<CommitResult?> RunAsync(LoadedState<TState> loaded, RunningTurn turn, string name, StoredReminder reminder)
     {
         var makesCalls = context.Service.Class is { MakesCalls: true };
-        var id = await BackgroundCallIds.CreateForReminderAsync(Store.Store, Store.Clock, context.Key, name, reminder, makesCalls)
+        var id = await BackgroundCallIds.CreateForReminderAsync(context.Store, context.Clock, context.Key, name, reminder, makesCalls)
             .ConfigureAwait(false);
-        var started = MailRules.StartAttempt(reminder, Store.Clock.GetUtcNow(), Retries);
+        var started = MailRules.StartAttempt(reminder, context.Clock.GetUtcNow(), Retries);
         _lastAttempt = new(name, reminder, started.UnknownEnds);
         var (current, result) = await ReplaceAsync(loaded, name, started).ConfigureAwait(false);
         if (result.Outcome != CommitOutcome.Committed)
@@ -120,7 +120,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         if (failure.Value.HasLostTransaction && await outage.HasOccurredAsync().ConfigureAwait(false))
         {
-            var paused = reminder with { Next = Store.Clock.GetUtcNow() + MailRules.OutagePause };
+            var paused = reminder with { Next = context.Clock.GetUtcNow() + MailRules.OutagePause };
             await ReplaceAsync(current, name, paused).ConfigureAwait(false);
             return null;
         }
@@ -132,7 +132,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     private async Task<CommitResult> RecordFailureAsync(
         LoadedState<TState> current, string name, StoredReminder started, DeliveryFailure failure)
     {
-        var now = Store.Clock.GetUtcNow();
+        var now = context.Clock.GetUtcNow();
         var failed = MailRules.FailAttempt(started, now, Retries);
         if (Retries.IsExhausted(failed.Tries) && !failure.NeedsOtherVersion
             && await GiveUpAsync(current, name, failed, failure).ConfigureAwait(false) is { } ended)
@@ -155,8 +155,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         try
         {
-            changes.Reminders = reminder.GetNextOccurrence(call, Store.Clock.GetUtcNow()) is { } next
-                ? changes.Reminders.Set(name, next with { Id = Store.Store.NewId(), SetIn = version })
+            changes.Reminders = reminder.GetNextOccurrence(call, context.Clock.GetUtcNow()) is { } next
+                ? changes.Reminders.Set(name, next with { Id = context.Store.NewId(), SetIn = version })
                 : changes.Reminders.Remove(name);
         }
         catch (FormatException exception)
@@ -166,7 +166,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
 
         context.IsRunningMethod = true;
         var occurrence = new BackgroundCall(RequestKind.Reminder, requestId, call, reminder.Due);
-        var failure = await turn.CallAsync(context.Service, changes, occurrence, Store.MaxPayloadBytes).ConfigureAwait(false);
+        var failure = await turn.CallAsync(context.Service, changes, occurrence, context.Settings.MaxPayloadBytes).ConfigureAwait(false);
         context.IsRunningMethod = false;
         return failure;
     }
@@ -180,7 +180,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         StoredReminder? next;
         try
         {
-            next = failed.ParseCall() is { } call ? failed.GetNextOccurrence(call, Store.Clock.GetUtcNow()) : null;
+            next = failed.ParseCall() is { } call ? failed.GetNextOccurrence(call, context.Clock.GetUtcNow()) : null;
         }
         catch (FormatException)
         {
@@ -188,7 +188,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         var key = context.Key;
-        var log = Store.Log.Of($"{key.Service} {StoredCall.GetMethod(failed.Method)} given up");
+        var log = context.Log.Of($"{key.Service} {StoredCall.GetMethod(failed.Method)} given up");
         if (next is null)
         {
             log.LastReminderAttemptFailed(failure.Exception, key.Service, key.Key, name, failed.Tries, failure.Detail);
@@ -196,7 +196,7 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
         }
 
         log.OccurrenceSkipped(failure.Exception, key.Service, key.Key, name, failed.Tries, next.Due, failure.Detail);
-        next = next with { Id = Store.Store.NewId(), SetIn = loaded.Version.Version };
+        next = next with { Id = context.Store.NewId(), SetIn = loaded.Version.Version };
         return (await ReplaceAsync(loaded, name, next).ConfigureAwait(false)).Result;
     }
 
@@ -227,7 +227,8 @@ internal sealed class ReminderProcessor<TState>(DurableKeyContext<TState> contex
     {
         var key = context.Key;
         var method = StoredCall.GetMethod(reminder.Method);
-        Store.Log.Of($"{key.Service} {method}").ReminderFailed(failure.Exception, key.Service, method, key.Key, name, retryAfter, failure.Detail);
+        context.Log.Of($"{key.Service} {method}")
+            .ReminderFailed(failure.Exception, key.Service, method, key.Key, name, retryAfter, failure.Detail);
     }
 
     /// <summary>An attempt that this process started.</summary>

@@ -1,10 +1,13 @@
+using Mesh.Capabilities;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>The mailbox of one key in the store: takes messages from it, and records their attempts. Not thread-safe.</summary>
 /// <remarks>A message leaves the mailbox only through a commit of the key (<see cref="KeyChanges{T}.Consume"/>).</remarks>
@@ -207,7 +210,7 @@ internal sealed class StoredMailbox(
     /// <summary>Stores a message's attempts and its due time. A null due time parks the message.</summary>
     private async Task PostponeAsync(MessageName message, MessageTries tries, DateTimeOffset? due, bool isUrgent)
     {
-        using var deadline = new StoreDeadline(clock, MailRules.StoreTime, stopping);
+        using var deadline = new StoreDeadline(clock, BackgroundTimeouts.Commit, stopping);
         await store.Store.PostponeAsync(key, message, tries.Stored, due, isUrgent, deadline.Token).ConfigureAwait(false);
     }
 }

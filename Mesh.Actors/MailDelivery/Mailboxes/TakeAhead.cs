@@ -1,7 +1,7 @@
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Holds the batch that the store takes behind a claim or a commit, until the key's mailbox collects it. Thread-safe.</summary>
 /// <remarks>

@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Why the call of a message or a reminder failed.</summary>
 /// <param name="Detail">The explanation for the log.</param>

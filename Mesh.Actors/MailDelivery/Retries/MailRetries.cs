@@ -1,6 +1,6 @@
 using Mesh.Configuration;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Decides whether and when a failed message, event or reminder is retried. Pure.</summary>
 /// <param name="MaxAttempts">The number of failures after which the retries end; null for no limit.</param>

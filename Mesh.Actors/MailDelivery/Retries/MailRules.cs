@@ -1,4 +1,7 @@
-namespace Mesh.TypedServices;
+using Mesh.Capabilities;
+using Mesh.Persistence;
+
+namespace Mesh.MailDelivery;
 
 /// <summary>The limits and retry rules for mail, which is the messages and due reminders of a stored key. Pure.</summary>
 internal static class MailRules
@@ -6,28 +9,14 @@ internal static class MailRules
     /// <summary>How long a method may continue after its key has started to move: the key is not served until the method ends.</summary>
     public static readonly TimeSpan HandoverTime = TimeSpan.FromSeconds(20);
 
-    /// <summary>
-    /// How long a mailbox turn waits to load the key's state and messages. It is short, because the key's callers wait for the turn.
-    /// </summary>
-    public static readonly TimeSpan LoadTime = TimeSpan.FromSeconds(5);
-
-    /// <summary>How long a key tries to commit the calls that have run.</summary>
-    public static readonly TimeSpan StoreTime = TimeSpan.FromSeconds(10);
+    /// <summary>How often a node searches the store for due work. This is the longest delay of a reminder on an idle system.</summary>
+    public static readonly TimeSpan SweepInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>After this time a mailbox turn starts no further method, so that the key's callers can run.</summary>
     public static readonly TimeSpan TurnTime = TimeSpan.FromMilliseconds(50);
 
     /// <summary>When messages have sent or written this many bytes, their changes are committed before the next one begins.</summary>
     public const int MaxSentBytes = 262_144;
-
-    /// <summary>The mailbox limit, parked messages included, for messages that a caller's request sends.</summary>
-    public const int MailboxLimit = 10_000;
-
-    /// <summary>
-    /// The mailbox limit for messages that a message or a reminder sends. It is higher, so that two mailboxes which callers have filled
-    /// never deadlock.
-    /// </summary>
-    public const int MailboxLimitForMail = 10 * MailboxLimit;
 
     /// <summary>
     /// How many taken messages a key with strict order returns to the store. A node of release 1.4 finds at most 16 postponed messages
@@ -48,7 +37,7 @@ internal static class MailRules
     /// How long to wait before such a message is parked: the key's previous owner may be alive, and still run it. That owner cancels the
     /// method <see cref="HandoverTime"/> after it has lost the key.
     /// </summary>
-    public static readonly TimeSpan ParkGracePeriod = HandoverTime + StoreTime;
+    public static readonly TimeSpan ParkGracePeriod = HandoverTime + BackgroundTimeouts.Commit;
 
     /// <summary>The least time between two runs of a method that the database could not serve.</summary>
     public static readonly TimeSpan OutagePause = TimeSpan.FromSeconds(1);
@@ -67,7 +56,8 @@ internal static class MailRules
 
     /// <summary>Returns the time limit of a whole mailbox turn: a turn that takes longer hangs.</summary>
     /// <param name="backgroundTimeout">The time limit of one method.</param>
-    public static TimeSpan GetTurnTimeout(TimeSpan backgroundTimeout) => TurnTime + LoadTime + backgroundTimeout + (2 * StoreTime);
+    public static TimeSpan GetTurnTimeout(TimeSpan backgroundTimeout) =>
+        TurnTime + BackgroundTimeouts.Load + backgroundTimeout + (2 * BackgroundTimeouts.Commit);
 
     /// <summary>Decides how a message or a reminder may run.</summary>
     /// <remarks>

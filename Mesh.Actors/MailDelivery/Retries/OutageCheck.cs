@@ -1,6 +1,7 @@
+using Mesh.Persistence;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Finds out whether the database was unavailable during one attempt of a message or a reminder that uses tables.</summary>
 /// <remarks>The attempt's own connection is no evidence, because the method itself may be what breaks it each time.</remarks>
@@ -10,7 +11,7 @@ internal readonly struct OutageCheck(IApplicationTables? tables)
 
     /// <summary>Call this before the method starts.</summary>
     public static OutageCheck Begin<TState>(DurableKeyContext<TState> context)
-        where TState : class, new() => new(context.UsesTables ? context.Store.Store.ApplicationTables : null);
+        where TState : class, new() => new(context.UsesTables ? context.Store.ApplicationTables : null);
 
     public Task<bool> HasOccurredAsync() => tables?.HasOutageSinceAsync(_knownOutages) ?? Task.FromResult(false);
 }

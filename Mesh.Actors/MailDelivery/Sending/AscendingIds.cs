@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Creates unique IDs that ascend even if the clock stands still or goes back. Thread-safe.</summary>
 /// <remarks>EF Core inserts rows in the order of their keys, and that order becomes the order of the messages.</remarks>

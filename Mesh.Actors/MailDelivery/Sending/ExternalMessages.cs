@@ -1,11 +1,14 @@
 using System.Runtime.CompilerServices;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Workflows;
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>A message that has been recorded for the inbox or an outbox.</summary>
 /// <param name="Message">The message.</param>
@@ -91,8 +94,8 @@ internal sealed class ExternalMessages(SenderStore store, OutboxSettings setting
 
         // The sender's transaction may hold the pooler's last connection.
         var full = mayHoldConnection && open.ApplicationTables is { IsPooled: true }
-            ? store.Mailboxes.ValidateWithoutWaiting(open, receivers, MailRules.MailboxLimit)
-            : await store.Mailboxes.ValidateAsync(open, receivers, MailRules.MailboxLimit, timeout).ConfigureAwait(false);
+            ? store.Mailboxes.ValidateWithoutWaiting(open, receivers, MailboxLimits.ForCalls)
+            : await store.Mailboxes.ValidateAsync(open, receivers, MailboxLimits.ForCalls, timeout).ConfigureAwait(false);
         if (full is not null)
         {
             throw SenderStore.Rejected(Reason.Overloaded, full);

@@ -1,9 +1,10 @@
 using System.Transactions;
 using Mesh.Contracts;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Implements <c>IMesh.SendAsync</c>: stores messages through the inbox, which drops duplicates. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>

@@ -1,9 +1,10 @@
 using System.Data;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Npgsql;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>The outbox, for ADO.NET and for the package <c>Mesh.EntityFrameworkCore</c>. Thread-safe.</summary>
 /// <param name="external">Records the messages.</param>

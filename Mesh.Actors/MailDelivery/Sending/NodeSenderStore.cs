@@ -1,56 +1,60 @@
+using Mesh.Broadcasting;
+using Mesh.Persistence;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>The store of a node. A send before the node's start opens it, and creates Mesh's tables as the node would.</summary>
-internal sealed class NodeSenderStore(NodeStore node) : SenderStore
+internal sealed class NodeSenderStore(
+    StoreConnection connection, StorePeers peers, MailboxLimits mailboxes, MailNotices notices, NodeContext node) : SenderStore
 {
-    public override IStoreProvider Provider => node.Connection.Provider ?? throw new InvalidOperationException(
+    public override IStoreProvider Provider => connection.Provider ?? throw new InvalidOperationException(
         "Cannot send durable messages, because this node has no store. Call UsePostgresCluster. In seed mode, set mesh.state.postgres or "
         + "mesh.state.store = sqlite, and also mesh.state.always-open = on if the node has no stateful service.");
 
-    public override MailboxLimits Mailboxes => node.Mailboxes;
+    public override MailboxLimits Mailboxes => mailboxes;
 
     public override ValueTask<StateStore> GetAsync(CancellationToken cancellationToken)
     {
-        if (node.Connection.IsOpen)
+        if (connection.IsOpen)
         {
-            return new(node.Store);
+            return new(connection.Store);
         }
 
-        return node.Connection.WaitReason is { } reason
+        return connection.WaitReason is { } reason
             ? throw Rejected(Reason.StoreUnavailable, $"the node's store is not open: {reason}.")
             : base.GetAsync(cancellationToken);
     }
 
     public override void CheckReceiver(string service)
     {
-        if ((node.Peers.ValidateReceiver(service) ?? node.Peers.ValidateSharedStore(service)) is { } error)
+        if ((peers.ValidateReceiver(service) ?? peers.ValidateSharedStore(service)) is { } error)
         {
             throw new InvalidOperationException(error);
         }
 
-        if (!node.Peers.IsUnknown(service))
+        if (!peers.IsUnknown(service))
         {
             return;
         }
 
         if (service == TopicKey.Service)
         {
-            node.Log.Of(service).TopicsNotOffered();
+            node.ThrottledLog.Of(service).TopicsNotOffered();
         }
         else
         {
-            node.Log.Of(service).ReceiverNotOffered(service);
+            node.ThrottledLog.Of(service).ReceiverNotOffered(service);
         }
     }
 
-    public override void Notify(IReadOnlyList<OutgoingMessage> messages) => node.Notices?.Add(messages);
+    public override void Notify(IReadOnlyList<OutgoingMessage> messages) => notices.Add(messages);
 
     protected override async Task<(StateStore Store, Func<Task> Close)> OpenAsync(CancellationToken cancellationToken)
     {
-        node.Connection.Identify();
-        var shared = await SharedStore.JoinAsync(Provider, mustExist: false, node.Connection.Decorator, node.Clock, cancellationToken)
+        connection.Identify();
+        var shared = await SharedStore.JoinAsync(Provider, mustExist: false, connection.Decorator, node.RequestClock, cancellationToken)
             .ConfigureAwait(false);
         return (shared.Store, shared.LeaveAsync);
     }

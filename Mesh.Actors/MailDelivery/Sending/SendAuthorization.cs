@@ -1,9 +1,12 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Gives a message from outside a key the decision of <c>[Authorize]</c> that the same call would get. Thread-safe.</summary>
 /// <param name="pipeline">Has the authorization filter.</param>

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>What became of the messages of one durable send to one receiver.</summary>
 internal enum SendOutcome

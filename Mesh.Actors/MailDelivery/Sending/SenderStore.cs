@@ -1,7 +1,8 @@
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>The store of code that sends from outside a key. The first send opens it, so no node needs to run. Thread-safe.</summary>
 internal abstract class SenderStore : IAsyncDisposable, IDisposable

@@ -1,9 +1,13 @@
 using System.Text.Json;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
 /// Reports stored state, messages, reminders and subscriptions that no node serves, as after a service or an event type was renamed. Not

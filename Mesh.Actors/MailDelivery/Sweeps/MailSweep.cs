@@ -1,25 +1,29 @@
+using Mesh.Capabilities;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
-/// Wakes keys for their reminders, and for messages that they were not notified of. One node does it for each service, see
-/// <see cref="SweepRules"/>; if two do for a moment, that does no harm.
+/// Wakes keys for their reminders, and for messages that they were not notified of. One node sweeps each service (see
+/// <see cref="SweepRules"/>). If two nodes briefly sweep the same service, keys are only woken twice.
 /// </summary>
-/// <param name="store">The store.</param>
-/// <param name="node">This node.</param>
-/// <param name="services">The services that are stored here.</param>
-/// <param name="view">Returns the members of the cluster.</param>
-/// <param name="checkMailbox">Wakes a key.</param>
 internal sealed class MailSweep(
-    NodeStore store, NodeContext node, IReadOnlyList<string> services, Func<MeshView> view, CheckMailbox checkMailbox) : IDisposable
+    IReadOnlyList<string> services,
+    Func<MeshView> getView,
+    CheckMailbox checkMailbox,
+    NodeContext node,
+    KeySettings settings,
+    StoreConnection connection,
+    StoreHealth health,
+    SweepTakeovers takeovers,
+    ServiceVersions versions,
+    FailingReminders failingReminders,
+    Suspects suspects) : IDisposable
 {
-    /// <summary>The longest delay of a reminder on an idle system.</summary>
-    public static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
-
     /// <summary>
     /// After a round of this length the clock has jumped, or the machine was suspended: something may have become due meanwhile.
     /// </summary>
@@ -30,7 +34,7 @@ internal sealed class MailSweep(
     private readonly CancellationTokenSource _stop = new();
     private long _round;
 
-    /// <summary>Begins, once the store is open.</summary>
+    /// <summary>Starts the sweep. The store must be open.</summary>
     public void Start()
     {
         if (services.Count > 0)
@@ -39,7 +43,7 @@ internal sealed class MailSweep(
         }
     }
 
-    public void Dispose() => _stop.Cancel(); // it has no timer, and nothing to free
+    public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
 
     private async Task RunAsync()
     {
@@ -49,17 +53,18 @@ internal sealed class MailSweep(
         {
             if (node.RequestClock.Monotonic() - began < LongRound)
             {
-                await Task.Delay(Interval, node.RequestClock, _stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await Task.Delay(MailRules.SweepInterval, node.RequestClock, _stop.Token)
+                    .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
 
             began = node.RequestClock.Monotonic();
             foreach (var service in services)
             {
-                store.Versions.Observe(service, view());
-                store.FailingReminders.RemoveStale(service);
+                versions.Observe(service, getView());
+                failingReminders.RemoveStale(service);
             }
 
-            store.Suspects.EndRecoveryIfQuiet();
+            suspects.EndRecoveryIfQuiet();
             Interlocked.Increment(ref _round);
             _ = StartRoundAsync(searches.Where(search => !search.IsRunning), began);
         }
@@ -88,7 +93,7 @@ internal sealed class MailSweep(
     {
         var (service, previousRound, round) = (search.Service, search.Round, Interlocked.Read(ref _round));
         search.Round = round;
-        if (!store.Connection.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, view()) is not { } late)
+        if (!connection.Sharing.RunsMail(service) || SweepRules.LateFor(service, node.Name, getView()) is not { } late)
         {
             search.Owners = null;
             return null;
@@ -101,29 +106,29 @@ internal sealed class MailSweep(
             return new(search, TimeSpan.Zero, IncludesMail: true);
         }
 
-        if (late == TimeSpan.Zero || store.SweepTakeovers.IsActive(service))
+        if (late == TimeSpan.Zero || takeovers.IsActive(service))
         {
             return new(search, TimeSpan.Zero, IncludesMail: IsDue(RoundsBetweenMail));
         }
 
-        return IsDue((int)(late / Interval)) ? new(search, late, IncludesMail: true) : null;
+        return IsDue((int)(late / MailRules.SweepInterval)) ? new(search, late, IncludesMail: true) : null;
 
         // A slow search skips rounds, and could otherwise miss every multiple of the period.
         bool IsDue(int period) => round / period > previousRound / period;
     }
 
-    private (long RingVersion, int Reachable)? DescribeOwners(string service) => view().Services.TryGetValue(service, out var offered)
+    private (long RingVersion, int Reachable)? DescribeOwners(string service) => getView().Services.TryGetValue(service, out var offered)
         ? (offered.RingVersion, offered.Members.Count(member => member.Reachable))
         : null;
 
     /// <summary>Checks all services together, so that the load of an idle node does not grow with the number of services.</summary>
     private async Task<ServicesWithWork> FindServicesWithWorkAsync(Plan[] plans)
     {
-        string[] forDue = store.HoldsReminders ? [] : [.. plans.Select(plan => plan.Search.Service)];
+        string[] forDue = settings.HoldsReminders ? [] : [.. plans.Select(plan => plan.Search.Service)];
         string[] forMail = [.. plans.Where(plan => plan.IncludesMail).Select(plan => plan.Search.Service)];
         return new(
-            forDue.Length == 0 ? [] : await store.Store.FindServicesWithDueWorkAsync(forDue, _stop.Token).ConfigureAwait(false),
-            forMail.Length == 0 ? [] : await store.Store.FindServicesWithMailAsync(forMail, _stop.Token).ConfigureAwait(false));
+            forDue.Length == 0 ? [] : await connection.Store.FindServicesWithDueWorkAsync(forDue, _stop.Token).ConfigureAwait(false),
+            forMail.Length == 0 ? [] : await connection.Store.FindServicesWithMailAsync(forMail, _stop.Token).ConfigureAwait(false));
     }
 
     private async Task SweepAsync(Plan plan, Task<ServicesWithWork> work, TimeSpan began)
@@ -138,9 +143,9 @@ internal sealed class MailSweep(
                 await WakeAsync(next, await FindServicesWithWorkAsync([next]).ConfigureAwait(false)).ConfigureAwait(false);
             }
         }
-        catch (Exception fault) when (!_stop.IsCancellationRequested)
+        catch (Exception exception) when (!_stop.IsCancellationRequested)
         {
-            store.Health.OnNotReached(search.Service, fault.Message);
+            health.OnNotReached(search.Service, exception.Message);
         }
         catch (Exception)
         {
@@ -166,7 +171,7 @@ internal sealed class MailSweep(
 
         if (work.Mail.Contains(search.Service))
         {
-            hasWoken |= await WakeLeftAsync(search).ConfigureAwait(false);
+            hasWoken |= await WakeStrandedAsync(search).ConfigureAwait(false);
         }
         else if (plan.IncludesMail)
         {
@@ -175,7 +180,7 @@ internal sealed class MailSweep(
 
         if (hasWoken && plan.Late > TimeSpan.Zero)
         {
-            store.SweepTakeovers.Begin(search.Service);
+            takeovers.Begin(search.Service);
         }
     }
 
@@ -185,7 +190,7 @@ internal sealed class MailSweep(
         var hasFound = false;
         do
         {
-            var found = await store.Store.FindDueAsync(search.Service, search.Due, late, _stop.Token).ConfigureAwait(false);
+            var found = await connection.Store.FindDueAsync(search.Service, search.Due, late, _stop.Token).ConfigureAwait(false);
             hasFound |= found.Keys.Count > 0;
             if (!search.Wake(found.Keys))
             {
@@ -199,15 +204,15 @@ internal sealed class MailSweep(
     }
 
     /// <summary>Wakes keys with messages that the previous search already found: their owners are not processing them.</summary>
-    private async Task<bool> WakeLeftAsync(Search search)
+    private async Task<bool> WakeStrandedAsync(Search search)
     {
         var hasFound = false;
         do
         {
-            var found = await store.Store.FindMailAsync(search.Service, search.Mail, _stop.Token).ConfigureAwait(false);
-            DurableKey[] left = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
-            hasFound |= left.Length > 0;
-            if (!search.Wake(left))
+            var found = await connection.Store.FindMailAsync(search.Service, search.Mail, _stop.Token).ConfigureAwait(false);
+            DurableKey[] stranded = [.. found.Keys.Where(mail => mail.First <= search.NewestBefore).Select(mail => mail.Key)];
+            hasFound |= stranded.Length > 0;
+            if (!search.Wake(stranded))
             {
                 return true;
             }
@@ -262,7 +267,7 @@ internal sealed class MailSweep(
         /// <summary>The newest message that the previous search has found.</summary>
         public long NewestBefore { get; set; }
 
-        /// <summary>Wakes keys; false if so many wait that the others have to wait for the next round.</summary>
+        /// <summary>Wakes keys. Returns false if the queue is full, so that the remaining keys wait for the next round.</summary>
         public bool Wake(IEnumerable<DurableKey> keys) => keys.All(key => _notices.TryAdd(key, isNewMessage: false));
     }
 }

@@ -1,6 +1,6 @@
 using Mesh.Membership;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Decides which node sweeps the mail of a service, and which takes over if that one can't. Pure.</summary>
 /// <remarks>

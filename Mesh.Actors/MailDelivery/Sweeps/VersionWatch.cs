@@ -1,8 +1,10 @@
+using Mesh.Capabilities;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Runs the periodic checks for stored data that does not fit the running code.</summary>
 /// <param name="connection">The node's store.</param>

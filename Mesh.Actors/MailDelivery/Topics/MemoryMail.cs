@@ -1,10 +1,12 @@
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>The events that leave a node without a store: requests, one after the other for each receiver. Thread-safe.</summary>
 /// <remarks>
@@ -20,7 +22,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     private const int BytesPerMessage = 256;
     private const string TooManyFail = "too many events are waiting for subscribers that keep failing.";
     private const int MaxUnderWay = 1_024;
-    private const int Subscribers = TopicState.MaxDepth + 1; // the last stage
+    private const int Subscribers = TopicKey.MaxDepth + 1; // the last stage
 
     private static readonly TimeSpan CallTime = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan ShortPause = TimeSpan.FromMilliseconds(100);
@@ -64,7 +66,7 @@ internal sealed class MemoryMail(SendRequest send, TimeSpan maxDeadline, NodeCon
     public static int StageOf(in DurableKey key) =>
         key.Service != TopicKey.Service ? Subscribers
         : key.Key.AsSpan().IndexOfAny('~', '/') is >= 0 and var at && key.Key[at] == '~'
-            ? Math.Clamp(key.Key.IndexOf('/', at) - at - 1, 0, TopicState.MaxDepth)
+            ? Math.Clamp(key.Key.IndexOf('/', at) - at - 1, 0, TopicKey.MaxDepth)
         : 0;
 
     /// <summary>Says why a key can't send for now, or returns null.</summary>

@@ -1,39 +1,38 @@
 using System.Collections.Immutable;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
-using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
-/// <summary>What a node needs to run the keys of topics. Thread-safe.</summary>
-/// <param name="store">Its store.</param>
-/// <param name="node">Its name, clock and log.</param>
-/// <param name="view">Returns the members of the cluster.</param>
-internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshView> view) : IDisposable
+/// <summary>What the topic keys of a node share. Thread-safe.</summary>
+internal sealed class NodeTopics(
+    SubscriberDirectory subscribers, TopicCounts counts, TransientPublisher transient, KeySettings settings, NodeContext node) : IDisposable
 {
     private readonly CancellationTokenSource _stop = new();
 
     /// <summary>The services that take events.</summary>
-    public SubscriberDirectory Subscribers { get; } = new(store, node.RequestClock, view);
+    public SubscriberDirectory Subscribers => subscribers;
 
-    /// <summary>The last events of the keys that are here, for listeners.</summary>
+    /// <summary>The last events of this node's topic keys, for listeners.</summary>
     public RecentEvents Recent { get; } = new(node.RequestClock);
 
     /// <summary>Counts events and listeners.</summary>
-    public TopicCounts Counts { get; init; } = new();
+    public TopicCounts Counts => counts;
 
-    /// <summary>Sends transient events; null only in tests.</summary>
-    public TransientPublisher? Transient { get; init; }
+    /// <summary>Sends transient events.</summary>
+    public TransientPublisher Transient => transient;
 
     /// <summary>Carries events if there is no store; null if there is one, and before the start.</summary>
     public MemoryMail? Mail { get; private set; }
 
-    /// <summary>Begins with a store. Completes when that knows the subscriptions of this node's services.</summary>
+    /// <summary>Starts the topics of a node with a store. Completes when the node's subscriptions are stored.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
     public Task StartStoredAsync(ImmutableArray<Subscription> own, CancellationToken cancellation) =>
         Subscribers.StartAsync(own, cancellation, _stop.Token);
 
-    /// <summary>Begins without a store.</summary>
+    /// <summary>Starts the topics of a node without a store.</summary>
     /// <param name="send">Delivers events.</param>
     /// <param name="maxDeadline">The longest deadline of a request.</param>
     /// <param name="getDefinition">Returns the settings of a service.</param>
@@ -42,11 +41,11 @@ internal sealed class NodeTopics(ITopicStore store, NodeContext node, Func<MeshV
         node.Log.EventsInMemory();
         Mail = new(send, maxDeadline, node, _stop.Token)
         {
-            MaxPayloadBytes = store.MaxPayloadBytes,
+            MaxPayloadBytes = settings.MaxPayloadBytes,
             GetTimeout = service => getDefinition(service).BackgroundTimeout,
             GetRetries = service => MailRetries.ForMessages(getDefinition(service)),
         };
     }
 
-    public void Dispose() => _stop.Cancel(); // it has no timer, and nothing to free
+    public void Dispose() => _stop.Cancel(); // the source has no timer, so there is nothing to free
 }

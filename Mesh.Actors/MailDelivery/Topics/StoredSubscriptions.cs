@@ -2,10 +2,11 @@ using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Mesh.Broadcasting;
 using Mesh.Identity;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>Which services take events, as the state of one key: <c>{"byContract":["orders/billing"],"retired":[]}</c>.</summary>
 /// <remarks>Subscriptions to all keys are in <c>"allKeys":["orders/sales/total"]</c>, which release 1.2 ignores.</remarks>

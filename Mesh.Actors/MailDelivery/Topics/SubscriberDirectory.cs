@@ -1,19 +1,21 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Mesh.Broadcasting;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>
-/// Knows which services take the events of which topics by their contracts, also while all their nodes are away. Thread-safe.
+/// Knows which services subscribe to which topics by their contracts, even while all nodes of a service are down. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Members say it in their roles. A node also stores it before it joins, and each node reads that at its start and every few seconds. So
-/// events can be fanned out from memory, which can't fail.
+/// Members announce their subscriptions in their roles, and store them before they join. Each node reads the stored subscriptions at its
+/// start and every few seconds. Events are therefore distributed from memory, which cannot fail.
 /// </remarks>
-internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock, Func<MeshView> view)
+internal sealed class SubscriberDirectory(StoreConnection connection, StoreHealth health, TimeProvider clock, Func<MeshView> getView)
 {
     /// <summary>
     /// How long a subscription outlasts the last node that has it, while others offer its service: that node may be replaced.
@@ -24,19 +26,19 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
 
     private readonly ConcurrentDictionary<Subscription, TimeSpan> _seenAt = new();
     private volatile StoredSubscriptions _stored = StoredSubscriptions.None;
-    private volatile Known? _known;
+    private volatile Snapshot? _known;
 
     /// <summary>All subscriptions of services: those of members, and those that are stored.</summary>
     public ImmutableHashSet<Subscription> All => Current.All;
 
-    private Known Current
+    private Snapshot Current
     {
         get
         {
-            var (members, stored) = (view(), _stored);
+            var (members, stored) = (getView(), _stored);
             return _known is { } known && ReferenceEquals(known.View, members) && ReferenceEquals(known.Stored, stored)
                 ? known
-                : _known = See(members, stored);
+                : _known = CreateSnapshot(members, stored);
         }
     }
 
@@ -52,54 +54,55 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
         Subscription[] both = [new(topic, service), new(topic, service, ByRequest: true)];
         return both.Any(All.Contains)
             || Current.ByContract.GetValueOrDefault(topic, []).Any(one => one.Service == service)
-            || both.Count(HasEnded) < both.Length; // asks of both, so that both begin their time
+            || both.Count(HasEnded) < both.Length; // Count checks both, which starts both lifetimes
     }
 
-    /// <summary>Stores this node's subscriptions and reads those of others, now and from now on.</summary>
+    /// <summary>Stores this node's subscriptions and reads those of other nodes, and then repeats that periodically.</summary>
     /// <exception cref="OperationCanceledException">The start was abandoned.</exception>
     public async Task StartAsync(ImmutableArray<Subscription> own, CancellationToken cancellation, CancellationToken stop)
     {
         while (!await TryRefreshAsync(own, cancellation).ConfigureAwait(false))
         {
-            await Task.Delay(Interval, store.Clock, cancellation).ConfigureAwait(false);
+            await Task.Delay(Interval, clock, cancellation).ConfigureAwait(false);
         }
 
         WorkPool.Queue(static start => _ = start.Self.RunAsync(start.own, start.stop), (Self: this, own, stop), preferLocal: false);
     }
 
-    /// <summary>Whether an operator has unsubscribed a service, and it is not back.</summary>
+    /// <summary>Whether an operator has unsubscribed a service, and no node has subscribed it again.</summary>
     public bool IsRetired(string topic, string service) =>
         _stored.Retired.Contains(new(topic, service)) && !All.Contains(new(topic, service)) && !All.Contains(new(topic, service, true));
 
     /// <summary>Unsubscribes a service that is gone.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task RetireAsync(Subscription gone, CancellationToken giveUp) => _stored = await StoredSubscriptions.ChangeAsync(
-        store.Store, stored => stored.Retire(gone), giveUp).ConfigureAwait(false);
+    public async Task RetireAsync(Subscription gone, CancellationToken cancellationToken) =>
+        _stored = await StoredSubscriptions.ChangeAsync(connection.Store, stored => stored.Retire(gone), cancellationToken)
+            .ConfigureAwait(false);
 
     private async Task RunAsync(ImmutableArray<Subscription> own, CancellationToken stop)
     {
         while (!stop.IsCancellationRequested)
         {
-            await Task.Delay(Interval, store.Clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, clock, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await TryRefreshAsync(own, stop).ConfigureAwait(false);
         }
     }
 
-    private async Task<bool> TryRefreshAsync(ImmutableArray<Subscription> own, CancellationToken giveUp)
+    private async Task<bool> TryRefreshAsync(ImmutableArray<Subscription> own, CancellationToken cancellationToken)
     {
         try
         {
-            giveUp.ThrowIfCancellationRequested();
-            _known = See(view(), _stored);
+            cancellationToken.ThrowIfCancellationRequested();
+            _known = CreateSnapshot(getView(), _stored);
             _stored = await StoredSubscriptions.ChangeAsync(
-                store.Store,
+                connection.Store,
                 stored => (stored with { ByContract = stored.ByContract.Except(stored.ByContract.Where(HasEnded)) }).With(own),
-                giveUp).ConfigureAwait(false);
+                cancellationToken).ConfigureAwait(false);
             return true;
         }
-        catch (Exception fault) when (!giveUp.IsCancellationRequested)
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
         {
-            store.OnNotReached(TopicKey.Service, fault.Message);
+            health.OnNotReached(TopicKey.Service, exception.Message);
             return false;
         }
         catch (Exception)
@@ -110,11 +113,11 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
 
     private bool HasEnded(Subscription one) => clock.Monotonic() - _seenAt.GetOrAdd(one, clock.Monotonic()) >= Lasts;
 
-    private Known See(MeshView members, StoredSubscriptions stored)
+    private Snapshot CreateSnapshot(MeshView members, StoredSubscriptions stored)
     {
         var present = Subscription.Of(members).ToImmutableHashSet();
 
-        // Nobody knows what a service without nodes will be when it is back.
+        // A service without nodes keeps its subscriptions, because it may still need them when it returns.
         var away = stored.ByContract.Where(one => !members.Members.Any(member => member.Services.Contains(one.Service)));
         foreach (var one in present.Concat(away).Concat(_known is { } before ? Subscription.Of(before.View) : []))
         {
@@ -126,7 +129,7 @@ internal sealed class SubscriberDirectory(ITopicStore store, TimeProvider clock,
             .ToImmutableDictionary(topic => topic.Key, topic => topic.OrderBy(one => one.ToRole(), StringComparer.Ordinal).ToImmutableArray()));
     }
 
-    private sealed record Known(
+    private sealed record Snapshot(
         MeshView View,
         StoredSubscriptions Stored,
         ImmutableHashSet<Subscription> All,

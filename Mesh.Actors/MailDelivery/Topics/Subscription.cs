@@ -1,8 +1,9 @@
 using Mesh.Configuration;
 using Mesh.Identity;
 using Mesh.Membership;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>A service that has a method for the events of a topic. Its nodes say so in a role.</summary>
 /// <param name="Topic">The topic's name.</param>

@@ -1,23 +1,30 @@
 using System.Text;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Identity;
+using Mesh.Invoking;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
-/// <summary>Runs what is sent to one key of a topic, or to a page of its subscribers.</summary>
+/// <summary>Handles the messages and requests for one key of a topic, or for a page of its subscribers.</summary>
 /// <remarks>Nothing here may fail or wait for a message that Mesh has sent: later events would overtake it.</remarks>
-/// <param name="store">The node's store.</param>
+/// <param name="topics">The node's subscribers and recent events.</param>
+/// <param name="outbox">The node's limits and log.</param>
+/// <param name="clock">Dates the first event of a key.</param>
 /// <param name="text">The key, as requests name it.</param>
 /// <param name="isDurable">Whether state and messages are stored.</param>
-internal sealed class TopicRequests(ITopicStore store, string text, bool isDurable) : IKeyRequests
+internal sealed class TopicRequests(NodeTopics topics, OutboxSettings outbox, TimeProvider clock, string text, bool isDurable)
+    : IKeyRequests
 {
     private static readonly byte[] Listen = TypedCall.ToPayload(TopicMessage.Listen, default);
     private static readonly byte[] Replay = TypedCall.ToPayload(TopicMessage.Replay, default);
 
     private readonly TopicKey? _key = TopicKey.Parse(text);
-    private readonly RecentEvents.Feed _feed = store.Topics.Recent.NewFeed();
+    private readonly RecentEvents.Feed _feed = topics.Recent.NewFeed();
     private volatile bool _hasSubscribers;
     private long _announced = long.MaxValue; // the number of the last event that has reached the feed, once this node has numbered one
 
@@ -79,9 +86,9 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
 
             return new(Apply(key, [(Encoding.UTF8.GetString(name), message)], request.Context, state, access));
         }
-        catch (IncompatibleStateException fault)
+        catch (IncompatibleStateException exception)
         {
-            return new(fault.Answer);
+            return new(exception.Answer);
         }
         finally
         {
@@ -140,7 +147,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             var current = after ?? before;
             if (key.Page.Length > 0 && message.Since != current.Since && method != TopicMessage.Subscribe)
             {
-                continue; // the page has no subscribers from that life of its topic's key
+                continue; // the page's subscribers belong to another generation of the topic key
             }
 
             after = Step(key, method, message, Begin(key, current, message), context, sent);
@@ -181,13 +188,13 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         return Reply.Empty;
     }
 
-    /// <summary>Returns the state that a message meets. A page forgets subscribers that its topic's key has lost.</summary>
+    /// <summary>Returns the state to which a message applies. A page forgets subscribers that its topic's key has lost.</summary>
     private TopicState Begin(in TopicKey key, TopicState state, in TopicMessage message) =>
         key.Page.Length > 0 ? (state.Since == message.Since ? state : new() { Since = message.Since })
-        : state.Since == 0 ? state with { Since = Math.Max(1, store.Clock.GetUtcNow().ToUnixTimeMilliseconds()) }
+        : state.Since == 0 ? state with { Since = Math.Max(1, clock.GetUtcNow().ToUnixTimeMilliseconds()) }
         : state;
 
-    /// <summary>Returns the state after a message, and adds what that sends; null if it is no message for this key.</summary>
+    /// <summary>Applies a message, and adds the messages that it causes. Returns null if the message is invalid for this key.</summary>
     private TopicState? Step(
         in TopicKey key, string method, in TopicMessage message, TopicState state, RequestContext? context, List<OutgoingMessage> sent)
     {
@@ -205,7 +212,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
                     && (RequestKey.FaultOf(subscriber) ?? new DurableKey(service, subscriber).Fault()) is null:
                 if (method == TopicMessage.Subscribe && key is { Key: "*", Page: "" } && state is { Number: 0, Subscribers.IsEmpty: true })
                 {
-                    store.Log.Of(key.Topic).WildcardSubscribed(key.Topic, service);
+                    outbox.Log.Of(key.Topic).WildcardSubscribed(key.Topic, service);
                 }
 
                 (state, var digit) = method == TopicMessage.Subscribe
@@ -224,7 +231,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
 
     private void FanOut(TopicKey key, TopicState state, in TopicMessage message, RequestContext? context, List<OutgoingMessage> sent)
     {
-        var byContract = store.Topics.Subscribers.GetReceivers(key.Topic, key.Key);
+        var byContract = topics.Subscribers.GetReceivers(key.Topic, key.Key);
         if (!state.HasSubscribers() && byContract.Length == 0)
         {
             return;
@@ -236,7 +243,7 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
             .Where(subscriber => !byContract.Contains(subscriber));
         var receivers = (key.Page.Length == 0 ? byContract : []).Concat(byRequest)
             .GroupBy(subscriber => subscriber.Service)
-            .Where(service => Takes(key.Topic, service.Key))
+            .Where(service => ReceivesEvents(key.Topic, service.Key))
             .SelectMany(service => service);
         var call = new StoredCall(EventMethod.NameOf(key.Topic), message.ToJson()) { Context = context };
         var (method, body) = call.ToStored();
@@ -244,35 +251,35 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         sent.AddRange(state.NextPages().Select(digit => (call with { Method = TopicMessage.Forward }).ToMessage(key.Next(digit).ToDurable())));
     }
 
-    /// <summary>Whether events are sent to a service: not if it is gone for good, or keeps no mailboxes any more.</summary>
-    private bool Takes(string topic, string service)
+    /// <summary>Whether events are sent to a service: not if an operator has unsubscribed it, or if it has no mailboxes.</summary>
+    private bool ReceivesEvents(string topic, string service)
     {
-        var subscribers = store.Topics.Subscribers;
+        var subscribers = topics.Subscribers;
         return !subscribers.IsRetired(topic, service)
-            && (!isDurable || store.ValidateReceiver(service) is null || subscribers.IsTaken(topic, service));
+            && (!isDurable || outbox.ValidateReceiver(service) is null || subscribers.IsTaken(topic, service));
     }
 
     private void Announce(in TopicKey key, long since, LiveEvent live)
     {
-        store.Topics.Counts.OnPublished(key.Topic);
+        topics.Counts.OnPublished(key.Topic);
         _feed.Add(since, live);
         Volatile.Write(ref _announced, live.Number);
-        if (store.Topics.Transient is { } transient && transient.Topics.InCluster.Contains(key.Topic))
+        if (topics.Transient.Topics.InCluster.Contains(key.Topic))
         {
-            store.Log.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);
-            transient.ReportGap(key); // the listeners follow the transient topic
+            outbox.Log.Of(key.Topic).TransientTopicHasStoredEvents(key.Topic);
+            topics.Transient.ReportGap(key); // the listeners follow the transient topic
         }
     }
 
     private async ValueTask<Reply> ListenAsync(TopicMessage asked, TopicState state, TimeSpan maxWait, CancellationToken cancellation)
     {
-        // A listener that is ahead of the key knows another life of it: numbers have begun again, or the database has gone back.
+        // A listener can be ahead of the key if the numbers have restarted, or if the database was restored.
         if (asked.Since == state.Since && asked.Number > state.Number)
         {
-            _feed.DropAfter(state.Number); // or it would get them again and again
+            _feed.DropAfter(state.Number); // otherwise the listener would get these events repeatedly
         }
 
-        // One that begins does so before events that are committed and not in the feed yet: it could not fetch them afterwards.
+        // A new listener starts before events that are committed but not in the feed yet, because it could not fetch them later.
         var announced = Math.Min(Volatile.Read(ref _announced), state.Number);
         var from = asked.Since != 0 && asked.Since != state.Since ? 0 : Math.Min(asked.Number ?? announced, state.Number);
         var wait = from == asked.Number && from >= announced ? maxWait : TimeSpan.Zero;
@@ -285,6 +292,6 @@ internal sealed class TopicRequests(ITopicStore store, string text, bool isDurab
         return page is null
             ? Reply.Rejected(Reason.Overloaded, $"this node already serves listeners of {RecentEvents.MaxWaiting} topic keys, which is the "
                 + "maximum. Retry later, or add nodes.")
-            : Reply.With(page.ToBytes(store.MaxPayloadBytes));
+            : Reply.With(page.ToBytes(outbox.MaxPayloadBytes));
     }
 }

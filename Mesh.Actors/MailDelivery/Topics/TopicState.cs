@@ -2,8 +2,9 @@ using System.Collections.Immutable;
 using System.IO.Hashing;
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Broadcasting;
 
-namespace Mesh.TypedServices;
+namespace Mesh.MailDelivery;
 
 /// <summary>What is stored of a topic's key, or of a page of its subscribers. Pure.</summary>
 /// <remarks>
@@ -14,9 +15,6 @@ internal sealed record TopicState
 {
     /// <summary>The most subscribers of a page.</summary>
     public const int PageSize = 128;
-
-    /// <summary>A hash has no more digits.</summary>
-    public const int MaxDepth = 16;
 
     private const int Digits = 16;
 
@@ -55,7 +53,7 @@ internal sealed record TopicState
             return (this, null);
         }
 
-        if ((Pages == 0 && Subscribers.Count < PageSize) || depth == MaxDepth)
+        if ((Pages == 0 && Subscribers.Count < PageSize) || depth == TopicKey.MaxDepth)
         {
             return (this with { Subscribers = Subscribers.Add(subscriber) }, null);
         }
@@ -68,7 +66,7 @@ internal sealed record TopicState
     /// <inheritdoc cref="Subscribe"/>
     public (TopicState After, int? PassTo) Unsubscribe(string subscriber, int depth) =>
         Subscribers.Contains(subscriber) ? (this with { Subscribers = Subscribers.Remove(subscriber) }, null)
-        : (this, depth < MaxDepth && DigitOf(subscriber, depth) is var digit && HasPage(digit) ? digit : null);
+        : (this, depth < TopicKey.MaxDepth && DigitOf(subscriber, depth) is var digit && HasPage(digit) ? digit : null);
 
     private bool HasPage(int digit) => (Pages & (1 << digit)) != 0;
 

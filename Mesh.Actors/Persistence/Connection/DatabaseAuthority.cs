@@ -2,7 +2,7 @@ using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Reads from the store, and accepts an answer only while the store is a primary that accepts writes. Thread-safe.</summary>
 /// <remarks>

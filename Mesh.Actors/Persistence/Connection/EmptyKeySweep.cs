@@ -1,7 +1,7 @@
 using Mesh.Services;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Deletes the empty rows that keys did not delete when they left memory, for example because their node crashed.</summary>
 /// <remarks>

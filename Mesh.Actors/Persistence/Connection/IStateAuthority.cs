@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// Answers whether a key's state in memory is current. With seeds, the node's lease does (<see cref="LeaseAuthority"/>). With

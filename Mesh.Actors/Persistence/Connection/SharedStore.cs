@@ -1,7 +1,7 @@
 using Mesh.Storage;
 using Mesh.Transport;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Replaces a database when it is opened. The fault suite registers one, to make the database deliberately wrong.</summary>
 internal delegate IStateDatabase DatabaseDecorator(IStateDatabase database);

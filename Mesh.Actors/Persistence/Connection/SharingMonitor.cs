@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Updates <see cref="StoreSharing"/> and the alarms from the listings of the node table. Not thread-safe.</summary>
 /// <remarks>

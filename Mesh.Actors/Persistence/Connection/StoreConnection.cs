@@ -1,16 +1,17 @@
+using Mesh.Capabilities;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Opens and closes the store of one node, and lists the node in the store while it runs. Thread-safe.</summary>
 /// <param name="options">The store.</param>
 /// <param name="node">The node's clock and log.</param>
 /// <param name="getView">Returns the members of the cluster.</param>
-internal sealed class StoreConnection(StateOptions options, NodeContext node, Func<MeshView> getView) : IAsyncDisposable
+internal sealed class StoreConnection(StateOptions options, NodeContext node, Func<MeshView> getView) : IAsyncDisposable, IDisposable
 {
     /// <summary>The timeout of each attempt after the first, and so the interval of the warning that the node is waiting.</summary>
     private static readonly TimeSpan OpenTimeout = TimeSpan.FromSeconds(10);
@@ -144,6 +145,8 @@ internal sealed class StoreConnection(StateOptions options, NodeContext node, Fu
 
         _identity?.Dispose();
     }
+
+    public void Dispose() => DisposeAsync().AsTask().GetAwaiter().GetResult();
 
     private static bool IsTimeout(Exception? failure) =>
         failure is not null && (failure is OperationCanceledException or TimeoutException || IsTimeout(failure.InnerException));

@@ -1,8 +1,9 @@
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Tracks whether a node's store works, from periodic checks and from the results of requests. Thread-safe.</summary>
 /// <param name="connection">The store.</param>

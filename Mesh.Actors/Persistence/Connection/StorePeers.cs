@@ -1,7 +1,8 @@
+using Mesh.Capabilities;
 using Mesh.Membership;
 using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Answers which members of the cluster store the state of a service. Thread-safe.</summary>
 /// <param name="connection">This node's store.</param>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>How a node treats its stored keys, given the other clusters that use its store.</summary>
 internal sealed record SharingStatus

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Log events about the application's tables in a key's commit: 2780 to 2799 of <c>docs/reference/log-events.md</c>.</summary>
 internal static partial class TableLog

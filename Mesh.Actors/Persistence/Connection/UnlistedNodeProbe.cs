@@ -1,6 +1,6 @@
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// Detects another cluster of Mesh 1.2.2 or earlier, which writes no rows in the node table, by the growing number of its health checks.

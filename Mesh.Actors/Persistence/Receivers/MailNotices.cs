@@ -1,14 +1,14 @@
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Makes a key check its mailbox, on whichever node it is. Completes after the check, or after a timeout.</summary>
 internal delegate Task CheckMailbox(DurableKey key);
 
 /// <summary>
 /// Notifies keys of their mail, many at a time and each once. Notifications that overflow or get lost are left to the next round of the
-/// <see cref="MailSweep"/>. Thread-safe.
+/// <see cref="MailDelivery.MailSweep"/>. Thread-safe.
 /// </summary>
 internal sealed class MailNotices(CheckMailbox checkMailbox)
 {

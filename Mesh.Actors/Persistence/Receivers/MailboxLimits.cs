@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Mesh.Primitives;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Keeps the mailboxes of keys bounded: sending to a full one is refused. Thread-safe.</summary>
 /// <remarks>
@@ -12,6 +12,15 @@ namespace Mesh.TypedServices;
 /// <param name="clock">Determines when a count is outdated.</param>
 internal sealed class MailboxLimits(TimeProvider clock)
 {
+    /// <summary>The mailbox limit, parked messages included, for messages that a caller's request sends.</summary>
+    public const int ForCalls = 10_000;
+
+    /// <summary>
+    /// The mailbox limit for messages that a message or a reminder sends. It is higher, so that two mailboxes which callers have filled
+    /// never deadlock.
+    /// </summary>
+    public const int ForMail = 10 * ForCalls;
+
     private const ulong GoldenRatio = 0x9E3779B97F4A7C15; // of 2^64
     private const int SampleShift = 64 - 6; // the shift that leaves the top 6 bits, which must be 0
 
@@ -84,7 +93,7 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
     private async Task CountInBackgroundAsync(StateStore store, DurableKey key)
     {
-        using var timeLimit = new CancellationTokenSource(MailRules.LoadTime, clock);
+        using var timeLimit = new CancellationTokenSource(BackgroundTimeouts.Load, clock);
         await CountAsync(store, key, timeLimit.Token).ConfigureAwait(false);
     }
 
@@ -103,8 +112,8 @@ internal sealed class MailboxLimits(TimeProvider clock)
 
         try
         {
-            var waiting = await store.CountMailAsync(key, MailRules.MailboxLimitForMail, cancellationToken).ConfigureAwait(false);
-            if (waiting >= MailRules.MailboxLimit)
+            var waiting = await store.CountMailAsync(key, ForMail, cancellationToken).ConfigureAwait(false);
+            if (waiting >= ForCalls)
             {
                 _crowded[key] = new(waiting, now);
             }

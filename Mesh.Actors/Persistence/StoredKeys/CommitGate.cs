@@ -1,7 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Lets read-only methods delay the commits of one key briefly, so that they can read its collections. Thread-safe.</summary>
 /// <remarks>

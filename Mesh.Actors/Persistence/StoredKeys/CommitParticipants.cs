@@ -1,6 +1,7 @@
+using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// The participants that wait for the commits of one key's working copies. Completes each participant exactly once. Only the key's

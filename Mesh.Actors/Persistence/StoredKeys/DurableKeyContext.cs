@@ -1,59 +1,66 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
-/// <summary>What the processors of one stored key share: the key's dependencies, and the steps before and after a method.</summary>
-internal sealed class DurableKeyContext<TState>
+/// <summary>What the processors of one stored key share: the key, and the steps before and after a method.</summary>
+/// <remarks><see cref="DurableKeyContextFactory"/> creates one for each activation of a key.</remarks>
+internal sealed class DurableKeyContext<TState>(
+    IKeyRequests service,
+    NodeContext node,
+    StorePeers peers,
+    SharedDeadlines deadlines,
+    WorkingCopySupport support,
+    MessageReceivers receivers,
+    FailingReminders failingReminders)
     where TState : class, new()
 {
     private volatile bool _isRunningMethod;
 
-    /// <summary>Creates the object for one activation of a key.</summary>
-    /// <param name="service">Runs the key's methods.</param>
-    /// <param name="store">The node's store.</param>
-    /// <param name="key">The key.</param>
-    /// <param name="served">Reports whether this node still serves the key.</param>
-    /// <param name="stopping">Cancelled when the key must move to another node.</param>
-    public DurableKeyContext(IKeyRequests service, NodeStore store, DurableKey key, ServedKey served, CancellationToken stopping)
-    {
-        Service = service;
-        Store = store;
-        Key = key;
-        Served = served;
-        Stopping = stopping;
-        UsesTables = service.Class?.Has(ServiceNeeds.Tables) == true;
-        StoredKey = new(store, key, served) { UsesTables = UsesTables };
-        CommitGate = service.Class is { HasCollections: true } ? new(store.Store.Resumption, store.Clock) : null;
-        Participants = service.Class?.Has(ServiceNeeds.CommitParticipants) == true ? new() : null;
-    }
+    /// <summary>Runs the key's methods.</summary>
+    public IKeyRequests Service => service;
 
-    public IKeyRequests Service { get; }
+    public required DurableKey Key { get; init; }
 
-    public NodeStore Store { get; }
+    /// <summary>Reports whether this node still serves the key.</summary>
+    public required ServedKey Served { get; init; }
 
-    public DurableKey Key { get; }
+    /// <summary>Canceled when the key must move to another node.</summary>
+    public required CancellationToken Stopping { get; init; }
 
-    public ServedKey Served { get; }
+    public required StoredKey<TState> StoredKey { get; init; }
 
-    /// <summary>Cancelled when the key must move to another node.</summary>
-    public CancellationToken Stopping { get; }
+    public required KeySettings Settings { get; init; }
 
-    public StoredKey<TState> StoredKey { get; }
+    public required StoreConnection Connection { get; init; }
+
+    public required StoreHealth Health { get; init; }
 
     /// <summary>Null if the service has no collections.</summary>
-    public CommitGate? CommitGate { get; }
+    public required CommitGate? CommitGate { get; init; }
 
     /// <summary>Null unless a feature of the service takes part in commits.</summary>
-    public CommitParticipants? Participants { get; }
+    public required CommitParticipants? Participants { get; init; }
 
     /// <summary>Whether the key's methods can have a transaction on the application's tables.</summary>
-    public bool UsesTables { get; }
+    public required bool UsesTables { get; init; }
 
-    public KeyCommitter<TState> Committer => new(this);
+    public StateStore Store => Connection.Store;
 
-    public KeyExpirer Expirer => new(Service, Store, Served.Definition.ExpireAfter);
+    public TimeProvider Clock => node.RequestClock;
+
+    public ThrottledLog Log => node.ThrottledLog;
+
+    public Safeguards Safeguards => node.Safeguards;
+
+    public KeyCommitter<TState> Committer => field ??= new(this, receivers, failingReminders);
+
+    public KeyExpirer<TState> Expirer => new(this, support);
 
     /// <summary>
     /// Whether the request that has the key's turn is inside its method. All other steps of a request wait for the store.
@@ -64,16 +71,19 @@ internal sealed class DurableKeyContext<TState>
         set => _isRunningMethod = value;
     }
 
+    /// <summary>Limits a wait for the store. The deadline shares its timer with those of other keys.</summary>
+    public StoreDeadline CreateDeadline(TimeSpan timeLeft) => new(Clock, timeLeft, Stopping, deadlines);
+
     /// <summary>Returns whether voters have confirmed that the state in memory is current for a request.</summary>
-    public bool IsConfirmed(in Request request) => request.IsConfirmed && Store.Authority.TrustsLease;
+    public bool IsConfirmed(in Request request) => request.IsConfirmed && Settings.TrustsLease;
 
     /// <summary>Returns a working copy of the committed state.</summary>
     /// <param name="loaded">The committed state.</param>
     /// <param name="deadline">Limits the reads of collections; null for work without a caller.</param>
     public KeyChanges<TState> BeginChanges(LoadedState<TState> loaded, StoreDeadline? deadline = null)
     {
-        var changes = loaded.BeginChanges(Service.Class, Store);
-        changes.Entries = CommitGate is null ? null : new(Store, loaded.Version, deadline?.TimeLeft);
+        var changes = loaded.BeginChanges(Service.Class, support);
+        changes.Entries = CommitGate is null ? null : new(loaded.Version, deadline?.TimeLeft, node, Connection, Health, deadlines);
         changes.Participants = Participants;
         if (changes.KeepsActive && Service.Class is not { CanKeepActive: true })
         {
@@ -88,7 +98,9 @@ internal sealed class DurableKeyContext<TState>
         LoadedState<TState> loaded, KeyChanges<TState> latest, IEarlierCalls earlierCalls, StoreDeadline deadline)
     {
         var changes = latest.Continue();
-        changes.Entries = CommitGate is null ? null : new(Store, loaded.Version, deadline.TimeLeft) { EarlierCalls = earlierCalls };
+        changes.Entries = CommitGate is null
+            ? null
+            : new(loaded.Version, deadline.TimeLeft, node, Connection, Health, deadlines) { EarlierCalls = earlierCalls };
         return changes;
     }
 
@@ -114,7 +126,7 @@ internal sealed class DurableKeyContext<TState>
                 return (loaded, default);
             }
 
-            if (Store.Peers.FindMemberWithoutStore(Key.Service) is { } member)
+            if (peers.FindMemberWithoutStore(Key.Service) is { } member)
             {
                 var detail =
                     $"the state of '{Key.Service}' is in an SQLite file that {member} does not use. Give all nodes on one machine the same "
@@ -130,20 +142,6 @@ internal sealed class DurableKeyContext<TState>
         {
             return (null, HandleStoreFailure(exception));
         }
-    }
-
-    /// <summary>Returns whether the key's messages must keep waiting, because the mailbox of a key that they send to is full.</summary>
-    public async Task<bool> IsHeldUpAsync(IEnumerable<DurableKey> receivers, StoreDeadline deadline)
-    {
-        var otherKeys = receivers.Where(receiver => receiver != Key);
-        var limitError = await Store.Mailboxes.ValidateAsync(Store.Store, otherKeys, MailRules.MailboxLimitForMail, deadline.Token)
-            .ConfigureAwait(false);
-        if (limitError is not null)
-        {
-            Store.Log.Of($"{Key.Service} held up").MessagesHeldUp(Key.Service, Key.Key, limitError);
-        }
-
-        return limitError is not null;
     }
 
     /// <summary>Ends the transactions of changes that are not committed, and returns their connections.</summary>
@@ -162,7 +160,7 @@ internal sealed class DurableKeyContext<TState>
             return StoreReplies.Moved;
         }
 
-        Store.Health.OnNotReached(Key.Service, exception.Message);
+        Health.OnNotReached(Key.Service, exception.Message);
         return StoreReplies.Unavailable(exception.Message);
     }
 }

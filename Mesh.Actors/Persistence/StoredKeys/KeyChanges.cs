@@ -1,19 +1,23 @@
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.Storage;
+using Mesh.TypedServices;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// The working copy of a stored key. Collects the changes of one request, or of a batch of messages, until they are committed together.
 /// A method that fails adds nothing. Calls that share a commit each have their own copy: see <see cref="Continue"/>.
 /// </summary>
 /// <param name="service">The service; null for a <see cref="KeyedActor"/>.</param>
-/// <param name="store">The node's store.</param>
+/// <param name="support">Does the work that needs the node.</param>
 /// <param name="version">The key with its committed version.</param>
 /// <param name="state">A copy of the committed state.</param>
 /// <param name="column">The reminders and the metadata with which the copy begins.</param>
 /// <param name="loadNumber">See <see cref="KeyState.LoadNumber"/>.</param>
 internal sealed class KeyChanges<T>(
-    ServiceClass? service, NodeStore store, KeyVersion version, StateInMemory<T> state, ReminderColumn column, int loadNumber = 0)
+    ServiceClass? service, WorkingCopySupport support, KeyVersion version, StateInMemory<T> state, ReminderColumn column,
+    int loadNumber = 0)
     : KeyState, IKeyOutbox, IKeyReminders, IKeyCollections
     where T : class, new()
 {
@@ -57,7 +61,7 @@ internal sealed class KeyChanges<T>(
     public bool HasParticipants => Participants is not null && Participants.Has(this);
 
     /// <inheritdoc/>
-    public OutboxSettings Settings => store.Outbox;
+    public OutboxSettings Settings => support.Outbox;
 
     /// <summary>The messages that were sent, in their order.</summary>
     public IReadOnlyList<OutgoingMessage> Sent => _sent ?? (IReadOnlyList<OutgoingMessage>)[];
@@ -106,8 +110,7 @@ internal sealed class KeyChanges<T>(
         get => Metadata.Subscriptions;
         set
         {
-            // A node of release 1.2 would show the metadata to the service as a reminder, so a key gets none while such a node may load it.
-            if (value != Subscriptions && (!Metadata.IsEmpty || store.Versions.AllNodesKnowKeyMetadata(version.Key.Service)))
+            if (value != Subscriptions && (!Metadata.IsEmpty || support.MayAddMetadata(version.Key.Service)))
             {
                 Metadata = Metadata with { Subscriptions = value };
             }
@@ -139,7 +142,7 @@ internal sealed class KeyChanges<T>(
     /// Returns a copy for the next call of a batch. It begins with this copy's state, reminders and entries, and has its own messages and
     /// callbacks. This copy stays as it is, so that it can be committed meanwhile.
     /// </summary>
-    public KeyChanges<T> Continue() => new(service, store, version, state.Copy(), GetColumn(), loadNumber)
+    public KeyChanges<T> Continue() => new(service, support, version, state.Copy(), GetColumn(), loadNumber)
     {
         Collections = Collections,
         _previous = this,
@@ -174,7 +177,7 @@ internal sealed class KeyChanges<T>(
     /// <summary>Returns the values of the state's indexed members.</summary>
     /// <param name="json">The state as the commit stores it; null for no state.</param>
     public IReadOnlyList<IndexValue> GetIndexValues(byte[]? json) => HasIndexes && json is not null && state.Misfit is null
-        ? store.ActiveIndexes.GetValues(version.Key.Service, StateIndexes.Get(typeof(T), store.Json), state.GetValueAsStored(json))
+        ? support.GetIndexValues(version.Key.Service, state.GetValueAsStored(json))
         : [];
 
     /// <summary>Adds a message to the commit.</summary>
@@ -229,11 +232,11 @@ internal sealed class KeyChanges<T>(
 
     /// <inheritdoc/>
     public RequestReminders BeginReminders(RequestReminders prototype, RequestAccess access, ReminderSet before) =>
-        prototype.Begin(access, before, version.Version, store.Clock, store.MaxPayloadBytes, store.Store.NewId);
+        support.BeginReminders(prototype, access, before, version.Version);
 
     /// <inheritdoc/>
     public RequestCollections BeginCollections(RequestAccess access) =>
-        new(access, Entries!, Collections) { Key = version.Key, Check = store.StoredValues };
+        support.BeginCollections(access, version.Key, Entries!, Collections);
 
     /// <inheritdoc/>
     public override void ReadThrough(IBorrowedConnection connection) => Entries?.Borrowed = connection;

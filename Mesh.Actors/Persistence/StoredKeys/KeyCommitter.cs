@@ -1,18 +1,16 @@
 using System.Runtime.ExceptionServices;
+using Mesh.Capabilities;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// Runs every commit of a stored key: renews the expiry, builds the commit, checks the receivers' mailboxes, stores the commit, and then
 /// notifies the receivers and runs the callbacks.
 /// </summary>
-/// <param name="context">The key.</param>
-internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
+internal sealed class KeyCommitter<TState>(DurableKeyContext<TState> context, MessageReceivers receivers, FailingReminders failingReminders)
     where TState : class, new()
 {
-    private NodeStore Store => context.Store;
-
     /// <summary>Commits the changes of one call or of several calls, with their replies.</summary>
     public Task<CommitResult> CommitCallsAsync(
         LoadedState<TState> before, KeyChanges<TState> changes, ReadOnlySpan<StoredReply> replies, StoreDeadline deadline,
@@ -36,15 +34,29 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
         }
 
         commit = nextBatch is null ? commit : commit with { NextBatch = nextBatch };
-        using var deadline = new StoreDeadline(Store.Clock, MailRules.StoreTime, context.Stopping, Store.Deadlines);
+        using var deadline = context.CreateDeadline(BackgroundTimeouts.Commit);
         var result = await StoreAsync(before, changes, commit, isBackground: true, deadline).ConfigureAwait(false);
         if (!result.IsMailboxFull || outcomeIfMailboxFull == CommitOutcome.Refused)
         {
             return result;
         }
 
-        Store.Log.Of($"{context.Key.Service} held up").MessagesHeldUp(context.Key.Service, context.Key.Key, result.Detail!);
+        context.Log.Of($"{context.Key.Service} held up").MessagesHeldUp(context.Key.Service, context.Key.Key, result.Detail!);
         return result with { Outcome = outcomeIfMailboxFull };
+    }
+
+    /// <summary>Returns whether the key's messages must keep waiting, because the mailbox of a key that they send to is full.</summary>
+    public async Task<bool> IsHeldUpAsync(IEnumerable<DurableKey> keys, StoreDeadline deadline)
+    {
+        var otherKeys = keys.Where(receiver => receiver != context.Key);
+        var limitError = await receivers.Limits.ValidateAsync(context.Store, otherKeys, MailboxLimits.ForMail, deadline.Token)
+            .ConfigureAwait(false);
+        if (limitError is not null)
+        {
+            context.Log.Of($"{context.Key.Service} held up").MessagesHeldUp(context.Key.Service, context.Key.Key, limitError);
+        }
+
+        return limitError is not null;
     }
 
     private ExceptionDispatchInfo? TryBuild(
@@ -55,7 +67,7 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
             context.Expirer.Renew(before, changes);
             commit = before.CreateCommit(changes, replies.IsEmpty ? null : replies[0]);
             commit = replies.Length > 1 ? commit with { MoreReplies = [.. replies[1..]] } : commit;
-            commit = commit.Sent.Count > 0 ? commit with { ReserveReceiver = Store.Receivers.TryReserveTake } : commit;
+            commit = commit.Sent.Count > 0 ? commit with { ReserveReceiver = receivers.Local.TryReserveTake } : commit;
             return null;
         }
         catch (Exception exception) // immutable state is first serialized here, and its converters may throw anything
@@ -104,7 +116,7 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
         }
         else if (result.Outcome == CommitOutcome.Committed)
         {
-            Store.Notices?.Add(outgoing, result.WokenKeys);
+            receivers.Notices.Add(outgoing, result.WokenKeys);
             OnCommitted(before, changes);
         }
 
@@ -117,11 +129,11 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
     {
         // Background work can exceed the limit of its own mailbox, because this commit may be what empties that mailbox.
         var own = context.Key;
-        var receivers = outgoing.Select(message => message.To).Where(receiver => !isBackground || receiver != own);
-        var limit = isBackground ? MailRules.MailboxLimitForMail : MailRules.MailboxLimit;
+        var keys = outgoing.Select(message => message.To).Where(receiver => !isBackground || receiver != own);
+        var limit = isBackground ? MailboxLimits.ForMail : MailboxLimits.ForCalls;
         var error = context.StoredKey.SharesPooler && changes.HasParticipants
-            ? Store.Mailboxes.ValidateWithoutWaiting(Store.Store, receivers, limit)
-            : await Store.Mailboxes.ValidateAsync(Store.Store, receivers, limit, deadline.Token).ConfigureAwait(false);
+            ? receivers.Limits.ValidateWithoutWaiting(context.Store, keys, limit)
+            : await receivers.Limits.ValidateAsync(context.Store, keys, limit, deadline.Token).ConfigureAwait(false);
         if (error is null)
         {
             return default;
@@ -145,7 +157,7 @@ internal readonly struct KeyCommitter<TState>(DurableKeyContext<TState> context)
         changes.OnCommitted();
         if (changes.Reminders != before.Reminders)
         {
-            Store.FailingReminders.Update(context.Key, changes.Reminders, context.Served.Definition.BackgroundTimeout);
+            failingReminders.Update(context.Key, changes.Reminders, context.Served.Definition.BackgroundTimeout);
         }
     }
 }

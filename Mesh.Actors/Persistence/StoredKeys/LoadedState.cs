@@ -1,7 +1,9 @@
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>The committed data of a key, as its owner caches it. Immutable: each commit creates a new instance.</summary>
 /// <param name="Version">The key with its claim and its version.</param>
@@ -44,8 +46,8 @@ internal sealed record LoadedState<T>(KeyVersion Version, StateInMemory<T> State
     public bool IsEmpty => State.IsEmpty && Column.IsEmpty;
 
     /// <summary>Returns a working copy that collects the changes of requests.</summary>
-    public KeyChanges<T> BeginChanges(ServiceClass? service, NodeStore store) =>
-        new(service, store, Version, State.Copy(), Column, LoadNumber);
+    public KeyChanges<T> BeginChanges(ServiceClass? service, WorkingCopySupport support) =>
+        new(service, support, Version, State.Copy(), Column, LoadNumber);
 
     /// <summary>Returns the commit that stores changes.</summary>
     public KeyCommit CreateCommit(KeyChanges<T> changes, StoredReply? reply)

@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Decides which state a read-only method may see while its key's commit is in progress. Pure.</summary>
 internal static class ReadRules

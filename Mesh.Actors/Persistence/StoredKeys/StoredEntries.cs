@@ -1,20 +1,27 @@
+using Mesh.Capabilities;
 using Mesh.Contracts;
 using Mesh.Primitives;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Reads the entries that belong to one committed version of a key. Thread-safe.</summary>
 /// <remarks>The store keeps only the latest entries. Each read therefore returns the key's version, and fails if that has changed.</remarks>
-/// <param name="store">The node's store.</param>
 /// <param name="version">The version of the state that the request sees.</param>
 /// <param name="timeLeft">The time to the request's deadline; null for work without a caller.</param>
-internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpan? timeLeft) : ICommittedEntries
+/// <param name="node">The node's clock.</param>
+/// <param name="connection">The node's store.</param>
+/// <param name="health">Receives the failures of reads.</param>
+/// <param name="deadlines">Times the reads.</param>
+internal sealed class StoredEntries(
+    KeyVersion version, TimeSpan? timeLeft, NodeContext node, StoreConnection connection, StoreHealth health, SharedDeadlines deadlines)
+    : ICommittedEntries
 {
     /// <summary>During a backlog, a read waits behind those of all other keys that run background work.</summary>
     private static readonly TimeSpan BackgroundReadTime = TimeSpan.FromSeconds(15);
 
-    private readonly TimeSpan? _deadline = store.Clock.Monotonic() + timeLeft;
+    private readonly TimeSpan? _deadline = node.RequestClock.Monotonic() + timeLeft;
     private volatile bool _followsCommits;
     private volatile EntryReadException? _failure;
 
@@ -44,7 +51,7 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     {
         var read = new EntryRead(version.Key, collection, range, isDescending, limit);
         return RunAsync(
-            token => store.Store.Collections.ReadAsync(read, token),
+            token => connection.Store.Collections.ReadAsync(read, token),
             borrowed => borrowed.ReadAsync(read),
             page => page.Version,
             cancellationToken);
@@ -54,7 +61,7 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     public async Task<long> CountAsync(string collection, IReadOnlyList<string> excluded, CancellationToken cancellationToken)
     {
         var counted = await RunAsync(
-            token => store.Store.Collections.CountAsync(version.Key, collection, excluded, token),
+            token => connection.Store.Collections.CountAsync(version.Key, collection, excluded, token),
             borrowed => borrowed.CountAsync(version.Key, collection, excluded),
             count => count.Version,
             cancellationToken).ConfigureAwait(false);
@@ -69,8 +76,8 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
     {
         ThrowIfFailed();
         cancellationToken.ThrowIfCancellationRequested();
-        var limit = _followsCommits ? MailRules.LoadTime : (_deadline - store.Clock.Monotonic()) ?? BackgroundReadTime;
-        using var deadline = new StoreDeadline(store.Clock, limit, cancellationToken, store.Deadlines);
+        var limit = _followsCommits ? BackgroundTimeouts.Load : (_deadline - node.RequestClock.Monotonic()) ?? BackgroundReadTime;
+        using var deadline = new StoreDeadline(node.RequestClock, limit, cancellationToken, deadlines);
         T result;
         try
         {
@@ -82,17 +89,17 @@ internal sealed class StoredEntries(NodeStore store, KeyVersion version, TimeSpa
         catch (Exception exception) when (exception is StoreUnavailableException or StoreRefusedException)
         {
             cancellationToken.ThrowIfCancellationRequested();
-            store.Health.OnNotReached(version.Key.Service, exception.Message);
+            health.OnNotReached(version.Key.Service, exception.Message);
             throw Fail($"failed to read a collection of {version.Key}: {exception.Message}", isStale: false);
         }
 
-        return _followsCommits || !store.Safeguards.IsOn(Safeguard.ReadsOneCommit) || IsExpected(getVersion(result))
+        return _followsCommits || !node.Safeguards.IsOn(Safeguard.ReadsOneCommit) || IsExpected(getVersion(result))
             ? result
             : throw Fail($"the key {version.Key} was changed while the method read its collection.", isStale: true);
     }
 
     private Task<T> ReadFromStoreAsync<T>(Func<CancellationToken, Task<T>> read, CancellationToken cancellationToken) =>
-        _deadline is null ? store.Store.Collections.RunInBackgroundAsync(read, cancellationToken) : read(cancellationToken);
+        _deadline is null ? connection.Store.Collections.RunInBackgroundAsync(read, cancellationToken) : read(cancellationToken);
 
     /// <summary>
     /// The request overlays what it reads with the changes of the earlier calls, so their commit makes no difference to it.

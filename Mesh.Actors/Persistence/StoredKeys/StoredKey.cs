@@ -1,17 +1,28 @@
+using Mesh.Capabilities;
 using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
+using Mesh.Telemetry;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Claims, loads and commits one key that this node owns, and caches its last committed state. Thread-safe.</summary>
-internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey served)
+internal sealed class StoredKey<T>(
+    DurableKey key,
+    ServedKey served,
+    NodeContext node,
+    StoreConnection connection,
+    StoreHealth health,
+    IStateAuthority authority,
+    UnclaimedReads unclaimedReads,
+    KeyRowParser parser,
+    StateWarnings warnings)
     where T : class, new()
 {
     /// <summary>A key that is read twice within this time is claimed, so that further reads come from memory.</summary>
     private static readonly TimeSpan UnclaimedReadWindow = TimeSpan.FromMinutes(1);
 
-    private readonly FifoSemaphore _storeLock = store.Store.NewSemaphore(1); // allows one claim or commit at a time
+    private readonly FifoSemaphore _storeLock = connection.Store.NewSemaphore(1); // allows one claim or commit at a time
     private volatile LoadedState<T>? _loaded; // null before the key is claimed, and when the last commit is in doubt
     private ClaimedKey? _unreadableClaim; // the last claim, if it could not be read; guarded by _storeLock
     private volatile bool _hasCommitted;
@@ -28,7 +39,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     public bool UsesTables { private get; init; }
 
     /// <summary>Whether a transaction of the key can hold a connection of a pooler for which Mesh's own statements wait.</summary>
-    public bool SharesPooler => UsesTables && store.Store.ApplicationTables is { IsPooled: true };
+    public bool SharesPooler => UsesTables && connection.Store.ApplicationTables is { IsPooled: true };
 
     /// <summary>The last committed state; null if <see cref="LoadAsync"/> must get or verify it first.</summary>
     public LoadedState<T>? Loaded =>
@@ -43,14 +54,17 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         || ReadRules.MaySeeStateBefore(
             commit.MayBeSeen,
             commit.Sent.Count > 0 || commit.Transaction is not null,
-            store.Clock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
+            node.RequestClock.Monotonic() - new TimeSpan(Volatile.Read(ref _commitStartedAt)));
 
     private StoreCheck CurrentCheck
     {
         get
         {
-            var sharing = store.Connection.Sharing.Status;
-            return new(store.Store.LostConnections, sharing.MustCompare ? null : served.Epoch) { SharingGeneration = sharing.Generation };
+            var sharing = connection.Sharing.Status;
+            return new(connection.Store.LostConnections, sharing.MustCompare ? null : served.Epoch)
+            {
+                SharingGeneration = sharing.Generation,
+            };
         }
     }
 
@@ -60,7 +74,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// </summary>
     public ValueTask<bool> IsNewestAsync(LoadedState<T> loaded)
     {
-        if (!store.Authority.TrustsLease || !loaded.LastCheck.HoldsAt(CurrentCheck))
+        if (!authority.TrustsLease || !loaded.LastCheck.HoldsAt(CurrentCheck))
         {
             return new(false);
         }
@@ -70,14 +84,14 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     /// <summary>Returns the state in memory if the store has confirmed it within a time; otherwise null. The state may be stale.</summary>
     public LoadedState<T>? FindConfirmedWithin(TimeSpan maxAge) =>
-        store.Clock.Monotonic().Ticks - Volatile.Read(ref _confirmedAt) < maxAge.Ticks ? _loaded : null;
+        node.RequestClock.Monotonic().Ticks - Volatile.Read(ref _confirmedAt) < maxAge.Ticks ? _loaded : null;
 
     /// <summary>Returns the last committed state, and claims the key if necessary; null if this node has lost the key.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
     /// <exception cref="StoreRefusedException">The store does not accept the key.</exception>
     public async Task<LoadedState<T>?> LoadAsync(CancellationToken cancellationToken, TakeOffer? firstBatch = null)
     {
-        var checksBefore = store.Safeguards.IsOn(Safeguard.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
+        var checksBefore = node.Safeguards.IsOn(Safeguard.CompareAfterArrival) ? Volatile.Read(ref _checkCount) : _lastMatchingCheck;
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
         {
@@ -95,7 +109,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             }
 
             var now = CurrentCheck; // read before the store is asked, because the conditions may change meanwhile
-            var askedAt = store.Clock.Monotonic().Ticks;
+            var askedAt = node.RequestClock.Monotonic().Ticks;
             if (_loaded is { } loaded)
             {
                 if (await CompareAsync(loaded, cancellationToken).ConfigureAwait(false))
@@ -108,15 +122,16 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                 _loaded = null;
             }
 
-            await store.Connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
+            await connection.Sharing.WaitUntilClaimsAreAllowedAsync(cancellationToken).ConfigureAwait(false);
             if (!served.IsHere)
             {
                 return null;
             }
 
-            var claimed = await store.Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null).ConfigureAwait(false);
+            var claimed = await connection.Store.ClaimAsync(key, cancellationToken, served.IsOwner ? firstBatch : null)
+                .ConfigureAwait(false);
             _isInDoubt = false;
-            store.Health.OnReached();
+            health.OnReached();
 
             // The previous owner may answer from memory until it knows that it has lost the key. Until then, this node must not commit
             // or answer.
@@ -124,7 +139,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             {
                 _lastMatchingCheck = check;
                 _unreadableClaim = claimed;
-                _loaded = Read(claimed, now) with { LoadNumber = ++_loadCount };
+                _loaded = parser.Parse<T>(key, claimed, now) with { LoadNumber = ++_loadCount };
                 _unreadableClaim = null;
                 Volatile.Write(ref _confirmedAt, askedAt);
             }
@@ -149,15 +164,15 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
 
         // A claim would fail the change that another cluster is making, so a client that polls could block all slow methods of the key.
-        if (store.Connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null
-            && store.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
+        if (connection.Sharing.Status.MustCompare && !_isInDoubt && served.Epoch is not null && key.Fault() is null
+            && node.Safeguards.IsOn(Safeguard.ReadWithoutClaim))
         {
             return await ReadAsync(CurrentCheck, cancellationToken).ConfigureAwait(false);
         }
 
         // Compare without the lock. A commit waits for the lock, and its transaction may hold the connection that the comparison needs.
-        var now = store.Clock.Monotonic();
-        if (SharesPooler && !store.Authority.TrustsLease && Loaded is { } known
+        var now = node.RequestClock.Monotonic();
+        if (SharesPooler && !authority.TrustsLease && Loaded is { } known
             && await CompareAsync(known, cancellationToken).ConfigureAwait(false))
         {
             Volatile.Write(ref _confirmedAt, now.Ticks);
@@ -169,7 +184,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
         // Without an epoch, other nodes may answer from memory or commit.
         if (_loaded is not null || _hasCommitted || now - last < UnclaimedReadWindow || check.Epoch is null || key.Fault() is not null
-            || !store.UnclaimedReads.TryBegin())
+            || !unclaimedReads.TryBegin())
         {
             return await LoadAsync(cancellationToken).ConfigureAwait(false);
         }
@@ -180,7 +195,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
         }
         finally
         {
-            store.UnclaimedReads.End();
+            unclaimedReads.End();
         }
     }
 
@@ -203,15 +218,15 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
             return new(CommitOutcome.Unavailable, exception.Message);
         }
 
-        var (startedAt, outcome) = (store.Clock.Monotonic(), CommitOutcome.InDoubt);
+        var (startedAt, outcome) = (node.RequestClock.Monotonic(), CommitOutcome.InDoubt);
         Volatile.Write(ref _commitStartedAt, startedAt.Ticks);
-        _commitInProgress = store.Safeguards.IsOn(Safeguard.ReadsAwaitCommits) ? commit : null;
+        _commitInProgress = node.Safeguards.IsOn(Safeguard.ReadsAwaitCommits) ? commit : null;
         try
         {
-            var result = await store.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
+            var result = await connection.Store.CommitAsync(commit, cancellationToken, isBrief).ConfigureAwait(false);
             outcome = result.Outcome;
-            store.Health.OnCommitted(key.Service, result, store.Clock.Monotonic() - startedAt, commit.Bytes);
-            store.Warnings?.OnCommitted(commit, result);
+            health.OnCommitted(key.Service, result, node.RequestClock.Monotonic() - startedAt, commit.Bytes);
+            warnings.OnCommitted(commit, result);
             return result;
         }
         finally
@@ -266,7 +281,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
 
     /// <summary>Postpones the wake-up of an unreadable key whose reminders are due: another version may be able to read it later.</summary>
     /// <exception cref="StoreUnavailableException">The store could not be reached in time.</exception>
-    public async Task PauseUnreadableAsync(DateTimeOffset now, CancellationToken cancellationToken)
+    public async Task PauseUnreadableAsync(DateTimeOffset now, TimeSpan pause, CancellationToken cancellationToken)
     {
         await LockAsync(cancellationToken).ConfigureAwait(false);
         try
@@ -281,9 +296,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
                     State = stored.State,
                     Reminders = stored.Reminders,
                     UncountedBytes = stored.Reminders?.Length ?? 0, // unparsed, so the size of their retry counts is unknown
-                    Wake = now + MailRules.VersionPause,
+                    Wake = now + pause,
                 };
-                await store.Store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
+                await connection.Store.CommitAsync(commit, cancellationToken).ConfigureAwait(false);
             }
         }
         finally
@@ -297,12 +312,12 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     {
         if (_loaded is { IsEmpty: true } loaded)
         {
-            _ = store.Store.ReleaseAsync(loaded.Version, CancellationToken.None);
+            _ = connection.Store.ReleaseAsync(loaded.Version, CancellationToken.None);
         }
     }
 
     private Task<bool> CompareAsync(LoadedState<T> loaded, CancellationToken cancellationToken) =>
-        store.Authority.IsCurrentAsync(loaded.Version, cancellationToken);
+        authority.IsCurrentAsync(loaded.Version, cancellationToken);
 
     private async ValueTask<bool> ConfirmAsync(LoadedState<T> loaded) =>
         await served.ConfirmAsync().ConfigureAwait(false) && loaded.LastCheck.HoldsAt(CurrentCheck);
@@ -312,7 +327,7 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// </summary>
     private async Task<LoadedState<T>?> LoadDuringCommitAsync(CancellationToken cancellationToken)
     {
-        using var timeout = new CancellationTokenSource(ReadRules.LongCommit, store.Clock);
+        using var timeout = new CancellationTokenSource(ReadRules.LongCommit, node.RequestClock);
         using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
@@ -330,25 +345,9 @@ internal sealed class StoredKey<T>(NodeStore store, DurableKey key, ServedKey se
     /// <summary>Reads the stored state without a claim, concurrently with a commit.</summary>
     private async Task<LoadedState<T>?> ReadAsync(StoreCheck check, CancellationToken cancellationToken)
     {
-        var stored = await store.Authority.ReadAsync(key, cancellationToken).ConfigureAwait(false);
-        store.Health.OnReached();
-        return served.IsHere ? Read(new ClaimedKey(0, stored), check) : null;
-    }
-
-    private LoadedState<T> Read(ClaimedKey claimed, in StoreCheck check)
-    {
-        var read = LoadedState<T>.Parse(key, claimed, check, () => store.Versions.HasNewerVersion(key.Service), store.Json);
-        if (read.State.Misfit is { } error)
-        {
-            store.Log.Of($"{key.Service} misfit").StateUnreadable(key.Service, error);
-        }
-
-        if (read.State.JsonWithUnknownMembers is { } json)
-        {
-            store.Warnings?.OnUnknownMembers(key, json, store.Json.TypeOf<T>());
-        }
-
-        return read;
+        var stored = await authority.ReadAsync(key, cancellationToken).ConfigureAwait(false);
+        health.OnReached();
+        return served.IsHere ? parser.Parse<T>(key, new ClaimedKey(0, stored), check) : null;
     }
 
     private async Task LockAsync(CancellationToken cancellationToken)

@@ -1,7 +1,8 @@
+using Mesh.Capabilities;
 using Mesh.Storage;
 using Npgsql;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Reads a method's collections in its transaction. Behind a pooler, waiting for a second connection could deadlock.</summary>
 /// <param name="transaction">The method's transaction.</param>

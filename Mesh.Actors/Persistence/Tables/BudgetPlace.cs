@@ -1,4 +1,4 @@
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>A place in the <see cref="ConnectionBudget"/>. It has a time limit, so that hung methods cannot use up the budget.</summary>
 internal sealed class BudgetPlace : IDisposable

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// Limits how many keys run background work that can hold a connection of the application, over all services of a node. Thread-safe.

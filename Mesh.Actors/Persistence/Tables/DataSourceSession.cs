@@ -2,7 +2,7 @@ using System.Data.Common;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>A connection from the application's data source. A scoped service.</summary>
 /// <param name="services">Supplies the data source. It is no constructor parameter, because most applications register none.</param>

@@ -1,7 +1,7 @@
 using System.Data.Common;
 using Mesh.Storage;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>The application's way to its tables in one call: a data source or a <c>DbContext</c>. It lives in the call's scope.</summary>
 internal interface ITableSession

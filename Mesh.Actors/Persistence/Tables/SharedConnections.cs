@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Records which services can read their collections on the connection of their transaction. Thread-safe.</summary>
 internal sealed class SharedConnections

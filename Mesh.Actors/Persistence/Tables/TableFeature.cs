@@ -1,7 +1,9 @@
+using Mesh.Capabilities;
+using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>Provides <see cref="IMeshTransaction"/>. The package for EF Core adds <c>IMeshDb</c>, which uses the same part.</summary>
 internal sealed class TableFeature : IKeyFeature

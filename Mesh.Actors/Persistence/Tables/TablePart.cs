@@ -1,13 +1,16 @@
 using System.Data;
 using System.Data.Common;
 using System.Transactions;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.Invoking;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
+using Mesh.Telemetry;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
 
-namespace Mesh.TypedServices;
+namespace Mesh.Persistence;
 
 /// <summary>
 /// What one call writes to the application's tables. The first write begins a transaction, and the key's commit ends it (decision 40).
@@ -18,7 +21,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private readonly Lock _lock = new();
     private readonly UnitOfWork _work;
     private readonly CallScope _scope;
-    private readonly NodeStore _store;
+    private readonly NodeContext _node;
+    private readonly StoreConnection _store;
+    private readonly ConnectionBudget _budget;
+    private readonly SharedConnections _sharedConnections;
     private readonly MeshCallKind _kind;
     private readonly List<OutgoingMessage> _inserted = []; // the connection allows one insert at a time
     private ITableSession? _session;
@@ -32,7 +38,10 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     private TablePart(UnitOfWork work, MeshCallKind kind)
     {
         (_work, _kind, _scope) = (work, kind, work.Scope!);
-        _store = Services.GetRequiredService<NodeStore>();
+        _node = Services.GetRequiredService<NodeContext>();
+        _store = Services.GetRequiredService<StoreConnection>();
+        _budget = Services.GetRequiredService<ConnectionBudget>();
+        _sharedConnections = Services.GetRequiredService<SharedConnections>();
         _scope.IsKept = kind != MeshCallKind.Stream; // a stream has its scope until it ends
         RunningCall.Own?.Part = this;
     }
@@ -66,7 +75,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     /// <param name="source">The type of the context or data source.</param>
     /// <param name="getConnectionString">Called once for each type.</param>
     public void AddPool(Type source, Func<string?> getConnectionString) =>
-        _store.ConnectionBudget.AddPool(source, () => new NpgsqlConnectionStringBuilder(getConnectionString()).MaxPoolSize);
+        _budget.AddPool(source, () => new NpgsqlConnectionStringBuilder(getConnectionString()).MaxPoolSize);
 
     /// <summary>Takes the connection from a <c>DbContext</c> instead of the container's data source.</summary>
     public void UseSession(ITableSession session)
@@ -223,7 +232,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         if (_failure is RolledBackException rolledBack)
         {
             var service = _work.Contract.Name;
-            _store.Log.Of($"{service} tables {ApplicationErrors.GetKind(rolledBack)}")
+            _node.ThrottledLog.Of($"{service} tables {ApplicationErrors.GetKind(rolledBack)}")
                 .TableChangesRolledBack(rolledBack.InnerException, service, rolledBack.Message);
         }
 
@@ -249,8 +258,8 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         var options = new ApplicationTransactionOptions(_work.TimeLeft)
         {
             FirstCommand = firstCommand,
-            HasGuard = _store.Safeguards.IsOn(Safeguard.TableGuard),
-            SendsOnce = _store.Safeguards.IsOn(Safeguard.TableCommitsSentOnce),
+            HasGuard = _node.Safeguards.IsOn(Safeguard.TableGuard),
+            SendsOnce = _node.Safeguards.IsOn(Safeguard.TableCommitsSentOnce),
         };
         DbConnection? connection = null;
         try
@@ -258,7 +267,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
             connection = await session.OpenAsync(cancellationToken).ConfigureAwait(false);
             var transaction = _transaction = await tables.BeginAsync(connection, options, cancellationToken).ConfigureAwait(false);
             await session.UseAsync(transaction.Transaction, cancellationToken).ConfigureAwait(false);
-            if (tables.IsPooled && _store.SharedConnections.IsAllowed(_work.Contract.Name))
+            if (tables.IsPooled && _sharedConnections.IsAllowed(_work.Contract.Name))
             {
                 _borrowed = new(transaction, _store.Store.NewSemaphore(1), exception => RollBack(exception));
                 _work.Target.ReadThrough(_borrowed);
@@ -334,7 +343,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
     {
         if (_borrowed is { WasUsed: true } && ApplicationErrors.Find<NpgsqlOperationInProgressException>(exception) is not null)
         {
-            _store.SharedConnections.Exclude(_work.Contract.Name);
+            _sharedConnections.Exclude(_work.Contract.Name);
             _store.Store.ApplicationTables?.ReportOutage();
             RollBack(exception);
         }
@@ -377,7 +386,7 @@ internal sealed class TablePart : WorkPart, ICommitParticipant, IMeshTransaction
         catch (Exception exception) // the application's services may throw anything, and the call's outcome is already decided
         {
             var service = _work.Contract.Name;
-            _store.Log.Of($"{service} scope").ScopeDisposalFailed(exception, service);
+            _node.ThrottledLog.Of($"{service} scope").ScopeDisposalFailed(exception, service);
         }
     }
 }

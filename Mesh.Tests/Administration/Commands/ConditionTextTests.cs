@@ -1,4 +1,5 @@
 using Mesh.Administration;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.Administration;

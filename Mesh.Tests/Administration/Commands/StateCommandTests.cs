@@ -1,12 +1,12 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
 using Mesh.Telemetry;
 using Mesh.Tests.Routing;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
@@ -28,10 +28,11 @@ public sealed class StateCommandTests : IAsyncLifetime
         var number = 0;
         var options = new StoreOptions { NewClaim = () => ++number, DueClock = new FakeTimeProvider(Due) }; // message IDs contain both
         _store = await StateStore.OpenAsync(new SqliteDatabase(_directory), options, default);
-        var node = new NodeStore(
-            new StateOptions(new SqliteStoreProvider(_directory)), new NodeContext("node1", TimeProvider.System, NullLogger.Instance), 1_000, () => MeshView.Empty);
-        node.Connection.Use(_store);
-        _node = await InspectionNode.StartAsync(services => services.AddSingleton(node).AddSingleton(new MeshClient(_rig.Router)));
+        var node = new NodeContext("node1", TimeProvider.System, NullLogger.Instance);
+        var connection = new StoreConnection(new(new SqliteStoreProvider(_directory)), node, () => MeshView.Empty);
+        connection.Use(_store);
+        _node = await InspectionNode.StartAsync(
+            services => services.AddSingleton(node).AddSingleton(connection).AddSingleton(new MeshClient(_rig.Router)));
     }
 
     public async Task DisposeAsync()

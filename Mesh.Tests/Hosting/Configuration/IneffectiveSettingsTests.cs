@@ -1,10 +1,11 @@
 using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Tests.TypedServices.Durable;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Hosting.Configuration;
 

@@ -3,7 +3,6 @@ using Akka.Configuration;
 using Mesh.Configuration;
 using Mesh.Hosting;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Tests.Support;
 using Mesh.Tests.TypedServices.Durable;
 using Microsoft.Extensions.DependencyInjection;

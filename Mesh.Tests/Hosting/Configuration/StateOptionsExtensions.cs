@@ -1,6 +1,6 @@
+using Mesh.Persistence;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Hosting;
 

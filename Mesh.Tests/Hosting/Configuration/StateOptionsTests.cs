@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
 using Mesh.Hosting;
+using Mesh.Persistence;
 using Mesh.Storage.Postgres;
 using Mesh.Storage.Sqlite;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Hosting;
 

@@ -1,13 +1,14 @@
 using Mesh.Configuration;
 using Mesh.Contracts;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Primitives;
+using Mesh.Querying;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;
 
@@ -59,12 +60,10 @@ internal sealed class BankNode : WorldProcess
         // The simulated database has no standby, and no health checks for which a replica's reads could wait.
         var context = new NodeContext(member.Name, Clock, world.Trace, safeguards.Without(Safeguard.RequireWritableStore));
         CheckMailbox tell = key => look(this, key);
-        var store = new NodeStore(new StateOptions(new PostgresStoreProvider("")), context, MaxPayloadBytes, view, trustsLease: !isReplica)
-        {
-            Notices = new MailNotices(tell),
-        };
+        var settings = new KeySettings(MaxPayloadBytes) { TrustsLease = !isReplica };
+        var store = new TestKeys(new PostgresStoreProvider(""), context, settings, view, tell);
         Store = store;
-        Commits = store.Health.Commits;
+        Commits = store.Get<StoreHealth>().Commits;
         var options = new StoreOptions { Clock = Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(this), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
 
@@ -88,8 +87,8 @@ internal sealed class BankNode : WorldProcess
         }
 
         _services = new ServiceHosts(hosts, running, new Deduplicator(Clock, Options.Dedup, running));
-        Queries = new(Service, StateIndexes.Get(typeof(Account), ContractJson.Options), store);
-        Schedule(TimeSpan.Zero, new MailSweep(store, context, member.Services, view, tell).Start);
+        Queries = store.Get<ServiceQueriesFactory>().Create(Service, typeof(Account));
+        Schedule(TimeSpan.Zero, store.CreateSweep(context, member.Services, view, tell).Start);
         Schedule(SweepInterval, Sweep);
     }
 
@@ -103,7 +102,7 @@ internal sealed class BankNode : WorldProcess
 
     public VirtualClock Clock { get; }
 
-    public NodeStore Store { get; }
+    public TestKeys Store { get; }
 
     public CommitCounts Commits { get; }
 

@@ -1,6 +1,7 @@
 using Mesh.Contracts;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Bank;
 

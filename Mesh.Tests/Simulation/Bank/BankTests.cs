@@ -1,4 +1,3 @@
-using Mesh.Storage;
 using Mesh.Tests.Support;
 using Xunit.Abstractions;
 

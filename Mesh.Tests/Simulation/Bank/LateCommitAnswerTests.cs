@@ -1,5 +1,6 @@
 using System.Text;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.TypedServices;
 

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Mesh.Capabilities;
 using Mesh.Storage;
 using Mesh.TypedServices;
 

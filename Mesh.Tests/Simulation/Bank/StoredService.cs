@@ -1,7 +1,11 @@
 using System.Collections.Immutable;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
 using Mesh.Services;
-using Mesh.TypedServices;
+using Mesh.Tests.Support;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Tests.Simulation.Bank;
@@ -10,13 +14,13 @@ namespace Mesh.Tests.Simulation.Bank;
 /// <param name="Name">Its name.</param>
 /// <param name="Host">The class that hosts it.</param>
 /// <param name="Create">Makes what runs the requests of a key.</param>
-internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Activation, ServedKey, IKeyHandler> Create)
+internal sealed record StoredService(string Name, Type Host, Func<TestKeys, Activation, ServedKey, IKeyHandler> Create)
 {
     /// <summary>The service that runs topics.</summary>
     public static StoredService Topics { get; } = new(
         TopicKey.Service,
         typeof(TopicService),
-        (store, key, served) => new TopicService(store, isDurable: true).Create(key, served, null!));
+        (store, key, served) => store.Handlers.CreateTopic(isDurable: true, key, served));
 
     /// <summary>Its own clock is for streams and calls of other services, which it has none of.</summary>
     public TypedService? Typed { get; private init; }
@@ -33,12 +37,10 @@ internal sealed record StoredService(string Name, Type Host, Func<NodeStore, Act
         where TState : class, new()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(TContract), typeof(TService)).Class!;
-        var provider = new ServiceCollection().AddScoped<RequestScope>().BuildServiceProvider();
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System);
-        var instances = new ServiceInstances(service, provider, client, TimeProvider.System);
-        var typed = new TypedService(service, instances, BankNode.MaxPayloadBytes, TimeProvider.System, "node");
+        var provider = new ServiceCollection().AddCallServices().BuildServiceProvider();
+        var typed = TestServices.Create(service, provider, BankNode.MaxPayloadBytes, TimeProvider.System);
         return new(
-            service.Contract.Name, service.HostType, (store, key, served) => StatefulKeys.Create<TState>(typed, store, true, key, served))
+            service.Contract.Name, service.HostType, (store, key, served) => store.Handlers.Create<TState>(typed, true, key, served))
         {
             Typed = typed,
         };

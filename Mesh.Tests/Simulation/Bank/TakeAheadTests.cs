@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.TypedServices;
@@ -84,7 +85,7 @@ public sealed class TakeAheadTests
         Assert.Equal(2 * Scenario.TransfersOfEachSender, received.Count);
         Assert.Equal(local, received.Where(local.Contains));
         Assert.Equal(remote, received.Where(remote.Contains));
-        return run.Nodes.Sum(node => node.Store.Suspects.TotalRuns);
+        return run.Nodes.Sum(node => node.Store.Get<Suspects>().TotalRuns);
     }
 
     private sealed class Scenario(ulong seed, Carrier carrier, Incident incident, Safeguards safeguards)

@@ -1,6 +1,5 @@
 using Mesh.Configuration;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.Simulation.Replicas;

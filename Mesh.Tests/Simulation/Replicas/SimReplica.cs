@@ -2,9 +2,9 @@ using Akka.Actor;
 using Akka.Cluster;
 using Mesh.Configuration;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Telemetry;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Mesh.Tests.Simulation.Replicas;

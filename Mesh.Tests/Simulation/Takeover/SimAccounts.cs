@@ -3,7 +3,7 @@ using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Postgres;
 using Mesh.Tests.Simulation.Bank;
-using Mesh.TypedServices;
+using Mesh.Tests.Support;
 
 namespace Mesh.Tests.Simulation.Takeover;
 
@@ -21,12 +21,12 @@ internal sealed class SimAccounts
     {
         _process = process;
         _host = process.Runtime.Services.All.OfType<KeyedHost>().Single();
-        var store = new NodeStore(
-            new StateOptions(new PostgresStoreProvider("")), process.Runtime.Node, BankNode.MaxPayloadBytes, () => process.Runtime.View);
+        var store = new TestKeys(
+            new PostgresStoreProvider(""), process.Runtime.Node, new(BankNode.MaxPayloadBytes), () => process.Runtime.View);
         var options = new StoreOptions { Clock = process.Clock, Resumption = TaskCreationOptions.None, NewClaim = random.NextInt64 };
         store.Connection.Use(StateStore.OpenAsync(server.Connect(process), options, CancellationToken.None).GetAwaiter().GetResult()); // completes at once
         _host.Owner = _holders = new KeyHolders(
-            _host, key => StatefulKeys.Create<Account>(BankNode.Accounts.Typed!, store, isDurable: true, key, new ServedKey(_host, key)));
+            _host, key => store.Handlers.Create<Account>(BankNode.Accounts.Typed!, isDurable: true, key, new ServedKey(_host, key)));
         process.Schedule(Interval, Look);
     }
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;

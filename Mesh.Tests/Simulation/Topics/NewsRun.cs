@@ -1,7 +1,8 @@
+using Mesh.Broadcasting;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Tests.Simulation.Bank;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.Simulation.Topics;
 

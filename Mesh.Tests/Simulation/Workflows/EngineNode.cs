@@ -1,7 +1,10 @@
 using Akka.Configuration;
+using Mesh.Invoking;
 using Mesh.Primitives;
+using Mesh.Querying;
 using Mesh.Telemetry;
 using Mesh.Tests.Simulation.Bank;
+using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Mesh.Workflows;
 using Microsoft.Extensions.DependencyInjection;
@@ -18,7 +21,7 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
     private static readonly TimeSpan MaxDeadline = TimeSpan.FromSeconds(4);
 
     private readonly SeededRandom _random = world.Random.Fork();
-    private readonly List<Func<NodeStore, TypedService>> _services = [];
+    private readonly List<Func<TestKeys, TypedService>> _services = [];
 
     public WorkflowEngine? Engine { get; private set; }
 
@@ -30,7 +33,7 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
     public Dictionary<string, LimitSettings> Limits { get; } = [];
 
     /// <summary>Creates the engine before any request arrives, so that it finds the instances that wait in the store.</summary>
-    public void Start(NodeStore store) => _services.ForEach(get => get(store));
+    public void Start(TestKeys store) => _services.ForEach(get => get(store));
 
     public StoredService CreateWorkflow<TContract, TState>(Type build)
         where TState : class, new()
@@ -40,12 +43,13 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
         {
             var (process, contract) = (world.Running!, ServiceContract.Of(typeof(TContract)).Contract!);
             var settings = Settings with { Safeguards = node.Safeguards, Limits = LimitSettings.ToJson(Limits) };
-            var provider = dependencies.AddScoped<RequestScope>().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
+            var provider = dependencies.AddCallServices().AddSingleton(_ => new WorkflowEngine<TContract>(Engine!))
                 .BuildServiceProvider();
             RelayToInstance relay = (key, payload, options, _) => SendAsync(process, contract.Name, key, payload, options);
-            var queries = new ServiceQueries(contract.Name, StateIndexes.Get(typeof(TState), ContractJson.Options), store);
+            var queries = store.Get<ServiceQueriesFactory>().Create(contract.Name, typeof(TState));
             queries.Builder.Start(CancellationToken.None);
-            var host = new EngineHost(new(store, () => queries), new Placement(owners, process), new(store.Clock), CreateCalls(process));
+            var waiting = new WaitIndex(store.Connection, node, () => queries);
+            var host = new EngineHost(waiting, new Placement(owners, process), new(store.Node.RequestClock), CreateCalls(process));
             Engine = new(new(shape, contract, settings, BankNode.MaxPayloadBytes), node, provider, relay, host)
             {
                 CreateId = () => $"{_random.NextInt64():x16}",
@@ -56,7 +60,7 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
 
     public StoredService CreateLimits() => CreateService<LimitState>(
         LimitService.Read(ContractJson.Options).Class!,
-        (node, _) => new ServiceCollection().AddScoped<RequestScope>()
+        (node, _) => new ServiceCollection().AddCallServices()
             .AddSingleton(new NodeLimits(Limits, node) { Calls = CreateCalls(world.Running!) })
             .BuildServiceProvider());
 
@@ -73,7 +77,7 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
         }
     }
 
-    private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, NodeStore, ServiceProvider> createProvider)
+    private StoredService CreateService<TState>(ServiceClass service, Func<NodeContext, TestKeys, ServiceProvider> createProvider)
         where TState : class, new()
     {
         TypedService? typed = null;
@@ -81,14 +85,13 @@ internal sealed class EngineNode(World world, KeyOwners owners, Letters letters,
         return new(
             service.Contract.Name,
             service.HostType,
-            (store, key, served) => StatefulKeys.Create<TState>(typed ??= CreateTyped(store), store, isDurable: true, key, served));
+            (store, key, served) => store.Handlers.Create<TState>(typed ??= CreateTyped(store), isDurable: true, key, served));
 
-        TypedService CreateTyped(NodeStore store)
+        TypedService CreateTyped(TestKeys store)
         {
             var name = world.Running!.Name;
-            var provider = createProvider(new NodeContext(name, store.Clock, world.Trace, store.Safeguards), store);
-            var client = new TypedClient(null!, TimeSpan.FromSeconds(5), store.Clock);
-            return new(service, new(service, provider, client, store.Clock), BankNode.MaxPayloadBytes, store.Clock, name);
+            var provider = createProvider(new NodeContext(name, store.Node.RequestClock, world.Trace, store.Node.Safeguards), store);
+            return TestServices.Create(service, provider, BankNode.MaxPayloadBytes, store.Node.RequestClock);
         }
     }
 

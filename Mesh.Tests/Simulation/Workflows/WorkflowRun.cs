@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Tests.Simulation.Bank;
 using Mesh.TypedServices;
 using Mesh.Workflows;

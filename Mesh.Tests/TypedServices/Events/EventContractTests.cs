@@ -1,4 +1,6 @@
 using System.Text.Json.Serialization;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Events;

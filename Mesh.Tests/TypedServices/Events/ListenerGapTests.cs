@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using Mesh.Broadcasting;
 using Mesh.Telemetry;
 using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;

@@ -1,6 +1,9 @@
 using System.Text;
 using System.Threading.Channels;
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
 using Mesh.Contracts;
+using Mesh.MailDelivery;
 using Mesh.Storage;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;

@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Broadcasting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Events;

@@ -1,5 +1,7 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Broadcasting;
+using Mesh.MailDelivery;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Events;

@@ -1,5 +1,5 @@
 using System.Text;
-using Mesh.TypedServices;
+using Mesh.Broadcasting;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Events;

@@ -1,9 +1,9 @@
 using Akka.Cluster;
+using Mesh.Broadcasting;
 using Mesh.Configuration;
 using Mesh.Membership;
 using Mesh.Telemetry;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

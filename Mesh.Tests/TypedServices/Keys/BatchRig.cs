@@ -2,8 +2,9 @@ using System.Collections.Concurrent;
 using System.Text;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
@@ -24,7 +25,7 @@ internal sealed class BatchRig : IAsyncDisposable
     private static readonly DurableKey Key = new("wallet", "a");
 
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
-    private readonly NodeStore _store;
+    private readonly TestKeys _store;
     private StateStore _open = null!;
     private long _lastId;
 
@@ -32,7 +33,7 @@ internal sealed class BatchRig : IAsyncDisposable
     {
         Database = new(new SqliteDatabase(_directory));
         var node = new NodeContext("node1", Clock, NullLogger.Instance, safeguards);
-        _store = new(new StateOptions(new SqliteStoreProvider("a file")), node, maxPayloadBytes: 10_000, () => MeshView.Empty);
+        _store = new(new SqliteStoreProvider("a file"), node, new(MaxPayloadBytes: 10_000), () => MeshView.Empty);
         var definition = TestOptions.Of().ServiceDefaults with
         {
             Name = Key.Service,
@@ -71,10 +72,9 @@ internal sealed class BatchRig : IAsyncDisposable
         rig._open = await StateStore.OpenAsync(rig.Database, new StoreOptions { MaxStateBytes = MaxStateBytes }, default);
         rig._store.Connection.Use(rig._open);
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(IWallet), typeof(WalletService)).Class!;
-        var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(rig).BuildServiceProvider();
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), rig.Clock); // this service calls no other
-        var typed = new TypedService(service, new ServiceInstances(service, provider, client, rig.Clock), 10_000, rig.Clock, "node1");
-        rig.Activation.Handler = StatefulKeys.Create<Wallet>(typed, rig._store, true, rig.Activation, new(rig.Host, rig.Activation));
+        var provider = new ServiceCollection().AddCallServices().AddSingleton(rig).BuildServiceProvider();
+        var typed = TestServices.Create(service, provider, 10_000, rig.Clock);
+        rig.Activation.Handler = rig._store.Handlers.Create<Wallet>(typed, true, rig.Activation, new(rig.Host, rig.Activation));
         Assert.Equal("100", await rig.Call("add 100"));
         return rig;
     }

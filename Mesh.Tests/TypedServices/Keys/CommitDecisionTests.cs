@@ -1,5 +1,5 @@
 using Mesh.Contracts;
-using Mesh.TypedServices;
+using Mesh.KeyHandlers;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

@@ -1,7 +1,6 @@
 using System.Collections.Frozen;
 using Mesh.Contracts;
 using Mesh.Membership;
-using Mesh.Primitives;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

@@ -1,7 +1,10 @@
 using System.Text;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Memory;
@@ -18,7 +21,7 @@ namespace Mesh.Tests.TypedServices.Durable;
 internal sealed class DurableRig : IAsyncDisposable
 {
     private readonly string _directory = Directory.CreateTempSubdirectory("mesh-state-").FullName;
-    private readonly NodeStore _store;
+    private readonly TestKeys _store;
     private StateStore _open = null!;
 
     private DurableRig(Safeguards? replicaRules, IStoreProvider? provider, TimeProvider clock)
@@ -27,14 +30,14 @@ internal sealed class DurableRig : IAsyncDisposable
         var node = new NodeContext("node1", clock, NullLogger.Instance, replicaRules);
         provider ??= replicaRules is null ? new SqliteStoreProvider("a file") : new MemoryStoreProvider(Database);
         var trustsLease = replicaRules?.IsOn(Safeguard.CompareWithStore) != true;
-        _store = new(new StateOptions(provider), node, maxPayloadBytes: 1_000, () => View, trustsLease);
+        _store = new(provider, node, new(MaxPayloadBytes: 1_000) { TrustsLease = trustsLease }, () => View);
     }
 
     public BreakableDatabase Database { get; }
 
     public StoreSharing Sharing => _store.Connection.Sharing;
 
-    public StoreHealth Health => _store.Health;
+    public StoreHealth Health => _store.Get<StoreHealth>();
 
     /// <summary>The settings of the keys that are activated from now on.</summary>
     public ServiceDefinition Settings { get; set; } = TestOptions.Of().ServiceDefaults;
@@ -64,7 +67,7 @@ internal sealed class DurableRig : IAsyncDisposable
             Settings with { Name = "counter", Type = typeof(KeyedActor) }, 1_000, TimeProvider.System, new(TimeProvider.System, TimeSpan.FromMinutes(1)));
         var activation = host.NewActivation("a");
         var served = serve?.Invoke(host, activation) ?? new ServedKey(host, activation);
-        return new(host, new(ServiceOf<T>(), _store, new DurableKey("counter", "a"), served, stopping));
+        return new(host, _store.Handlers.CreateDurable<T>(ServiceOf<T>(), new DurableKey("counter", "a"), served, stopping));
     }
 
     public async ValueTask DisposeAsync()
@@ -78,9 +81,8 @@ internal sealed class DurableRig : IAsyncDisposable
         where T : class, ICounted, new()
     {
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(ICounter), typeof(Counter<T>)).Class!;
-        var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), TimeProvider.System); // this service calls no other
-        return new(service, new ServiceInstances(service, provider, client, TimeProvider.System), 1_000, TimeProvider.System, "a");
+        var provider = new ServiceCollection().AddCallServices().AddSingleton(this).BuildServiceProvider();
+        return TestServices.Create(service, provider, 1_000, TimeProvider.System);
     }
 }
 

@@ -1,6 +1,6 @@
 using Mesh.Configuration;
+using Mesh.Persistence;
 using Mesh.Storage.Postgres;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;

@@ -1,6 +1,6 @@
 using Mesh.Contracts;
+using Mesh.KeyHandlers;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

@@ -1,7 +1,8 @@
 using Mesh.Configuration;
-using Mesh.Primitives;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using Xunit.Sdk;
@@ -228,7 +229,7 @@ public sealed class SharedCommitTests
     private static async Task FullMailboxFailsItsSenderAloneAsync(BatchRig rig)
     {
         // Only a sample of the messages is checked against the limit, until a mailbox is known to be full.
-        rig.Database.WaitingMail = MailRules.MailboxLimit;
+        rig.Database.WaitingMail = MailboxLimits.ForCalls;
         for (var sent = 0; await rig.Call("send 0") == "100"; sent++)
         {
             Assert.InRange(sent, 0, 200);

@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Persistence;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

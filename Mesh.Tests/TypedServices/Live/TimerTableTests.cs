@@ -1,4 +1,5 @@
-using Mesh.TypedServices;
+using Mesh.Capabilities;
+using Mesh.Invoking;
 
 namespace Mesh.Tests.TypedServices.Live;
 

@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.Persistence;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;

@@ -3,7 +3,11 @@ using System.Text;
 using System.Text.Json.Serialization;
 using Mesh.Configuration;
 using Mesh.Contracts;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Services;
 using Mesh.Storage;
 using Mesh.Storage.Sqlite;
@@ -29,9 +33,8 @@ internal sealed class MailRig : IAsyncDisposable
         Node = new NodeContext("node1", Clock, NullLogger.Instance);
         Store = CreateStore(holdsReminders);
         var service = ServiceClass.Read(BuiltInFeatures.All, typeof(IAccount), typeof(AccountService)).Class!;
-        var provider = new ServiceCollection().AddScoped<RequestScope>().AddSingleton(this).BuildServiceProvider();
-        var client = new TypedClient(null!, TimeSpan.FromSeconds(5), Clock); // this service makes no calls
-        _service = new(service, new ServiceInstances(service, provider, client, Clock), 1_000, Clock, "a");
+        var provider = new ServiceCollection().AddCallServices().AddSingleton(this).BuildServiceProvider();
+        _service = TestServices.Create(service, provider, 1_000, Clock);
     }
 
     public FakeTimeProvider Clock { get; } = new();
@@ -40,7 +43,7 @@ internal sealed class MailRig : IAsyncDisposable
 
     public NodeContext Node { get; }
 
-    public NodeStore Store { get; private set; }
+    public TestKeys Store { get; private set; }
 
     /// <summary>The crash limit of the next process.</summary>
     public int CrashLimit { get; set; } = MailRules.DefaultCrashLimit;
@@ -85,7 +88,7 @@ internal sealed class MailRig : IAsyncDisposable
     /// <summary>Acts as if the process had ended. The keys that are activated next belong to a new process.</summary>
     public void EndProcess()
     {
-        Store = CreateStore(Store.HoldsReminders);
+        Store = CreateStore(Store.Get<KeySettings>().HoldsReminders);
         Store.Connection.Use(_open);
     }
 
@@ -94,7 +97,7 @@ internal sealed class MailRig : IAsyncDisposable
     {
         var host = new KeyedHost(Settings, 1_000, Clock, new(Clock, TimeSpan.FromMinutes(1)));
         var served = new ServedKey(host, host.NewActivation(key));
-        return new(key, new(_service, Store, new DurableKey("account", key), served, stopping));
+        return new(key, Store.Handlers.CreateDurable<Balance>(_service, new DurableKey("account", key), served, stopping));
     }
 
     public async ValueTask DisposeAsync()
@@ -104,13 +107,11 @@ internal sealed class MailRig : IAsyncDisposable
         Directory.Delete(_directory, recursive: true);
     }
 
-    private NodeStore CreateStore(bool holdsReminders) =>
-        new(new StateOptions(new SqliteStoreProvider("a file")), Node, maxPayloadBytes: 1_000, () => View)
-        {
-            Notices = new(key => OnNotice(key)),
-            HoldsReminders = holdsReminders,
-            CrashLimit = CrashLimit,
-        };
+    private TestKeys CreateStore(bool holdsReminders)
+    {
+        var settings = new KeySettings(MaxPayloadBytes: 1_000) { HoldsReminders = holdsReminders };
+        return new(new SqliteStoreProvider("a file"), Node, settings, () => View, key => OnNotice(key), CrashLimit);
+    }
 }
 
 /// <summary>One activation of a key.</summary>

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.Collections.Frozen;
 using Mesh.Configuration;
+using Mesh.MailDelivery;
 using Mesh.Membership;
 using Mesh.Storage;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;
@@ -65,12 +65,12 @@ public sealed class MailSweepTests : IAsyncLifetime
         await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
         var (clock, woken) = (new TimerSignalingClock(), new TaskCompletionSource<string>());
         var view = ViewOf(Member("node1"));
-        using var sweep = new MailSweep(
-            _rig.Store, new("node1", clock, _rig.Node.Log), ["account"], () => view, key => Task.FromResult(woken.TrySetResult(key.Key)));
+        using var sweep = _rig.Store.CreateSweep(
+            new("node1", clock, _rig.Node.Log), ["account"], () => view, key => Task.FromResult(woken.TrySetResult(key.Key)));
         sweep.Start();
         await clock.HasTimer.Task;
 
-        clock.Advance(MailSweep.Interval);
+        clock.Advance(MailRules.SweepInterval);
 
         Assert.Equal("left", await woken.Task.WaitAsync(TimeSpan.FromMinutes(1)));
     }
@@ -110,7 +110,7 @@ public sealed class MailSweepTests : IAsyncLifetime
 
         await PassUntilAsync("a");
         await PassUntilAsync("left");
-        await PassUntilAsync(() => _rig.Store.SweepTakeovers.IsActive("account"));
+        await PassUntilAsync(() => _rig.Store.Get<SweepTakeovers>().IsActive("account"));
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class MailSweepTests : IAsyncLifetime
         var (began, statements) = (_rig.Clock.GetUtcNow(), 0);
         _rig.Database.Before = () => Task.FromResult(Interlocked.Increment(ref statements));
 
-        using var sweep = new MailSweep(_rig.Store, _rig.Node, services, () => view, key =>
+        using var sweep = _rig.Store.CreateSweep(_rig.Node, services, () => view, key =>
         {
             _woken.Enqueue(key.Key);
             return Task.CompletedTask;
@@ -133,7 +133,7 @@ public sealed class MailSweepTests : IAsyncLifetime
         await PassUntilAsync("a");
 
         // A round checks all services for due work and for messages, and then searches the one service that has work.
-        var rounds = (int)((_rig.Clock.GetUtcNow() - began) / MailSweep.Interval);
+        var rounds = (int)((_rig.Clock.GetUtcNow() - began) / MailRules.SweepInterval);
         Assert.InRange(Volatile.Read(ref statements), 2, 3 * rounds);
     }
 
@@ -142,7 +142,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     {
         await _rig.Activate("a").Ask("transfer", """{"to":"left","cents":1}""");
         var testEnded = new TaskCompletionSource();
-        _rig.Database.Before = () => Task.WhenAny(Task.Delay(10 * MailSweep.Interval, _rig.Clock), testEnded.Task);
+        _rig.Database.Before = () => Task.WhenAny(Task.Delay(10 * MailRules.SweepInterval, _rig.Clock), testEnded.Task);
 
         using var sweep = Start("node1", Member("node1"));
 
@@ -163,7 +163,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     private MailSweep Start(string node, MeshMember[] members, ConcurrentQueue<string> woken)
     {
         var view = ViewOf(members);
-        var sweep = new MailSweep(_rig.Store, new(node, _rig.Clock, _rig.Node.Log), ["account"], () => view, Wake);
+        var sweep = _rig.Store.CreateSweep(new(node, _rig.Clock, _rig.Node.Log), ["account"], () => view, Wake);
         sweep.Start();
         return sweep;
 
@@ -189,7 +189,7 @@ public sealed class MailSweepTests : IAsyncLifetime
     private Task PassUntilAsync(Func<bool> condition) => Eventually.Async(
         () =>
         {
-            _rig.Clock.Advance(MailSweep.Interval);
+            _rig.Clock.Advance(MailRules.SweepInterval);
             return condition();
         },
         () => $"woken were {string.Join(", ", _woken)}",

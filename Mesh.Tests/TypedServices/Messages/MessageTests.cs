@@ -1,5 +1,5 @@
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

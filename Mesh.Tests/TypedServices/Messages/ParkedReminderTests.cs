@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

@@ -1,6 +1,7 @@
 using System.Text;
+using Mesh.Capabilities;
 using Mesh.Contracts;
-using Mesh.TypedServices;
+using Mesh.KeyHandlers;
 
 namespace Mesh.Tests.TypedServices.Messages;
 

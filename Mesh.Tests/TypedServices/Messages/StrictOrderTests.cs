@@ -1,6 +1,6 @@
 using Mesh.Configuration;
+using Mesh.MailDelivery;
 using Mesh.Services;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

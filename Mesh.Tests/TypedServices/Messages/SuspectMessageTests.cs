@@ -1,5 +1,5 @@
+using Mesh.MailDelivery;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -43,7 +43,7 @@ public sealed class SuspectMessageTests : MailTest
 
         await Task.WhenAll(Rig.Activate("b").Look(), Rig.Activate("c").Look()).WaitAsync(TimeSpan.FromMinutes(1));
 
-        Assert.Equal((2, 0), (Rig.Store.Suspects.TotalRuns, Rig.Store.Suspects.Keys));
+        Assert.Equal((2, 0), (Rig.Store.Get<Suspects>().TotalRuns, Rig.Store.Get<Suspects>().Keys));
     }
 
     [Fact]
@@ -65,7 +65,7 @@ public sealed class SuspectMessageTests : MailTest
         var next = Rig.Activate("b");
         await next.Look();
 
-        Assert.InRange(Rig.Store.Suspects.TotalRuns, 1, 2);
+        Assert.InRange(Rig.Store.Get<Suspects>().TotalRuns, 1, 2);
         Assert.Equal($"\"820: {string.Join(' ', Enumerable.Range(1, 40))}\"", await next.Ask("show"));
     }
 
@@ -138,7 +138,7 @@ public sealed class SuspectMessageTests : MailTest
     public async Task WhatATurnHasTakenAndHadNoTimeForIsNoSuspect()
     {
         await PayAsync(1, 2, 3, 4);
-        Assert.True(Rig.Store.Suspects.TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
+        Assert.True(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
         Rig.OnDeposit = (cents, _) =>
         {
             Rig.Clock.Advance(cents == 1 ? 2 * MailRules.TurnTime : default);
@@ -162,7 +162,7 @@ public sealed class SuspectMessageTests : MailTest
         };
         await Receiver.Look();
         await Receiver.Content.StopAsync(new(DeactivationReason.Idle, TimeSpan.FromMinutes(1), TimeProvider.System));
-        Assert.True(Rig.Store.Suspects.TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
+        Assert.True(Rig.Store.Get<Suspects>().TryBegin(MailStep.RunAlone, wasInvited: false)); // so that no suspect could run
 
         var next = Rig.Activate("b");
         await next.Look();

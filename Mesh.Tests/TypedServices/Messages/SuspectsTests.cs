@@ -1,6 +1,6 @@
+using Mesh.MailDelivery;
 using Mesh.Tests.Support;
 using Mesh.Tests.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Mesh.Tests.TypedServices.Durable;

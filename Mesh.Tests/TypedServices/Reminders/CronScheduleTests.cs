@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using Cronos;
-using Mesh.TypedServices;
+using Mesh.Capabilities;
 
 namespace Mesh.Tests.TypedServices.Reminders;
 

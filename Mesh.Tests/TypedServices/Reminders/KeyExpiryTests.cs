@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json;
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 
@@ -97,7 +98,7 @@ public sealed class KeyExpiryTests : MailTest
     {
         var subscriptions = KeySubscriptions.None.TryAdd(new("orders", "anna"))!;
         KeyChanges<Balance> Subscribe() =>
-            new(null, Rig.Store, new(new("account", "c"), 1, 0), new StateInMemory<Balance>(), ReminderColumn.Empty)
+            new(null, Rig.Store.Get<WorkingCopySupport>(), new(new("account", "c"), 1, 0), new(), ReminderColumn.Empty)
             {
                 Subscriptions = subscriptions,
             };

@@ -1,4 +1,4 @@
-using Mesh.TypedServices;
+using Mesh.MailDelivery;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

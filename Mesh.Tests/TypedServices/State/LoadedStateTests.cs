@@ -1,7 +1,8 @@
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Storage;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

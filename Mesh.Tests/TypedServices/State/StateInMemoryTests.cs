@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
+using Mesh.Capabilities;
 using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices;

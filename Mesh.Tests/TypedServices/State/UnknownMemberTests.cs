@@ -2,6 +2,8 @@ using System.Collections.Immutable;
 using System.ComponentModel.DataAnnotations;
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;

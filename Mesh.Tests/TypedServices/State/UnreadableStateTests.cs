@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json.Serialization;
+using Mesh.Capabilities;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 
 namespace Mesh.Tests.TypedServices.Durable;
 

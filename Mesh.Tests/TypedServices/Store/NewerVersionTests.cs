@@ -1,9 +1,8 @@
 using System.Collections.Frozen;
 using Mesh.Configuration;
 using Mesh.Membership;
-using Mesh.Telemetry;
+using Mesh.Persistence;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -21,29 +20,28 @@ public sealed class NewerVersionTests
     [InlineData("6-2", true)]
     [InlineData("6-1", false)] // the same members
     [InlineData(null, false)]
-    public async Task OnlyANodeWithANewerVersionCounts(string? other, bool counts)
+    public void OnlyANodeWithANewerVersionCounts(string? other, bool counts)
     {
-        await using var store = StoreOf(() => ViewOf("5-1", other));
+        var versions = CreateVersions(() => ViewOf("5-1", other));
 
-        Assert.Equal(counts, store.Versions.HasNewerVersion("cart"));
+        Assert.Equal(counts, versions.HasNewerVersion("cart"));
     }
 
     [Fact]
-    public async Task NewerVersion_Absent_IsRememberedForTenMinutes()
+    public void NewerVersion_Absent_IsRememberedForTenMinutes()
     {
         var view = ViewOf("5-1", "6-2");
-        await using var store = StoreOf(() => view);
-        store.Versions.Observe("cart", view);
+        var versions = CreateVersions(() => view);
+        versions.Observe("cart", view);
         view = ViewOf("5-1", null);
 
         _clock.Advance(TimeSpan.FromMinutes(9));
-        Assert.True(store.Versions.HasNewerVersion("cart"));
+        Assert.True(versions.HasNewerVersion("cart"));
         _clock.Advance(TimeSpan.FromMinutes(2));
-        Assert.False(store.Versions.HasNewerVersion("cart"));
+        Assert.False(versions.HasNewerVersion("cart"));
     }
 
-    private NodeStore StoreOf(Func<MeshView> view) =>
-        new(StateOptions.InMemory, new NodeContext("node1", _clock, NullLogger.Instance), maxPayloadBytes: 1_000, view);
+    private ServiceVersions CreateVersions(Func<MeshView> getView) => new(new("node1", _clock, NullLogger.Instance), getView);
 
     /// <summary>A cluster of <c>node1</c> and <c>node2</c> with these versions of a service.</summary>
     internal static MeshView ViewOf(string own, string? other, string service = "cart")

@@ -1,8 +1,8 @@
 using Mesh.Membership;
+using Mesh.Persistence;
 using Mesh.Telemetry;
 using Mesh.Tests.Simulation.Replicas;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

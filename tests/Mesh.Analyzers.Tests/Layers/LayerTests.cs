@@ -4,6 +4,9 @@ namespace Mesh.Tests.Layers;
 /// <remarks>This test is in the analyzer's test project because it also needs the C# compiler.</remarks>
 public sealed class LayerTests
 {
+    private static readonly string[] TypedServiceLayers =
+        ["Broadcasting", "Capabilities", "Invoking", "Persistence", "MailDelivery", "Querying", "KeyHandlers"];
+
     /// <summary>From the lowest layer up, as <c>docs/internals/architecture.md</c> describes them.</summary>
     private static readonly string[] Layers =
     [
@@ -16,7 +19,7 @@ public sealed class LayerTests
         "Transport",
         "Routing",
         "Upstreams",
-        "TypedServices",
+        .. TypedServiceLayers,
         "Administration",
         "Hosting",
     ];
@@ -27,6 +30,24 @@ public sealed class LayerTests
 
     [Fact]
     public void Layer_Uses_OnlyLowerLayers() => Assert.Empty(FindUsesOfHigherLayers(SourceUses.Read("Mesh.Actors")));
+
+    /// <summary>A <c>using</c> directive then shows each dependency. Public types are in the namespace <c>Mesh</c>.</summary>
+    [Fact]
+    public void File_InALayerOfTypedServices_HasTheLayersNamespace() => Assert.Empty(
+        from source in SourceUses.Read("Mesh.Actors")
+        let layer = source.Key.Split('/')[0]
+        let expected = source.Value.Contains("\npublic ", StringComparison.Ordinal) ? "Mesh" : $"Mesh.{layer}"
+        where TypedServiceLayers.Contains(layer) && !source.Value.Contains($"namespace {expected};", StringComparison.Ordinal)
+        select $"{source.Key} must be in {expected}");
+
+    [Fact]
+    public void Check_EachLayerUsesTheNext_FindsEveryUse()
+    {
+        var sources = Layers.Index().ToDictionary(
+            layer => $"{layer.Item}/Part/Class.cs", layer => $"class Class{layer.Index} {{ Class{layer.Index + 1}? _wrong; }}");
+
+        Assert.Equal(Layers[..^1].Order(), FindUsesOfHigherLayers(sources).Select(use => use.Split('/')[0]).Order());
+    }
 
     [Theory]
     [InlineData("new Mesh.B.High()", "High")]

@@ -1,9 +1,10 @@
 using System.Net;
 using Mesh.EntityFrameworkCore.Tests.Support;
 using Mesh.Hosting;
+using Mesh.MailDelivery;
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.EntityFrameworkCore;
@@ -121,7 +122,7 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
     public async Task FirstJob_NewFactoryWithoutSweep_Runs()
     {
         await using var factory = new OfficeFactory(await postgres.CreateDatabaseAsync());
-        Assert.True(factory.Services.GetRequiredService<NodeStore>().Connection.Sharing.RunsMail("letter"));
+        Assert.True(factory.Services.GetRequiredService<StoreConnection>().Sharing.RunsMail("letter"));
         factory.Services.GetRequiredService<MailSweep>().Dispose();
 
         await factory.Mesh.SendAsync(messages => messages.To<ILetter>("1").Send(letter => letter.StartAsync("first")));
@@ -144,7 +145,7 @@ public sealed class FactoryTests(SharedPostgres postgres) : IClassFixture<Shared
         await AssertIsNewAsync(factory);
 
         await RecreateAsync(factory);
-        var waitingRead = factory.Services.GetRequiredService<NodeStore>().Store.ReadAsync(new("desk", "a"), default);
+        var waitingRead = factory.Services.GetRequiredService<StoreConnection>().Store.ReadAsync(new("desk", "a"), default);
         await factory.Services.ResetMeshAsync();
         Assert.Null((await waitingRead).State);
         await AssertIsNewAsync(factory);

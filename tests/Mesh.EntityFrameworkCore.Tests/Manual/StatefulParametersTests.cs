@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
+using Mesh.Capabilities;
 using Mesh.EntityFrameworkCore.Tables;
-using Mesh.TypedServices;
+using Mesh.KeyHandlers;
 
 namespace Mesh.EntityFrameworkCore.Tests.Manual;
 

@@ -1,5 +1,5 @@
 using Dapper;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Npgsql;
@@ -116,7 +116,7 @@ public sealed class TableFailureTests(StockFixture fixture)
 
             Assert.Equal(Outcome.HandlerFailed, failure.Outcome);
             Assert.Contains(PostgresErrorCodes.UniqueViolation, failure.Message, StringComparison.Ordinal);
-            Assert.Null(Stock.Cluster.Nodes[0].Services.GetRequiredService<NodeStore>().Health.RequestError);
+            Assert.Null(Stock.Cluster.Nodes[0].Services.GetRequiredService<StoreHealth>().RequestError);
             await Stock.AssertStoredAsync(key, count: 0, rows: 0);
         }
     }

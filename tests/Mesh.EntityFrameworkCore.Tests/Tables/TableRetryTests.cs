@@ -1,6 +1,6 @@
 using Dapper;
 using Mesh.EntityFrameworkCore.Tests.Support;
-using Mesh.TypedServices;
+using Mesh.Persistence;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
@@ -156,7 +156,7 @@ public sealed class TableRetryTests(SharedPostgres postgres) : IClassFixture<Sha
             await DisconnectAsync(stock, allowsConnections: minutes == 0);
             hasBegun.SetResult();
             await WaitUntilAsync(stock, () => Task.FromResult(Volatile.Read(ref failed) == 2));
-            var health = stock.Cluster.Nodes[0].Services.GetRequiredService<NodeStore>().Health;
+            var health = stock.Cluster.Nodes[0].Services.GetRequiredService<StoreHealth>();
             if (minutes > 0)
             {
                 Assert.False(await health.CheckAsync(CancellationToken.None));

@@ -1,5 +1,5 @@
+using Mesh.MailDelivery;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Nodes;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Mesh.Invoking;
 using Mesh.Tests.Support;
 using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;

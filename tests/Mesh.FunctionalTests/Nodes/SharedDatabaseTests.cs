@@ -1,6 +1,6 @@
 using Mesh.Hosting;
+using Mesh.Persistence;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using static Mesh.FunctionalTests.Nodes.DurableServiceTests;
 
@@ -26,7 +26,7 @@ public sealed class SharedDatabaseTests(PostgresServer postgres) : IClassFixture
     {
         await using var cluster = await StartAsync($"mesh.state.directory = \"{_directory.Replace('\\', '/')}\"");
         await GetNotes(cluster, "anna").Add("1");
-        var table = cluster[0].Services.GetRequiredService<NodeStore>().Store.Nodes!;
+        var table = cluster[0].Services.GetRequiredService<StoreConnection>().Store.Nodes!;
         Assert.Single(await table.ListAsync());
 
         cluster[0].Services.GetRequiredService<MeshRuntime>().Lifecycle.Leave();

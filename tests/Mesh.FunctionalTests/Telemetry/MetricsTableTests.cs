@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using System.Text;
+using Mesh.Persistence;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.FunctionalTests.Telemetry;
@@ -179,7 +179,7 @@ public sealed class MetricsTableTests : IAsyncLifetime
 
         await _nodes[0].Services.GetRequiredService<IMesh>()
             .SendAsync(messages => messages.To<Inspection.IBell>("sent").Send(bell => bell.Ring("ding")));
-        _nodes[0].Services.GetRequiredService<NodeStore>().Health.Commits.AddShared("vault", calls: 2); // real sharing depends on timing
+        _nodes[0].Services.GetRequiredService<StoreHealth>().Commits.AddShared("vault", calls: 2); // real sharing depends on timing
         _nodes[0].Runtime.Node.Alarms.Raise("test", "node1", "for the count of alarms");
         GC.Collect();
         try

@@ -1,6 +1,6 @@
+using Mesh.Broadcasting;
 using Mesh.Hosting;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.Extensions.DependencyInjection;
 using Token = Mesh.FunctionalTests.Topics.TopicNodes.Token;

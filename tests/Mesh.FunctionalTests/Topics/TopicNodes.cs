@@ -1,8 +1,8 @@
 using Akka.Configuration;
+using Mesh.Broadcasting;
 using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

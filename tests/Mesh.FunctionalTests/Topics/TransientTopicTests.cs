@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Mesh.Broadcasting;
 using Mesh.FunctionalTests.Hosting;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;

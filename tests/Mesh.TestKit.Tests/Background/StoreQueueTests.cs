@@ -1,6 +1,6 @@
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Storage.Groups;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Xunit.Abstractions;
 
@@ -12,7 +12,7 @@ public sealed class StoreQueueTests(ITestOutputHelper output) : ClusterTest(outp
     public async Task OnNotReached_OwnQueueIsFull_DoesNotBlameTheDatabase()
     {
         await using var cluster = await StartJobsAsync(_ => { });
-        var health = cluster.Nodes[0].Services.GetRequiredService<NodeStore>().Health;
+        var health = cluster.Nodes[0].Services.GetRequiredService<StoreHealth>();
         var queue = new ReadQueue(places: 1, new() { MaxWaiting = 0 });
         var full = await Assert.ThrowsAsync<StoreUnavailableException>(() => queue.RunAsync(() => Task.FromResult(1), default));
 

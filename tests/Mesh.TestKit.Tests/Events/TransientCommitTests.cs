@@ -1,6 +1,6 @@
+using Mesh.Persistence;
 using Mesh.Storage;
 using Mesh.Tests.Support;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 
@@ -68,7 +68,7 @@ public sealed class TransientCommitTests : IDisposable
 
     /// <summary>Claims the key as another node would.</summary>
     private static async Task StealAsync(MeshTestCluster cluster) =>
-        await cluster.Nodes[0].Services.GetRequiredService<NodeStore>().Store.ClaimAsync(Key, CancellationToken.None);
+        await cluster.Nodes[0].Services.GetRequiredService<StoreConnection>().Store.ClaimAsync(Key, CancellationToken.None);
 
     private static Task QueueAnnouncementBehindPrint(MeshTestCluster cluster, IPress press)
     {

@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
+using Mesh.Capabilities;
 using Mesh.Storage;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using Xunit.Abstractions;

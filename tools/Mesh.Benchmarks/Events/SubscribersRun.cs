@@ -4,7 +4,7 @@ using Mesh.Benchmarks.ClosedLoop;
 using Mesh.Benchmarks.Contenders;
 using Mesh.Benchmarks.Keys;
 using Mesh.Benchmarks.Processes;
-using Mesh.TypedServices;
+using Mesh.Broadcasting;
 
 namespace Mesh.Benchmarks.Events;
 
@@ -25,7 +25,7 @@ internal sealed class SubscribersRun(EventsPlan plan, TextWriter progress)
         }
 
         // Without a store an event can overtake a subscription that waits in another node. Each pass brings them one page further.
-        for (var depth = 0; depth <= TopicState.MaxDepth; depth++)
+        for (var depth = 0; depth <= TopicKey.MaxDepth; depth++)
         {
             await cluster.AskAllAsync<NodeHasFinished>(new AwaitEmptyMailboxes(), Burst.Patience);
         }

@@ -7,9 +7,9 @@ using Mesh.Hosting;
 using Mesh.Membership;
 using Mesh.Node.Cli;
 using Mesh.Node.Startup;
+using Mesh.Persistence;
 using Mesh.Primitives;
 using Mesh.Transport;
-using Mesh.TypedServices;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace Mesh.Faults.Cli;

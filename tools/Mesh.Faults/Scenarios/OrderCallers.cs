@@ -7,7 +7,6 @@ using Akka.Configuration;
 using Mesh.Faults.Networks;
 using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
-using Mesh.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;

@@ -1,6 +1,6 @@
 using Mesh.Benchmarks.Contenders.Postgres;
 using Mesh.Benchmarks.Events;
-using Mesh.TypedServices;
+using Mesh.MailDelivery;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Npgsql;
@@ -19,7 +19,7 @@ internal sealed class MeshEventNode(IHost host, ContenderPlace place, bool isSto
 
     private readonly IMesh _mesh = host.Services.GetRequiredService<IMesh>();
     private readonly MeshClient _client = host.Services.GetRequiredService<MeshClient>();
-    private readonly NodeStore _store = host.Services.GetRequiredService<NodeStore>();
+    private readonly NodeTopics _topics = host.Services.GetRequiredService<NodeTopics>();
     private readonly string? _database = isStored ? ClusterDatabase.ConnectionTo(place) : null;
 
     /// <inheritdoc/>
@@ -54,7 +54,7 @@ internal sealed class MeshEventNode(IHost host, ContenderPlace place, bool isSto
     {
         if (_database is null)
         {
-            while (!_store.Topics.Mail!.IsEmpty)
+            while (!_topics.Mail!.IsEmpty)
             {
                 await Task.Delay(Burst.Look, cancellation);
             }

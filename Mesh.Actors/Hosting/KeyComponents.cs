@@ -1,0 +1,91 @@
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
+using Mesh.Membership;
+using Mesh.Persistence;
+using Mesh.Querying;
+using Mesh.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Hosting;
+
+/// <summary>Registers the components that the stateful keys of a node share. Simulations use the same registrations.</summary>
+internal static class KeyComponents
+{
+    /// <summary>
+    /// The container must also have a <see cref="NodeContext"/>, <see cref="KeySettings"/>, <see cref="StoreConnection"/>,
+    /// <see cref="MailNotices"/>, <see cref="CrashPolicy"/>, <see cref="CallPipeline"/>, <see cref="EventTypeCheck"/>,
+    /// <see cref="TopicCounts"/> and <see cref="TransientPublisher"/>.
+    /// </summary>
+    /// <param name="services">The container.</param>
+    /// <param name="bindView">Returns the function that returns the members of the cluster.</param>
+    public static void AddKeyComponents(this IServiceCollection services, Func<IServiceProvider, Func<MeshView>> bindView)
+    {
+        // Capabilities
+        services.AddSingleton<ActiveIndexes>();
+        services.AddSingleton<StoredValueCheck>();
+        services.AddSingleton<FailingReminders>();
+        services.AddSingleton(provider => new StateWarnings(GetNode(provider), bindView(provider)));
+        services.AddSingleton(CreateOutboxSettings);
+
+        // Persistence
+        services.AddSingleton<StoreHealth>();
+        services.AddSingleton(CreateAuthority);
+        services.AddSingleton(provider => new StorePeers(GetConnection(provider), GetNode(provider), bindView(provider)));
+        services.AddSingleton(provider => new ServiceVersions(GetNode(provider), bindView(provider)));
+        services.AddSingleton(provider => new MailboxLimits(GetNode(provider).RequestClock));
+        services.AddSingleton<MessageReceivers>();
+        services.AddSingleton(provider => CreateBudget(provider, bindView(provider)));
+        services.AddSingleton<SharedConnections>();
+        services.AddSingleton<KeyRowParser>();
+        services.AddSingleton<WorkingCopySupport>();
+        services.AddSingleton<DurableKeyContextFactory>();
+
+        // MailDelivery
+        services.AddSingleton(provider => new Suspects(GetNode(provider).RequestClock, GetNode(provider).Log));
+        services.AddSingleton(provider => new ParkGrace(GetNode(provider).RequestClock));
+        services.AddSingleton(provider => new SubscriberDirectory(
+            GetConnection(provider), provider.GetRequiredService<StoreHealth>(), GetNode(provider).RequestClock, bindView(provider)));
+        services.AddSingleton<NodeTopics>();
+        services.AddSingleton<SweepTakeovers>();
+        services.AddSingleton<SendCounts>();
+        services.AddSingleton<MessageCall>();
+        services.AddSingleton<MailboxFactory>();
+
+        // Querying and KeyHandlers
+        services.AddSingleton<ServiceQueriesFactory>();
+        services.AddSingleton<StatefulKeys>();
+    }
+
+    private static NodeContext GetNode(IServiceProvider provider) => provider.GetRequiredService<NodeContext>();
+
+    private static StoreConnection GetConnection(IServiceProvider provider) => provider.GetRequiredService<StoreConnection>();
+
+    private static IStateAuthority CreateAuthority(IServiceProvider provider) => provider.GetRequiredService<KeySettings>().TrustsLease
+        ? new LeaseAuthority(GetConnection(provider))
+        : new DatabaseAuthority(GetConnection(provider), provider.GetRequiredService<StoreHealth>(), GetNode(provider));
+
+    private static ConnectionBudget CreateBudget(IServiceProvider provider, Func<MeshView> getView)
+    {
+        var configured = provider.GetRequiredService<KeySettings>().BackgroundConnections;
+        var connection = GetConnection(provider);
+        return new(poolSize => configured ?? ConnectionBudget.GetDefaultLimit(
+            poolSize,
+            connection.IsOpen ? connection.Store.ApplicationTables?.ServerConnections : null,
+            getView().Members.Count(static member => member.KnowsKeyMetadata))); // the role of nodes with stored services
+    }
+
+    private static OutboxSettings CreateOutboxSettings(IServiceProvider provider)
+    {
+        var settings = provider.GetRequiredService<KeySettings>();
+        var peers = provider.GetRequiredService<StorePeers>();
+        var pipeline = provider.GetRequiredService<CallPipeline>();
+        return new(settings.MaxPayloadBytes, peers.ValidateReceiver, settings.Json, pipeline.GetSendFilters, GetNode(provider).ThrottledLog)
+        {
+            EventTypes = provider.GetRequiredService<EventTypeCheck>(),
+            IsTransient = provider.GetRequiredService<TransientPublisher>().Topics.IsDeclared,
+        };
+    }
+}

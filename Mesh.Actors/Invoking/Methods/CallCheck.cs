@@ -1,0 +1,174 @@
+using System.Text;
+using Mesh.Capabilities;
+using Mesh.Contracts;
+using Mesh.TypedServices;
+
+namespace Mesh.Invoking;
+
+/// <summary>
+/// Decides whether a call fits this node's version of a service. A caller gets a rejection. A deferred call, which is a message, an event
+/// or a reminder, waits for another version instead.
+/// </summary>
+/// <param name="service">The service's class.</param>
+/// <param name="contextTypes">The context types that this node registers.</param>
+/// <param name="warnings">Reports the calls that do not fit.</param>
+/// <param name="node">This node's name.</param>
+internal sealed class CallCheck(ServiceClass service, ContextTypes contextTypes, CallWarnings warnings, string node)
+{
+    private readonly bool _needsKey = service.Has(ServiceNeeds.Key);
+
+    public HotReloadGuard HotReload { get; init; } = HotReloadGuard.Shared;
+
+    private ServiceContract Contract => service.Contract;
+
+    /// <summary>Checks everything but the arguments. Returns null if the call may continue.</summary>
+    public Reply? FindRejection(in Request request, ContractMethod method, ReadOnlySpan<byte> formatName)
+    {
+        if (!method.Takes(formatName))
+        {
+            return RejectFormat(method, formatName);
+        }
+
+        if (request.Key is null && _needsKey)
+        {
+            return Reply.Rejected(Reason.KeyRequired, $"the service '{Contract.Name}' requires a key, but the request has no key.");
+        }
+
+        if (request.Context is not null && CheckContext(request) is { } rejection)
+        {
+            return rejection;
+        }
+
+        return HotReload.ChangedType is { } changedType ? CheckAfterHotReload(request, method, changedType) : null;
+    }
+
+    /// <summary>Deserializes the arguments. Returns null if the call must get the rejection.</summary>
+    public object?[]? ReadArguments(in Request request, ContractMethod method, ReadOnlyMemory<byte> bytes, bool isJson, out Reply rejection)
+    {
+        var isExactMatch = true;
+        var arguments = isJson
+            ? ArgumentReader.Read(method, bytes.Span, out var error, out isExactMatch)
+            : ArgumentReader.ReadFormatted(method, bytes, out error);
+        if (!isExactMatch && request.Kind.IsDeferred() && FindRenamedMembers(method, request, bytes) is { } renamed)
+        {
+            rejection = Postpone(renamed);
+            return null;
+        }
+
+        rejection = arguments is null ? Reply.Malformed(ErrorText.Join("bad-arguments", error!)) : default;
+        return arguments;
+    }
+
+    public Reply RejectPayload() =>
+        CreateUnknownMethodReply("the payload is not a method call. Call a typed service through IMesh, or name a method in the URL.");
+
+    public Reply RejectUnknownMethod(in Request request, string name)
+    {
+        var detail = $"the service has no method '{name}' on this node. Another node may have a newer version of the service.";
+        if (!request.Kind.IsDeferred())
+        {
+            return CreateUnknownMethodReply(detail);
+        }
+
+        var remedy = EventMethod.TopicOf(name) is { } topic
+            ? $"If the event type was renamed, restore its topic with [MeshTopic(\"{topic}\")]."
+            : $"If the method was renamed, keep its old name with [MeshMethod(\"new-name\", \"{name}\")].";
+        return Postpone(CreateUnknownMethodReply($"{detail} {remedy}").Detail!);
+    }
+
+    private Reply RejectFormat(ContractMethod method, ReadOnlySpan<byte> formatName)
+    {
+        var accepted = method.Format is null ? "JSON" : $"JSON and {method.Format.Name}";
+        return CreateUnknownMethodReply(
+            $"the caller uses the format '{Encoding.UTF8.GetString(formatName)}', but this node accepts only {accepted}. Another node "
+            + "may have a newer version of the service.");
+    }
+
+    private Reply? CheckAfterHotReload(in Request request, ContractMethod method, Type changedType)
+    {
+        warnings.OnRestartRequired(changedType);
+        if (method.IsReadOnly)
+        {
+            return null;
+        }
+
+        var detail = HotReloadGuard.DescribeRefusal(changedType);
+        return request.Kind.IsDeferred() ? Postpone(detail) : Reply.Unprocessable(ErrorText.Join("restart-required", detail));
+    }
+
+    private Reply? CheckContext(in Request request)
+    {
+        if (contextTypes.FindUnknownIdentity(request.Context!) is { } unknown)
+        {
+            return RejectUnknownContext(request, unknown);
+        }
+
+        return request.Kind.IsDeferred() && FindRenamedContext(request) is { } renamed ? Postpone(renamed) : null;
+    }
+
+    /// <summary>A version of the application that does not know who the caller is has no filter that checks the caller either.</summary>
+    private Reply RejectUnknownContext(in Request request, string name)
+    {
+        var detail = $"the call has '{name}' in its request context, but the node {node} does not register that type. Deploy "
+            + "mesh.AddContext to all nodes before you set the value.";
+        return request.Kind.IsDeferred() ? Postpone(detail) : Reply.Rejected(Reason.ContextUnsupported, detail);
+    }
+
+    /// <summary>Returns why a deferred call must not run with this version's parameters; null if it may run.</summary>
+    private string? FindRenamedMembers(ContractMethod method, in Request request, ReadOnlyMemory<byte> arguments)
+    {
+        var comparison = MemberComparison.CompareArguments(method, arguments);
+        if (!comparison.HasRenamedMembers)
+        {
+            if (comparison.HasReplacedMembers)
+            {
+                warnings.OnArgumentsReplaced(Contract.Name, request.Key, method, comparison);
+            }
+
+            return null;
+        }
+
+        return $"the arguments do not match this version of {method.Name}, so the call waits. {comparison} "
+            + "Restore a renamed parameter's name, or a renamed member's JSON name with [JsonPropertyName]. "
+            + "If the missing values are new, give them default values."
+            + (method.On is null ? "" : " If two event types share the topic by accident, separate them with [MeshTopic].");
+    }
+
+    /// <summary>Returns why a deferred call must not run with this version's context types; null if it may run.</summary>
+    private string? FindRenamedContext(in Request request)
+    {
+        foreach (var value in request.Context!.Values)
+        {
+            // Mesh keeps its own types compatible.
+            if (contextTypes.Find(value.Name) is not { } type || type.Type.Assembly == typeof(CallCheck).Assembly
+                || StoredValueCheck.Compare(type.JsonType, value.Json.ToArray()) is not { } comparison)
+            {
+                continue;
+            }
+
+            if (value.IdentifiesCaller && comparison.HasRenamedMembers)
+            {
+                return $"the context value '{value.Name}' does not match this version of {TypeNames.Of(type.Type)}, so the call waits. "
+                    + $"{comparison} Restore a renamed member's JSON name with [JsonPropertyName]. "
+                    + "If the missing values are new, give them default values.";
+            }
+
+            warnings.OnContextReplaced(Contract.Name, request.Key, value.Name, comparison);
+        }
+
+        return null;
+    }
+
+    /// <summary>Makes a deferred call wait for another version of the service. The attempt does not count toward parking it.</summary>
+    private Reply Postpone(string detail)
+    {
+        warnings.OnCallWaits(Contract.Name, detail);
+        return Reply.Rejected(Reason.UnknownMethod, detail);
+    }
+
+    private Reply CreateUnknownMethodReply(string detail)
+    {
+        var names = Contract.Methods.Where(method => !method.IsInternal).Select(method => method.Name);
+        return Reply.Rejected(Reason.UnknownMethod, $"{detail} The methods of '{Contract.Name}': {string.Join(", ", names)}.");
+    }
+}

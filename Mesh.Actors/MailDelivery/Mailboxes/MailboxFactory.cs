@@ -1,0 +1,37 @@
+using Mesh.Persistence;
+
+namespace Mesh.MailDelivery;
+
+/// <summary>Creates the objects that run the messages and reminders of one stored key. Thread-safe.</summary>
+internal sealed class MailboxFactory(
+    MessageCall calls,
+    MailNotices notices,
+    ConnectionBudget budget,
+    CrashPolicy crashes,
+    Suspects suspects,
+    ParkGrace parkGrace,
+    ServiceVersions versions)
+{
+    public MailboxTurns CreateTurns<TState>(DurableKeyContext<TState> context)
+        where TState : class, new()
+    {
+        return new(context.Key, context.Served, context.Clock, context.Log)
+        {
+            Budget = context.UsesTables ? budget : null,
+            Ahead = new(context.Key, context.Served, context.Store.Resumption),
+            Notices = notices,
+        };
+    }
+
+    public MailProcessors<TState> CreateProcessors<TState>(DurableKeyContext<TState> context, MailboxTurns turns)
+        where TState : class, new()
+    {
+        var gate = new SuspectGate(suspects, turns.RequestAsync, context.Clock, context.Store.Resumption, context.Stopping);
+        return new(new(context, gate, turns.Ahead, calls, crashes, parkGrace, versions), new(context, gate, crashes), gate);
+    }
+}
+
+/// <summary>The processors of one key, and the gate that they share.</summary>
+internal sealed record MailProcessors<TState>(
+    MessageProcessor<TState> Messages, ReminderProcessor<TState> Reminders, SuspectGate SuspectGate)
+    where TState : class, new();

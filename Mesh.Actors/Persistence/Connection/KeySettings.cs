@@ -1,0 +1,21 @@
+using System.Text.Json;
+using Mesh.TypedServices;
+
+namespace Mesh.Persistence;
+
+/// <summary>The settings that apply to all stateful keys of a node.</summary>
+/// <param name="MaxPayloadBytes">The largest payload of a request and of a reply.</param>
+internal sealed record KeySettings(int MaxPayloadBytes)
+{
+    /// <summary>How state and arguments are stored.</summary>
+    public JsonSerializerOptions Json { get; init; } = ContractJson.Options;
+
+    /// <summary>Whether reminders and failed messages are held back, so that an operator can inspect them after a restore.</summary>
+    public bool HoldsReminders { get; init; }
+
+    /// <inheritdoc cref="IStateAuthority.TrustsLease"/>
+    public bool TrustsLease { get; init; } = true;
+
+    /// <summary>The value of <c>mesh.state.background-connections</c>; null for auto.</summary>
+    public int? BackgroundConnections { get; init; }
+}

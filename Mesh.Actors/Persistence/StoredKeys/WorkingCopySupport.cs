@@ -1,0 +1,30 @@
+using Mesh.Capabilities;
+using Mesh.Storage;
+using Mesh.Telemetry;
+
+namespace Mesh.Persistence;
+
+/// <summary>Does the work of <see cref="KeyChanges{T}"/> that needs the node, so that each copy holds one reference. Thread-safe.</summary>
+internal sealed class WorkingCopySupport(
+    NodeContext node,
+    KeySettings settings,
+    OutboxSettings outbox,
+    StoreConnection connection,
+    ServiceVersions versions,
+    ActiveIndexes activeIndexes,
+    StoredValueCheck storedValues)
+{
+    public OutboxSettings Outbox => outbox;
+
+    /// <summary>A node of release 1.2 would show metadata as a reminder, so a key gets none while such a node may load it.</summary>
+    public bool MayAddMetadata(string service) => versions.AllNodesKnowKeyMetadata(service);
+
+    public IReadOnlyList<IndexValue> GetIndexValues<T>(string service, T state)
+        where T : class => activeIndexes.GetValues(service, StateIndexes.Get(typeof(T), settings.Json), state);
+
+    public RequestReminders BeginReminders(RequestReminders prototype, RequestAccess access, ReminderSet before, long version) =>
+        prototype.Begin(access, before, version, node.RequestClock, settings.MaxPayloadBytes, connection.Store.NewId);
+
+    public RequestCollections BeginCollections(RequestAccess access, DurableKey key, StoredEntries entries, CollectionChanges changes) =>
+        new(access, entries, changes) { Key = key, Check = storedValues };
+}

@@ -1,0 +1,19 @@
+using Mesh.Capabilities;
+using Mesh.Persistence;
+using Mesh.Telemetry;
+
+namespace Mesh.Querying;
+
+/// <summary>Creates the queries of a stored service. Thread-safe.</summary>
+internal sealed class ServiceQueriesFactory(
+    NodeContext node,
+    KeySettings settings,
+    StoreConnection connection,
+    IStateAuthority authority,
+    ActiveIndexes activeIndexes,
+    ServiceVersions versions,
+    StateWarnings warnings)
+{
+    public ServiceQueries Create(string service, Type state) =>
+        new(service, StateIndexes.Get(state, settings.Json), node, settings, connection, authority, activeIndexes, versions, warnings);
+}

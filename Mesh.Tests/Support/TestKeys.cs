@@ -1,0 +1,56 @@
+using Mesh.Broadcasting;
+using Mesh.Capabilities;
+using Mesh.Hosting;
+using Mesh.Invoking;
+using Mesh.KeyHandlers;
+using Mesh.MailDelivery;
+using Mesh.Membership;
+using Mesh.Persistence;
+using Mesh.Storage;
+using Mesh.Telemetry;
+using Microsoft.Extensions.DependencyInjection;
+
+namespace Mesh.Tests.Support;
+
+/// <summary>The components of a node's stored keys, without a cluster. The test opens the store.</summary>
+internal sealed class TestKeys
+{
+    private readonly IServiceProvider _provider;
+
+    public TestKeys(
+        IStoreProvider store,
+        NodeContext node,
+        KeySettings settings,
+        Func<MeshView> getView,
+        CheckMailbox? notify = null,
+        int crashLimit = MailRules.DefaultCrashLimit)
+    {
+        var services = new ServiceCollection()
+            .AddSingleton(node)
+            .AddSingleton(settings)
+            .AddSingleton(new StoreConnection(new(store), node, getView))
+            .AddSingleton(new MailNotices(notify ?? (_ => Task.CompletedTask)))
+            .AddSingleton(new CrashPolicy(crashLimit, getView))
+            .AddSingleton(CallPipeline.Empty)
+            .AddSingleton(new EventTypeCheck([], settings.Json, node.Log))
+            .AddSingleton(new TopicCounts())
+            .AddSingleton(TestServices.CreatePublisher(node));
+        services.AddKeyComponents(_ => getView);
+        _provider = services.BuildServiceProvider();
+        Handlers = Get<StatefulKeys>();
+    }
+
+    public StatefulKeys Handlers { get; }
+
+    public StoreConnection Connection => Get<StoreConnection>();
+
+    public StateStore Store => Connection.Store;
+
+    public NodeContext Node => Get<NodeContext>();
+
+    public T Get<T>()
+        where T : notnull => _provider.GetRequiredService<T>();
+
+    public MailSweep CreateSweep(NodeContext node, IReadOnlyList<string> services, Func<MeshView> getView, CheckMailbox notify) =>
+        ActivatorUtilities.CreateInstance<MailSweep>(_provider, services, getView, notify, node);
+}

@@ -46,6 +46,23 @@ public abstract class ApplicationTransactionContract : StoreTest, IAsyncLifetime
     }
 
     [StoreFact]
+    public async Task Commit_ConsumesTheSameMessageTwice_StoresOneRow()
+    {
+        await Store.CommitAsync(new() { Before = await ClaimAsync("ben"), Sent = [new(Key("anna"), "deposit", Json("{}"))] }, default);
+        var message = Assert.Single(await Store.TakeAsync(Key("anna"), default));
+
+        foreach (var expected in new[] { CommitOutcome.Committed, CommitOutcome.ClaimLost })
+        {
+            await Beside.QueryAsync($"update {_lines} set id = 2"); // the next insert must not violate the unique constraint
+            await using var transaction = await BeginAndInsertAsync();
+            var commit = CreateCommit(await ClaimAsync("anna"), transaction) with { Consumed = [message.Name] };
+            Assert.Equal(expected, (await Store.CommitAsync(commit, default)).Outcome);
+        }
+
+        await AssertStoredAsync(state: "1", rows: 1);
+    }
+
+    [StoreFact]
     public async Task Commit_ClaimLost_StoresNothing()
     {
         Assert.Equal(CommitOutcome.ClaimLost, await CommitAfterAnotherClaimAsync(new(Patience)));

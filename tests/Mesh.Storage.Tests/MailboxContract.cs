@@ -288,6 +288,68 @@ public abstract class MailboxContract : StoreTest
         Assert.Equal(200L, await Beside.QueryAsync("select count(*) from mesh_message where tries = -100"));
     }
 
+    /// <summary>PostgreSQL has separate statements for one message, for several messages, and for commits that also send.</summary>
+    [StoreFact]
+    public async Task Commit_ConsumesMessagesInEachForm_ChecksAndStoresTheSame()
+    {
+        foreach (var (key, count, sends) in new[] { ("one", 1, false), ("two", 2, false), ("sender", 1, true) })
+        {
+            await SendAsync(key, Bodies(count + 1));
+            MessageName[] names = [.. (await Store.TakeAsync(Key(key), default)).Take(count).Select(message => message.Name)];
+            var before = await ClaimAsync(key);
+            var commit = new KeyCommit
+            {
+                Before = before,
+                Shape = 7,
+                State = Json("1"),
+                Reminders = Json("2"),
+                Wake = Now,
+                Consumed = names,
+                Sent = sends ? [new(Key("ben"), "add", Json("3"))] : [],
+            };
+            KeyCommit[] stale =
+            [
+                commit with { Before = before with { Claim = before.Claim + 1 } },
+                commit with { Before = before with { Version = before.Version + 1 } },
+                commit with { Before = await ClaimAsync("other") },
+                commit with { Consumed = [names[0] with { Id = Guid.NewGuid() }, .. names[1..]] },
+                commit with { Consumed = [names[0] with { Seq = -1 }, .. names[1..]] },
+            ];
+            foreach (var refused in stale)
+            {
+                Assert.Equal(CommitOutcome.ClaimLost, (await Store.CommitAsync(refused, default)).Outcome);
+            }
+
+            Assert.Equal(CommitOutcome.Committed, (await Store.CommitAsync(commit, default)).Outcome);
+
+            var stored = await Store.ReadAsync(Key(key), default);
+            Assert.Equal((1L, 7, "1", "2"), (stored.Version, stored.Shape, Text(stored.State), Text(stored.Reminders)));
+            Assert.Equal(Now, stored.Wake);
+            Assert.Equal([$"{count}"], await TakeAsync(key));
+        }
+
+        Assert.Equal(["3"], await TakeAsync("ben"));
+    }
+
+    [StoreFact]
+    public async Task Commit_OneKeyOfAGroupHasLostItsClaim_KeepsOnlyThatKeysMessage()
+    {
+        var commits = new List<KeyCommit>();
+        foreach (var key in new[] { "ben", "carl" })
+        {
+            await SendAsync(key, "1");
+            commits.Add(new() { Before = await ClaimAsync(key), Consumed = [(await Store.TakeAsync(Key(key), default))[0].Name] });
+        }
+
+        await ClaimAsync("ben");
+        commits.Add(new() { Before = await ClaimAsync("dora"), State = Json("2") });
+
+        Assert.Equal([false, true, true], await Database.CommitAsync(commits));
+        Assert.Equal(["1"], await TakeAsync("ben"));
+        Assert.Empty(await TakeAsync("carl"));
+        Assert.Equal("2", await ReadAsync("dora"));
+    }
+
     private static string[] Bodies(int count) => [.. Enumerable.Range(0, count).Select(number => $"{number}")];
 
     private static IEnumerable<string> Describe(IEnumerable<StoredMessage> messages) =>

@@ -10,13 +10,20 @@ internal static class CommitArrays
     public static CommitGroup Of(IReadOnlyList<KeyCommit> commits)
     {
         var group = commits.Count == 1 ? CommitGroup.One : CommitGroup.States;
+        var repliesOrSends = false;
         for (var index = 0; index < commits.Count; index++)
         {
             var commit = commits[index];
+            repliesOrSends |= commit.Reply is not null || commit.Sent.Count > 0;
             group |= commit is { Consumed.Count: > 0 } or { Sent.Count: > 0 } or { Reply.Origin: not null } ? CommitGroup.WithMessages : 0;
             group |= commit.Collections is null ? 0 : CommitGroup.WithCollections;
             group |= commit.IndexValues.Count == 0 ? 0 : CommitGroup.WithIndexes;
             group |= commit.MoreReplies.Count == 0 ? 0 : CommitGroup.WithMoreReplies;
+        }
+
+        if (!repliesOrSends && (group & ~CommitGroup.States) == CommitGroup.WithMessages)
+        {
+            return commits is [{ Consumed.Count: 1 }] ? CommitGroup.OnlyConsumes : CommitGroup.OnlyConsumes | CommitGroup.States;
         }
 
         return group == CommitGroup.One ? group : group | CommitGroup.States;
@@ -33,6 +40,19 @@ internal static class CommitArrays
         Add(NpgsqlDbType.Json, commit => commit.State);
         Add(NpgsqlDbType.Json, commit => commit.Reminders);
         Add(NpgsqlDbType.TimestampTz, commit => commit.Wake?.UtcDateTime);
+        if (group == CommitGroup.OnlyConsumes)
+        {
+            Add(NpgsqlDbType.Bigint, commit => commit.Consumed[0].Seq);
+            Add(NpgsqlDbType.Uuid, commit => commit.Consumed[0].Id);
+            return;
+        }
+
+        if (group.HasFlag(CommitGroup.OnlyConsumes))
+        {
+            ConsumeCommit.AddArrays(parameters, commits);
+            return;
+        }
+
         Add(NpgsqlDbType.Uuid, commit => commit.Reply?.Id);
         Add(NpgsqlDbType.Bigint, commit => commit.Reply?.Digest);
         Add(NpgsqlDbType.Bytea, commit => commit.Reply?.Answer);
@@ -58,7 +78,7 @@ internal static class CommitArrays
 
         void Add<TValue>(NpgsqlDbType type, Func<KeyCommit, TValue> value)
         {
-            if (group == CommitGroup.One)
+            if (group is CommitGroup.One or CommitGroup.OnlyConsumes)
             {
                 parameters.Add(new NpgsqlParameter<TValue> { TypedValue = value(commits[0]), NpgsqlDbType = type });
             }
@@ -99,10 +119,7 @@ internal static class CommitArrays
 
     private static void AddMessages(NpgsqlParameterCollection parameters, IReadOnlyList<KeyCommit> commits)
     {
-        var consumed = Flatten(commits, commit => commit.Consumed);
-        Add(parameters, NpgsqlDbType.Bigint, consumed, one => one.Place);
-        Add(parameters, NpgsqlDbType.Bigint, consumed, one => one.Item.Seq);
-        Add(parameters, NpgsqlDbType.Uuid, consumed, one => one.Item.Id);
+        ConsumeCommit.AddArrays(parameters, commits);
 
         var sent = Flatten(commits, commit => commit.Sent);
         Add(parameters, NpgsqlDbType.Bigint, sent, one => one.Place);

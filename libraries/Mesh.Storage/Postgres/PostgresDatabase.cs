@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Npgsql;
 using NpgsqlTypes;
 
@@ -12,7 +13,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     private readonly PostgresConnections _connections;
     private readonly PostgresMailboxes _mailboxes;
     private readonly PostgresInbox _inbox;
-    private readonly string[][] _commits; // by group, first without the replies of older nodes
+    private readonly ConcurrentDictionary<(CommitGroup Group, bool HasOlder, string Result), string> _commits = new();
     private readonly PostgresReplies _replies;
     private readonly PostgresInspector _inspector;
     private volatile bool _hasCollectionTables; // an export must fail rather than leave out tables that the role cannot read
@@ -23,7 +24,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <exception cref="StoreRefusedException">It is no connection string.</exception>
     public PostgresDatabase(string connectionString, PostgresAccess? access = null)
     {
-        _commits = [Commits(hasOlder: false), Commits(hasOlder: true)];
         _connections = new PostgresConnections(connectionString, access);
         _mailboxes = new PostgresMailboxes(_connections);
         _inbox = new PostgresInbox(_connections);
@@ -126,7 +126,7 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     {
         KeyCommit[] commits = [commit];
         var group = CommitArrays.Of(commits);
-        var command = new NpgsqlBatchCommand(PostgresStatements.Commit(group, _replies.HasOlder, result));
+        var command = new NpgsqlBatchCommand(GetCommitSql(group, result));
         CommitArrays.Add(command.Parameters, commits, group);
         return command;
     }
@@ -206,11 +206,8 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connections.DisposeAsync();
 
-    private static string[] Commits(bool hasOlder) =>
-        [.. Enumerable.Range(0, 2 * (int)CommitGroup.WithMoreReplies)
-            .Select(group => PostgresStatements.Commit((CommitGroup)group, hasOlder))];
-
-    private string StatementOf(CommitGroup group) => _commits[_replies.HasOlder ? 1 : 0][(int)group];
+    private string GetCommitSql(CommitGroup group, string result = "n") => _commits.GetOrAdd(
+        (group, _replies.HasOlder, result), static kind => PostgresStatements.Commit(kind.Group, kind.HasOlder, kind.Result));
 
     private static void Add(NpgsqlParameterCollection parameters, DurableKey key)
     {
@@ -300,6 +297,6 @@ internal sealed class PostgresDatabase : IStateDatabase, IPipelinedTakes
     {
         var group = CommitArrays.Of(commits);
         return new(
-            StatementOf(group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
+            GetCommitSql(group), parameters => CommitArrays.Add(parameters, commits, group), rows => ReadPlacesAsync(rows, commits.Count));
     }
 }

@@ -155,8 +155,13 @@ internal static class PostgresStatements
     /// <param name="result">The expression to return, in terms of the places <c>n</c>.</param>
     public static string Commit(CommitGroup group, bool hasOlder, string result = "n")
     {
+        if (group.HasFlag(CommitGroup.OnlyConsumes))
+        {
+            return ConsumeCommit.GetSql(hasArrays: group.HasFlag(CommitGroup.States), result);
+        }
+
         var hasMessages = group.HasFlag(CommitGroup.WithMessages);
-        var (rest, nextParameter) = hasMessages ? (Replies + Messages + Answers, 25) : (Replies, 12);
+        var (rest, nextParameter) = hasMessages ? (Replies + ConsumeCommit.GetDelete(first: 12) + Sent + Answers, 25) : (Replies, 12);
         var slotCondition = hasOlder ? "" : $" and k.{OfThisBuild}";
         var moreAreNew = "";
         if (group.HasFlag(CommitGroup.WithMoreReplies))
@@ -176,15 +181,7 @@ internal static class PostgresStatements
         rest += hasIndexes ? IndexCommit.GetSql(nextParameter) : "";
         var isNew = $"not exists (select from mesh_reply k where k.id = any (array[i.id]){slotCondition})"
             + (hasMessages ? " and not exists (select from mesh_answer a where a.id = any (array[i.id]))" : "");
-        var messagesAreThere = hasMessages
-            ? """
-              and not exists (
-                     select from unnest($12, $13, $14) as d(n, seq, id)
-                      where d.n = i.n and not exists (
-                            select from mesh_message m where m.seq = any (array[d.seq])
-                               and m.id is not distinct from d.id and m.service = i.service and m.key = i.key))
-              """
-            : "";
+        var messagesAreThere = hasMessages ? ConsumeCommit.GetCondition(first: 12) : "";
         var source = group == CommitGroup.One
             ? "(select $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, 1::bigint)"
             : "unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11) with ordinality";
@@ -206,12 +203,9 @@ internal static class PostgresStatements
             """;
     }
 
-    /// <summary>Deletes the messages that the successful commits have consumed, and stores the messages that they have sent.</summary>
-    private const string Messages = """
-        , done as (
-          delete from mesh_message m using unnest($12, $13, $14) as d(n, seq, id)
-           where d.n = any (array(select n from won)) and m.seq = any (array[d.seq]) and m.id is not distinct from d.id
-        ), sent as (
+    /// <summary>Stores the messages that the successful commits have sent.</summary>
+    private const string Sent = """
+        , sent as (
           insert into mesh_message (service, key, method, body, id, tries)
           select o.service, o.key, o.method, o.body, o.id, o.tries
             from unnest($15, $16, $17, $18, $19, $20, $24) with ordinality as o(n, service, key, method, body, id, tries, nth)
@@ -227,7 +221,7 @@ internal enum CommitGroup
     /// <summary>One commit with only state and a reply. Each parameter is then a value, not an array.</summary>
     One = 0,
 
-    /// <summary>The parameters are arrays. Every other flag implies this one.</summary>
+    /// <summary>The parameters are arrays. Every other flag except <see cref="OnlyConsumes"/> implies this one.</summary>
     States = 1,
 
     /// <summary>Messages, or calls that messages and reminders have made.</summary>
@@ -239,4 +233,7 @@ internal enum CommitGroup
 
     /// <summary>Several requests to one key that share a commit.</summary>
     WithMoreReplies = 16,
+
+    /// <summary>Only states and consumed messages. Without <see cref="States"/>, the group has one key and one message.</summary>
+    OnlyConsumes = 32,
 }

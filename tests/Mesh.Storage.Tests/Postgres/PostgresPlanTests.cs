@@ -50,6 +50,14 @@ public sealed partial class PostgresPlanTests : StoreTest
                 $"{Period} {Period} mesh_schema_1 mesh_answer_pkey {Replies} mesh_state_pkey",
                 PostgresStatements.Commit(CommitGroup.States | CommitGroup.WithMoreReplies, hasOlder: false),
                 $"{states}, bigint[], uuid[], bigint[], bytea[], boolean[], bigint[], uuid[]");
+            await AssertAsync(
+                "mesh_message_pkey mesh_state_pkey",
+                PostgresStatements.Commit(CommitGroup.OnlyConsumes, hasOlder: false),
+                "text, text, bigint, bigint, integer, json, json, timestamptz, bigint, uuid");
+            await AssertAsync(
+                "mesh_message_pkey mesh_state_pkey",
+                PostgresStatements.Commit(CommitGroup.OnlyConsumes | CommitGroup.States, hasOlder: false),
+                "text[], text[], bigint[], bigint[], integer[], json[], json[], timestamptz[], bigint[], bigint[], uuid[]");
             await AssertAsync($"mesh_answer_pkey {Replies}", PostgresStatements.FindReplyIds(hasOlder: false), "uuid[]");
             await AssertAsync(
                 "mesh_message_key mesh_message_parked mesh_message_pkey",

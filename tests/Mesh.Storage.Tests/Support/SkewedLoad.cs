@@ -131,14 +131,17 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         {
             Before = version,
             State = Json,
-            Sent = [message],
+            Sent = [message, message, message, message],
             Reply = NewReply(),
             MoreReplies = [NewReply()],
             Collections = new(false, [new("lines", false, [new("a", Json), new("b", null)]), new("none", false, [new("a", null)])]),
             IndexValues = [new(Phase, [0, 0]), new(Start, [0])],
         }));
         await measure("Take", async () => taken = (await database.TakeAsync([key], Now, [16]))[0]);
-        Assert.Equal(2, taken.Count);
+        Assert.Equal(5, taken.Count);
+        await measure("Consume one", () => CommitAsync(new() { Before = version, State = Json, Consumed = [taken[2].Name] }));
+        await measure(
+            "Consume two", () => CommitAsync(new() { Before = version, State = Json, Consumed = [taken[3].Name, taken[4].Name] }));
         await measure("Postpone", () => database.PostponeAsync(key, taken[0].Name, 1, Now));
         await measure("FindPostponed", () => database.FindPostponedAsync(key, Now));
         await measure("CountMail", () => database.CountMailAsync(key, 100));
@@ -148,7 +151,7 @@ internal sealed class SkewedLoad(PostgresTestDatabase tables, PostgresDatabase d
         await measure("FindServicesWithDueWork", () => database.FindServicesWithDueWorkAsync([key.Service], KeyWake.Earliest, Now));
         await measure("ListKeys", () => database.Archive.ListKeysAsync(new(key.Service, ""), 10));
         await measure("Commit a deletion", () => CommitAsync(
-            new() { Before = version, Consumed = [.. taken.Select(one => one.Name)], Collections = new(ClearsAll: true, []) }));
+            new() { Before = version, Consumed = [taken[0].Name, taken[1].Name], Collections = new(ClearsAll: true, []) }));
         await measure("FindEmptyKeys", () => database.FindEmptyKeysAsync(key.Service, ""));
         await measure("Release", () => database.ReleaseAsync([version]));
 

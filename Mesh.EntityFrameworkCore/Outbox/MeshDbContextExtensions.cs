@@ -1,4 +1,5 @@
 using Mesh.EntityFrameworkCore.Outbox;
+using Mesh.EntityFrameworkCore.Tables;
 using Mesh.MailDelivery;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -40,7 +41,7 @@ public static class MeshDbContextExtensions
         var failed = $"Cannot send messages from {context.GetType().Name}";
         var interceptor = context.GetInfrastructure().GetService<OutboxInterceptor>() ?? throw new InvalidOperationException(
             $"{failed}, because its options lack the outbox. Call UseMeshOutbox() after UseNpgsql(…).");
-        if (!context.Database.IsNpgsql())
+        if (!ContextServices.IsNpgsql(context))
         {
             throw new InvalidOperationException(
                 $"{failed}, because its provider is {context.Database.ProviderName}. The outbox needs Npgsql, and the node's database.");

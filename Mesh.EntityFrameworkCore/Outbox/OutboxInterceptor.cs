@@ -182,7 +182,7 @@ internal sealed class OutboxInterceptor
 
     /// <summary>Returns the key's commit that the context writes in; null if the context commits by itself.</summary>
     private static TablePart? FindCommit(DbContext context) => MeshExecutionStrategy.Find(context)?.Session?.Part
-        ?? TablePart.FindOwner(context.Database.CurrentTransaction?.GetDbTransaction());
+        ?? TablePart.FindOwner(ContextServices.FindTransaction(context)?.GetDbTransaction());
 
     /// <exception cref="InvalidOperationException">The code is a stateful method, and the context is not part of its commit.</exception>
     private static DurableKey? GetSender(DbContext context)
@@ -230,7 +230,7 @@ internal sealed class OutboxInterceptor
 
     private async ValueTask BeginSaveAsync(DbContext context, CancellationToken cancellationToken)
     {
-        if (context.Database.IsNpgsql())
+        if (ContextServices.IsNpgsql(context))
         {
             _tracked.FollowTransaction(context);
         }
@@ -277,7 +277,7 @@ internal sealed class OutboxInterceptor
         {
             commit.OnInserted(saved);
         }
-        else if (context.Database.CurrentTransaction is { } transaction)
+        else if (ContextServices.FindTransaction(context) is { } transaction)
         {
             if (_uncommitted?.TransactionId != transaction.TransactionId)
             {
@@ -286,7 +286,7 @@ internal sealed class OutboxInterceptor
 
             _uncommitted!.Value.Messages.AddRange(saved);
         }
-        else if ((context.Database.GetEnlistedTransaction() ?? Transaction.Current) is { } ambient)
+        else if (ContextServices.FindAmbientTransaction(context) is { } ambient)
         {
             ambient.TransactionCompleted += (_, completed) =>
             {

@@ -192,8 +192,7 @@ internal sealed class TrackedMessages
             return session.Transactions.Current?.TransactionId;
         }
 
-        return (object?)context.Database.CurrentTransaction?.TransactionId
-            ?? context.Database.GetEnlistedTransaction() ?? Transaction.Current;
+        return (object?)ContextServices.FindTransaction(context)?.TransactionId ?? ContextServices.FindAmbientTransaction(context);
     }
 
     private static IEnumerable<EntityEntry> GetChanges(DbContext context) => context.ChangeTracker.Entries()

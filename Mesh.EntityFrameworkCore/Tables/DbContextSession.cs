@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Data;
 using System.Data.Common;
 using Mesh.Persistence;
@@ -22,6 +23,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
 
     /// <summary>The session that is beginning its transaction. Connection and transaction interceptors run in that flow.</summary>
     private static readonly AsyncLocal<DbContextSession?> Opener = new();
+
+    private static readonly ConcurrentDictionary<Type, bool> OverridesByType = new();
 
     private TablePart? _part;
     private MeshExecutionStrategy? _strategy;
@@ -60,7 +63,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         }
 
         var name = context.GetType().Name;
-        if (!context.Database.IsNpgsql())
+        if (!ContextServices.IsNpgsql(context))
         {
             throw new InvalidOperationException(
                 $"Cannot use {name} in a key's commit, because its provider is {context.Database.ProviderName}. Configure it with "
@@ -79,7 +82,7 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         // SaveChanges must not begin and commit a separate transaction.
         _autoTransactions = context.Database.AutoTransactionBehavior;
         context.Database.AutoTransactionBehavior = AutoTransactionBehavior.Never;
-        _observedConnection = context.Database.GetDbConnection();
+        _observedConnection = Connection.DbConnection;
         _observedConnection.StateChange += OnStateChange;
         part.AddPool(context.GetType(), () => _observedConnection.ConnectionString);
     }
@@ -141,7 +144,8 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
     public async ValueTask UseAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
         Transaction = transaction;
-        _transaction = await context.Database.UseTransactionAsync(transaction, cancellationToken).ConfigureAwait(false);
+        var manager = (IRelationalTransactionManager)context.GetService<IDbContextTransactionManager>();
+        _transaction = await manager.UseTransactionAsync(transaction, Guid.NewGuid(), cancellationToken).ConfigureAwait(false);
         Opener.Value = this;
         await Transactions.OnBegunAsync(transaction, cancellationToken).ConfigureAwait(false);
     }
@@ -294,9 +298,11 @@ internal abstract class DbContextSession(DbContext context) : ITableSession, IAs
         new Func<int>(context.SaveChanges).Method.DeclaringType != typeof(DbContext)
         || new Func<bool, int>(context.SaveChanges).Method.DeclaringType != typeof(DbContext);
 
-    private bool OverridesAsyncSave() =>
-        new Func<CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext)
-        || new Func<bool, CancellationToken, Task<int>>(context.SaveChangesAsync).Method.DeclaringType != typeof(DbContext);
+    private bool OverridesAsyncSave() => OverridesByType.GetOrAdd(
+        context.GetType(),
+        static (_, db) => new Func<CancellationToken, Task<int>>(db.SaveChangesAsync).Method.DeclaringType != typeof(DbContext)
+            || new Func<bool, CancellationToken, Task<int>>(db.SaveChangesAsync).Method.DeclaringType != typeof(DbContext),
+        context);
 
     private void OnSaved(object? sender, SavedChangesEventArgs saved)
     {

@@ -15,6 +15,10 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
     /// <summary>One pass is not enough, because the compiler pauses between its tiers.</summary>
     private const int QuietPasses = 2;
 
+    /// <summary>How long a load with a database runs before its rate counts.</summary>
+    /// <remarks>The first replies can take a tenth of a second, and Mesh needs up to 64 transactions to adapt to a new latency.</remarks>
+    private const double LeadInSeconds = 0.3;
+
     private static readonly TimeSpan Slack = TimeSpan.FromSeconds(30);
 
     private int _coldLoops;
@@ -70,13 +74,14 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
         var command = new RunClosedLoop(cell.InFlight, seconds, [.. cluster.Nodes.Select(node => node.Id)], caller.Id)
         {
             Keys = _keys,
+            LeadInSeconds = cell.LatencyMilliseconds is null ? 0 : LeadInSeconds,
             ColdKeyPrefix = cell.IsCold ? $"cold-{++_coldLoops}" : null,
             DatabaseProcess = PostgresServer.ProcessId,
         };
         var jitSeconds = await GetJitSecondsAsync(cancellationToken);
         var figures = await caller.AskAsync<LoopFigures>(command, TimeSpan.FromSeconds(seconds) + Plan.Timeout + Slack)
             .WaitAsync(cancellationToken);
-        return figures with { JitShare = (await GetJitSecondsAsync(cancellationToken) - jitSeconds) / seconds };
+        return figures with { JitShare = (await GetJitSecondsAsync(cancellationToken) - jitSeconds) / (command.LeadInSeconds + seconds) };
     }
 
     /// <summary>Runs each load once, and returns the JIT compiler's share of the time.</summary>

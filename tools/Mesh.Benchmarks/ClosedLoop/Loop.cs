@@ -17,12 +17,12 @@ internal sealed class Loop(Loops all, int number)
         var count = default(LoopCount);
         var keys = new KeyGenerator(number, all.Keys);
         var began = Stopwatch.GetTimestamp();
-        while (!all.IsOver)
+        for (var sent = 0L; !all.IsOver; sent++)
         {
             var isAnswered = false;
             try
             {
-                var key = all.ColdKeyPrefix is { } prefix ? $"{prefix}-{number}-{count.Answered + count.Failed}" : keys.Next();
+                var key = all.ColdKeyPrefix is { } prefix ? $"{prefix}-{number}-{sent}" : keys.Next();
                 isAnswered = isAnswer(await send(key, Workload.Payload));
             }
             catch (Exception fault)
@@ -31,9 +31,14 @@ internal sealed class Loop(Loops all, int number)
             }
 
             var ended = Stopwatch.GetTimestamp();
-            all.Latencies.Record(Stopwatch.GetElapsedTime(began, ended));
+            var hasBegun = ended >= all.WindowStart;
+            if (hasBegun)
+            {
+                all.Latencies.Record(Stopwatch.GetElapsedTime(began, ended));
+            }
+
             began = ended;
-            count = count.With(isAnswered, late: all.IsOver);
+            count = count.With(isAnswered, isInWindow: hasBegun && !all.IsOver);
         }
 
         if (count.Failed > 0)

@@ -40,7 +40,7 @@ internal sealed record LoopFigures(
     internal static LoopFigures Of(
         LoopCount count, TimeSpan elapsed, double[] percentiles, double processor, long allocated, long peak)
     {
-        var answered = Math.Max(count.Answered, 1); // JSON can't express infinity
+        var answered = count.Served;
         return new LoopFigures(
             count.Answered / elapsed.TotalSeconds,
             percentiles[0],

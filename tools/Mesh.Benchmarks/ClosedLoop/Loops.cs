@@ -15,8 +15,10 @@ internal sealed class Loops
     /// <param name="latencies">Records the latency of each request, including the last ones.</param>
     /// <param name="keys">The keys that get requests.</param>
     /// <param name="coldKeyPrefix">See <see cref="RunClosedLoop.ColdKeyPrefix"/>.</param>
-    internal Loops(IContenderNode node, int inFlight, Latencies latencies, KeySlice keys, string? coldKeyPrefix)
+    /// <param name="windowStart">The timestamp from which replies count.</param>
+    internal Loops(IContenderNode node, int inFlight, Latencies latencies, KeySlice keys, string? coldKeyPrefix, long windowStart)
     {
+        WindowStart = windowStart;
         Latencies = latencies;
         Keys = keys;
         ColdKeyPrefix = coldKeyPrefix;
@@ -31,6 +33,8 @@ internal sealed class Loops
     internal string? Fault => _fault;
 
     internal Latencies Latencies { get; }
+
+    internal long WindowStart { get; }
 
     internal KeySlice Keys { get; }
 

@@ -24,6 +24,9 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
     /// <summary>The id of PostgreSQL's main process; null without a database.</summary>
     public int? DatabaseProcess { get; init; }
 
+    /// <summary>How long the loop runs before its rate and its latencies are measured.</summary>
+    public double LeadInSeconds { get; init; }
+
     internal override Task<NodeAnswer> RunAsync(IContenderNode node, CancellationToken cancellation) =>
         Task.Factory.StartNew(
             () => Measure(node, cancellation),
@@ -45,9 +48,12 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
         var processor = Footprint.ProcessorSeconds(processes);
         var allocated = GC.GetTotalAllocatedBytes();
         var began = Stopwatch.GetTimestamp();
-        var loops = new Loops(node, InFlight, Latencies, Keys, ColdKeyPrefix);
-        cancellation.WaitHandle.WaitOne(TimeSpan.FromSeconds(Seconds));
+        var windowStart = began + (long)(LeadInSeconds * Stopwatch.Frequency);
+        var loops = new Loops(node, InFlight, Latencies, Keys, ColdKeyPrefix, windowStart);
+        cancellation.WaitHandle.WaitOne(TimeSpan.FromSeconds(LeadInSeconds + Seconds));
         loops.Stop();
+        var window = Stopwatch.GetElapsedTime(windowStart);
+        var count = loops.CountAsync().GetAwaiter().GetResult();
         var elapsed = Stopwatch.GetElapsedTime(began);
         processor = Footprint.ProcessorSeconds(processes) - processor;
         machine = Footprint.MachineSeconds() - machine;
@@ -55,11 +61,10 @@ internal sealed record RunClosedLoop(int InFlight, double Seconds, ImmutableArra
         allocated = GC.GetTotalAllocatedBytes() - allocated;
         var peak = Nodes.Max(Footprint.PeakBytes);
 
-        var count = loops.CountAsync().GetAwaiter().GetResult();
-        return LoopFigures.Of(count, elapsed, Latencies.Percentiles(50, 99), processor, allocated, peak) with
+        return LoopFigures.Of(count, window, Latencies.Percentiles(50, 99), processor, allocated, peak) with
         {
             OtherProcessors = Math.Max(0, (machine - processor - database) / elapsed.TotalSeconds),
-            DatabaseMicroseconds = database * 1e6 / Math.Max(count.Answered, 1),
+            DatabaseMicroseconds = database * 1e6 / count.Served,
             Fault = loops.Fault,
         };
     }

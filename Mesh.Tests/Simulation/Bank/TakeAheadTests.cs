@@ -29,6 +29,7 @@ public sealed class TakeAheadTests
         Move,
         Passivation,
         Call,
+        Kill,
         LostConnection,
         DatabaseCrash,
         DatabaseCrashAfterReply,
@@ -53,6 +54,11 @@ public sealed class TakeAheadTests
     public void TakeAhead_KeyMovesWithoutReleasingIt_LeavesSuspects(Carrier carrier) => Assert.Contains(
         Seeds.All,
         seed => RunAndCountSuspects(seed, carrier, Incident.Move, Safeguards.All.Without(Safeguard.ReleasePrefetchedMessages)) > 0);
+
+    [Theory]
+    [MemberData(nameof(Carriers))]
+    public void TakeAhead_NodeIsKilled_NextOwnerRunsTheSuspectsOnceInOrder(Carrier carrier) =>
+        Assert.All(Seeds.All, seed => Assert.NotEqual(0, RunAndCountSuspects(seed, carrier, Incident.Kill, Safeguards.All)));
 
     [Theory]
     [InlineData(true)]
@@ -82,7 +88,9 @@ public sealed class TakeAheadTests
     {
         var run = Run(seed, carrier, incident, safeguards);
         var (local, remote, received) = (run.Read("anna").Sent, run.Read("carl").Sent, run.Read("ben").Received);
-        Assert.Equal(2 * Scenario.TransfersOfEachSender, received.Count);
+        var localTransfers = incident == Incident.Kill ? local.Count : Scenario.TransfersOfEachSender; // the sender ends with its node
+        Assert.Equal(localTransfers + Scenario.TransfersOfEachSender, received.Count);
+        Assert.All(run.Acknowledged, number => Assert.Contains(number, received));
         Assert.Equal(local, received.Where(local.Contains));
         Assert.Equal(remote, received.Where(remote.Contains));
         return run.Nodes.Sum(node => node.Store.Get<Suspects>().TotalRuns);
@@ -210,6 +218,11 @@ public sealed class TakeAheadTests
                     break;
                 case Incident.Call:
                     Call(Nodes[0], "ben", "remind", """{"number":7,"milliseconds":0}""");
+                    break;
+                case Incident.Kill:
+                    Nodes[0].Dispose();
+                    GiveReceiverTo(Nodes[1]);
+                    World.After(TimeSpan.FromSeconds(2), () => _ = NotifyAsync(Nodes[1])); // replaces the sweep
                     break;
                 case Incident.LostConnection:
                     _server.Cut();

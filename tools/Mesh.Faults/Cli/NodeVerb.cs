@@ -50,6 +50,7 @@ internal static class NodeVerb
                 NewsServices.AddTo(mesh);
                 JournalServices.AddTo(mesh);
                 BacklogServices.AddTo(mesh);
+                NumberList.AddTo(mesh);
                 if (Environment.GetEnvironmentVariable(TallyService.Variable) is { Length: > 0 })
                 {
                     mesh.AddService<ITally, TallyService>();

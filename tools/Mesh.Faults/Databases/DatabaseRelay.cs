@@ -35,6 +35,9 @@ internal sealed class DatabaseRelay : IAsyncDisposable
     /// <summary>Whether something that the node has sent is held up.</summary>
     internal bool IsHolding => _connections.Keys.Any(connection => connection.IsHolding);
 
+    /// <summary>Whether an answer of the database is held up.</summary>
+    internal bool IsHoldingAnswer => _connections.Keys.Any(connection => connection.IsHoldingAnswer);
+
     /// <summary>
     /// Lets nothing arrive on either side until <see cref="Release"/>. Then everything does, also what was sent by a process that has ended
     /// since.
@@ -50,6 +53,9 @@ internal sealed class DatabaseRelay : IAsyncDisposable
 
     /// <summary>Lets the database do what the node asks for, but the node hears nothing of it until <see cref="Release"/>.</summary>
     internal void HoldAnswers() => _answers.Close();
+
+    /// <summary>Holds up the answers on each connection, beginning with the first answer that contains a text.</summary>
+    internal void HoldAnswersWith(string text) => _answers.Close(text);
 
     internal void Release()
     {

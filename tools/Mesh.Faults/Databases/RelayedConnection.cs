@@ -14,10 +14,14 @@ internal sealed class RelayedConnection(Socket node, Socket database, Valve requ
     private const int BufferBytes = 16 * 1_024;
 
     private volatile bool _isHolding;
+    private volatile Task _answerPassing = Task.CompletedTask;
     private volatile bool _isCut;
 
     /// <summary>Whether something that the node has sent is held up.</summary>
     internal bool IsHolding => _isHolding;
+
+    /// <summary>Whether an answer of the database is held up.</summary>
+    internal bool IsHoldingAnswer => !_answerPassing.IsCompleted;
 
     /// <summary>Cuts the connection when the database answers next, before the node hears of it.</summary>
     internal void CutAtNextAnswer() => _isCut = true;
@@ -70,7 +74,8 @@ internal sealed class RelayedConnection(Socket node, Socket database, Valve requ
         var hasNode = true;
         await foreach (var bytes in sent.Reader.ReadAllAsync().ConfigureAwait(false))
         {
-            await answers.WaitAsync(bytes).ConfigureAwait(false);
+            _answerPassing = answers.WaitAsync(bytes);
+            await _answerPassing.ConfigureAwait(false);
             if (_isCut)
             {
                 return;

@@ -11,9 +11,7 @@ namespace Mesh.EntityFrameworkCore.Tables;
 internal sealed class MeshTransactionManager(IRelationalConnection connection, MeshExecutionStrategy strategy)
     : IRelationalTransactionManager, ITransactionEnlistmentManager
 {
-    /// <summary>Code that begins its own transactions sees only those. Other code sees the key's transaction after a write.</summary>
-    public IDbContextTransaction? CurrentTransaction =>
-        OfMethod is { WereUsed: true } method ? method.Current : connection.CurrentTransaction;
+    public IDbContextTransaction? CurrentTransaction => OfMethod is { } method ? method.GetVisible() : connection.CurrentTransaction;
 
     public Transaction? EnlistedTransaction => ((ITransactionEnlistmentManager)connection).EnlistedTransaction;
 

@@ -16,9 +16,8 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     private readonly List<TransactionEvents> _undecided = [];
     private TransactionEvents? _implicit;
     private IDbContextTransaction? _readOnly;
-
-    /// <summary>Whether the application has begun a savepoint.</summary>
-    public bool WereUsed { get; private set; }
+    private KeyTransaction? _ofKey;
+    private bool _hasBegunSavepoint;
 
     /// <summary>The application's open transaction; null if there is none.</summary>
     public SavepointTransaction? Current { get; private set; }
@@ -26,6 +25,23 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     public RolledBackChanges RolledBack { get; } = new(context);
 
     private IRelationalConnection Connection => context.GetService<IRelationalConnection>();
+
+    /// <summary>Code that begins its own transactions sees only those. Other code sees the key's transaction after a write.</summary>
+    public IDbContextTransaction? GetVisible()
+    {
+        if (_hasBegunSavepoint)
+        {
+            return Current;
+        }
+
+        var transaction = Connection.CurrentTransaction;
+        if (transaction is null || !part.CanWrite)
+        {
+            return transaction;
+        }
+
+        return _ofKey ??= new(transaction, part);
+    }
 
     public async Task<IDbContextTransaction> BeginAsync(IsolationLevel isolationLevel, bool isAsync, CancellationToken cancellationToken)
     {
@@ -46,7 +62,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
             throw new InvalidOperationException("Cannot begin a transaction, because the context is already in a transaction.");
         }
 
-        WereUsed = true;
+        _hasBegunSavepoint = true;
         var transaction = await part.GetAsync(cancellationToken).ConfigureAwait(false);
         var events = new TransactionEvents(context, transaction) { IsAsync = isAsync };
 
@@ -55,7 +71,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
         await transaction.SaveAsync(SavepointTransaction.Name, cancellationToken).ConfigureAwait(false);
         var discardSends = part.MarkSends();
         RolledBack.OnBegun();
-        return Current = new(Connection.CurrentTransaction!, events, part, OnEnded);
+        return Current = new(new KeyTransaction(Connection.CurrentTransaction!, part), events, part, OnEnded);
 
         void OnEnded(bool isCommitted)
         {
@@ -74,7 +90,7 @@ internal sealed class MethodTransactions(DbContext context, TablePart part)
     /// <summary>Called when the key's transaction has begun.</summary>
     public Task OnBegunAsync(DbTransaction transaction, CancellationToken cancellationToken)
     {
-        if (WereUsed)
+        if (_hasBegunSavepoint)
         {
             return Task.CompletedTask;
         }

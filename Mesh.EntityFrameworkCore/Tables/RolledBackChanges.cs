@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Metadata;
 
 namespace Mesh.EntityFrameworkCore.Tables;
 
@@ -13,16 +14,21 @@ internal sealed class RolledBackChanges(DbContext context)
     /// <summary>The entity of the outbox, which discards its own rows.</summary>
     public const string MessageEntity = "MeshOutboxMessage";
 
-    private readonly Dictionary<object, (EntityState State, PropertyValues Values)> _rolledBack = new(ReferenceEqualityComparer.Instance);
-    private bool _hadEarlierChanges;
+    private readonly Dictionary<object, Snapshot> _rolledBack = new(ReferenceEqualityComparer.Instance);
+    private readonly HashSet<object> _changedEarlier = new(ReferenceEqualityComparer.Instance); // unsaved when a transaction began
 
-    public void OnBegun() => _hadEarlierChanges |= GetEntries().Any(HasOtherChange);
+    public void OnBegun()
+    {
+        _changedEarlier.UnionWith([.. GetEntries().Where(HasOtherChange).Select(entry => entry.Entity)]);
+        context.ChangeTracker.Tracked -= OnTracked;
+        context.ChangeTracker.Tracked += OnTracked; // EF Core removes the handler when a context returns to its pool
+    }
 
     public void OnRolledBack()
     {
         foreach (var entry in GetEntries())
         {
-            _rolledBack[entry.Entity] = (entry.State, entry.CurrentValues.Clone());
+            _rolledBack[entry.Entity] = new(entry);
         }
     }
 
@@ -30,7 +36,7 @@ internal sealed class RolledBackChanges(DbContext context)
     public void Forget()
     {
         _rolledBack.Clear();
-        _hadEarlierChanges = false;
+        _changedEarlier.Clear();
     }
 
     /// <summary>Detaches the entities. Returns false if the context also has changes from before or after the transaction.</summary>
@@ -42,20 +48,45 @@ internal sealed class RolledBackChanges(DbContext context)
             return true;
         }
 
-        if (_hadEarlierChanges || entries.Exists(HasOtherChange))
+        if (entries.Exists(entry => _changedEarlier.Contains(entry.Entity) || HasOtherChange(entry)))
         {
             return false;
         }
+
+        context.ChangeTracker.Tracked -= OnTracked;
 
         // An entity that was loaded later can have domain events, so it stays. Its navigations can bring a detached entity back.
         entries.FindAll(entry => _rolledBack.ContainsKey(entry.Entity)).ForEach(entry => entry.State = EntityState.Detached);
         return GetEntries().All(entry => entry.State == EntityState.Unchanged && !_rolledBack.ContainsKey(entry.Entity));
     }
 
-    private bool HasOtherChange(EntityEntry entry) => entry.State != EntityState.Unchanged
-        && (!_rolledBack.TryGetValue(entry.Entity, out var known)
-            || entry.State != known.State
-            || known.Values.Properties.Any(one => !one.GetValueComparer().Equals(entry.CurrentValues[one], known.Values[one])));
+    /// <summary>An entity that the application has detached and attached again no longer belongs to an earlier transaction.</summary>
+    private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
+    {
+        _rolledBack.Remove(tracked.Entry.Entity);
+        _changedEarlier.Remove(tracked.Entry.Entity);
+    }
+
+    private bool HasOtherChange(EntityEntry entry) =>
+        entry.State != EntityState.Unchanged && (!_rolledBack.TryGetValue(entry.Entity, out var snapshot) || !snapshot.Matches(entry));
 
     private IEnumerable<EntityEntry> GetEntries() => context.ChangeTracker.Entries().Where(entry => entry.Metadata.Name != MessageEntity);
+
+    /// <summary>An entity's state and values. <see cref="PropertyValues.Clone"/> would share a mutable value, such as a list.</summary>
+    private sealed class Snapshot
+    {
+        private readonly EntityState _state;
+        private readonly Dictionary<IProperty, object?> _values;
+
+        public Snapshot(EntityEntry entry)
+        {
+            var values = entry.CurrentValues;
+            _state = entry.State;
+            _values = values.Properties.ToDictionary(
+                property => property, property => property.GetValueComparer().Snapshot(values[property]));
+        }
+
+        public bool Matches(EntityEntry entry) =>
+            entry.State == _state && _values.All(pair => pair.Key.GetValueComparer().Equals(entry.CurrentValues[pair.Key], pair.Value));
+    }
 }

@@ -6,16 +6,15 @@ using Microsoft.EntityFrameworkCore.Storage;
 namespace Mesh.EntityFrameworkCore.Tables;
 
 /// <summary>What <c>BeginTransaction</c> returns in a key's method: a savepoint in the key's transaction.</summary>
-/// <param name="outer">The key's transaction.</param>
+/// <param name="outer">The key's transaction, which tracks the savepoints inside this savepoint.</param>
 /// <param name="events">Calls the interceptors.</param>
 /// <param name="part">Learns of errors.</param>
 /// <param name="onEnded">Called with true after a commit, and with false after a rollback.</param>
-internal sealed class SavepointTransaction(IDbContextTransaction outer, TransactionEvents events, TablePart part, Action<bool> onEnded)
+internal sealed class SavepointTransaction(KeyTransaction outer, TransactionEvents events, TablePart part, Action<bool> onEnded)
     : IDbContextTransaction, IInfrastructure<DbTransaction>
 {
     public const string Name = "mesh_application";
 
-    private readonly Dictionary<string, Action> _discardSends = []; // for each of the application's own savepoints
     private bool _hasEnded;
 
     public Guid TransactionId => events.Id;
@@ -32,29 +31,15 @@ internal sealed class SavepointTransaction(IDbContextTransaction outer, Transact
 
     public Task RollbackAsync(CancellationToken cancellationToken = default) => RollbackAsync(isAsync: true);
 
-    public void CreateSavepoint(string name)
-    {
-        outer.CreateSavepoint(name);
-        _discardSends[name] = part.MarkSends();
-    }
+    public void CreateSavepoint(string name) => outer.CreateSavepoint(name);
 
-    public async Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default)
-    {
-        await outer.CreateSavepointAsync(name, cancellationToken).ConfigureAwait(false);
-        _discardSends[name] = part.MarkSends();
-    }
+    public Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default) =>
+        outer.CreateSavepointAsync(name, cancellationToken);
 
-    public void RollbackToSavepoint(string name)
-    {
-        outer.RollbackToSavepoint(name);
-        _discardSends.GetValueOrDefault(name)?.Invoke();
-    }
+    public void RollbackToSavepoint(string name) => outer.RollbackToSavepoint(name);
 
-    public async Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default)
-    {
-        await outer.RollbackToSavepointAsync(name, cancellationToken).ConfigureAwait(false);
-        _discardSends.GetValueOrDefault(name)?.Invoke();
-    }
+    public Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default) =>
+        outer.RollbackToSavepointAsync(name, cancellationToken);
 
     public void ReleaseSavepoint(string name) => outer.ReleaseSavepoint(name);
 

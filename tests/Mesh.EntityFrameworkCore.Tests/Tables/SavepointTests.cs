@@ -106,6 +106,89 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     [PostgresFact]
+    public async Task Rollback_TwiceAfterAnUnsavedChange_IsRefusedUnlessTheTrackerIsCleared()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            run.AddLine();
+            await RollBackAsync(run, run.AddLine);
+            if (run.Attempt == 2)
+            {
+                run.Db.ChangeTracker.Clear();
+            }
+
+            await RollBackAsync(run, run.AddLine);
+        });
+
+        await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 0);
+    }
+
+    [PostgresFact]
+    public async Task Rollback_SameEntityIsAddedAfterClear_StoresTheEntity()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            var line = new Line { Key = run.Key };
+            await RollBackAsync(run, () => run.Db.Add(line));
+            run.Db.ChangeTracker.Clear();
+            run.Db.Add(line);
+        });
+
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 1);
+    }
+
+    [PostgresFact]
+    public async Task Rollback_ListIsChangedAfterward_IsRefused()
+    {
+        var key = Stock.Scripts.Add(async run =>
+        {
+            var line = new Line { Key = run.Key, Tags = [] };
+            await RollBackAsync(run, () => run.Db.Add(line));
+            line.Tags.Add("failed");
+        });
+
+        var failure = await Assert.ThrowsAsync<MeshException>(async () => await Stock.Get(key).Change());
+
+        Mentions.All(failure.Message, "rolled back");
+    }
+
+    [PostgresFact]
+    public async Task RollbackToSavepoint_NameIsReusedInEitherKindOfTransaction_DiscardsRowsAndMessagesTogether()
+    {
+        var receiver = Stock.Scripts.Add(run => run.SaveLineAsync());
+        var key = Stock.Scripts.Add(async run =>
+        {
+            await KeepOneOfThreeAsync();
+            await using var transaction = await run.Db.Database.BeginTransactionAsync();
+            await KeepOneOfThreeAsync();
+            await transaction.CommitAsync();
+
+            async Task KeepOneOfThreeAsync()
+            {
+                foreach (var name in new[] { "item", "item", "last" })
+                {
+                    Send(run.Messages, receiver);
+                    await run.SaveLineAsync();
+                    await run.Db.Database.CurrentTransaction!.CreateSavepointAsync(name);
+                }
+
+                await run.Db.Database.CurrentTransaction!.ReleaseSavepointAsync("item");
+                await run.Db.Database.CurrentTransaction!.RollbackToSavepointAsync("item");
+            }
+        });
+
+        await Stock.Get(key).Change();
+
+        await Stock.AssertStoredAsync(key, count: 1, rows: 2);
+        await AssertReceivedAsync(receiver, 2);
+    }
+
+    [PostgresFact]
     public async Task Rollback_WithOtherUnsavedChanges_IsRefusedUnlessTheTrackerIsCleared()
     {
         var key = Stock.Scripts.Add(async run =>
@@ -190,6 +273,12 @@ public sealed class SavepointTests(StockFixture fixture)
     }
 
     private static void Send(IMessages messages, string receiver) => messages.To<IStock>(receiver).Send(stock => stock.Change());
+
+    private static async Task RollBackAsync(Run run, Action change)
+    {
+        await using var transaction = await run.Db.Database.BeginTransactionAsync();
+        change();
+    }
 
     /// <summary>Writes one row, and sends one message in each of three ways.</summary>
     private async Task<IDbContextTransaction> BeginAndWriteAsync(Run run, string receiver)

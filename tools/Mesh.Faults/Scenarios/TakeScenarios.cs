@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Mesh.Faults.Databases;
 using Mesh.Faults.Services;
 using Mesh.Faults.Traffic;
@@ -7,9 +8,6 @@ namespace Mesh.Faults.Scenarios;
 /// <summary>Faults of one replica after a claim or a commit is stored, and before the take behind it is answered.</summary>
 internal static class TakeScenarios
 {
-    /// <summary>A node takes ahead only if the key can start at once, so a slow machine can need several rounds to reach a take.</summary>
-    private const int MaxRounds = 50;
-
     /// <summary>More than a first batch, so that messages wait behind the marked messages.</summary>
     private const int MessagesPerCall = 60;
 
@@ -78,9 +76,11 @@ internal static class TakeScenarios
             await Mailboxes.PromiseNoneParkedAsync(context, database.AskAsync);
         }
 
+        /// <summary>A node takes ahead only if the key can start at once, so reaching a take can need several rounds.</summary>
         private async Task<(string Receiver, Task Sending)> SendUntilCaughtAsync(TakeCarrier carrier)
         {
-            for (var round = 0; round < MaxRounds; round++)
+            var watch = Stopwatch.StartNew();
+            while (watch.Elapsed.TotalSeconds < WaitSeconds)
             {
                 var receiver = $"{_sent:D6}";
                 if (carrier != TakeCarrier.Claim)
@@ -100,9 +100,10 @@ internal static class TakeScenarios
                 }
 
                 await sending;
+                await context.DelayAsync(0.25);
             }
 
-            throw new InvalidOperationException($"No take followed a {carrier} in {MaxRounds} rounds.");
+            throw new TimeoutException($"No take followed a {carrier} within {WaitSeconds} s.");
         }
 
         private async Task CheckMarksAsync(TakeCarrier carrier, bool rollsBack)

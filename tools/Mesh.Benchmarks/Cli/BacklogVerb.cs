@@ -55,7 +55,7 @@ internal static class BacklogVerb
         Array.ForEach(options, command.Add);
         command.SetAction(async (result, cancellationToken) =>
         {
-            PostgresServer.MaxConnections = PostgresServer.DefaultMaxConnections;
+            BenchmarkServer.MaxConnections = BenchmarkServer.DefaultMaxConnections;
             IContender[] contenders = [.. result.GetValue(names)!.Split(',').Distinct().Select(Contestants.Find)];
             var (count, window) = result.GetValue(quick) ? (QuickSize, 1) : (result.GetValue(size), result.GetValue(seconds));
             var table = await measure(new BacklogRun(contenders, count, TimeSpan.FromSeconds(window), cancellationToken));
@@ -64,7 +64,7 @@ internal static class BacklogVerb
                 $"# {command.Description!.TrimEnd('.')}",
                 "",
                 .. Surroundings.Lines(),
-                $"- database: {PostgresServer.Version} on the same machine, with default settings",
+                $"- database: {BenchmarkServer.Version} on the same machine, with default settings",
                 $"- jobs or messages: {count:N0}{(hasWindow ? $"; each sample takes {window} s" : "")}",
                 "",
                 .. contenders.Select(contender => $"- **{contender.Name}**: {contender.Description}"),

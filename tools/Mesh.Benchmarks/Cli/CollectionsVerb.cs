@@ -46,7 +46,7 @@ internal static class CollectionsVerb
                 "# Collections and queries",
                 "",
                 .. Surroundings.Lines(),
-                $"- database: {PostgresServer.Version} on the same machine, or SQLite; each commit waits for the disk",
+                $"- database: {BenchmarkServer.Version} on the same machine, or SQLite; each commit waits for the disk",
                 $"- small store: a collection of {SmallCollection} entries, and {size / 10:N0} keys with one index",
                 $"- large store: a collection of {size:N0} entries, and {size:N0} keys with one index",
                 $"- method: one node for each store, and one request in flight; 3 runs after a warm-up, each of {rounds} rounds in which both stores "

@@ -59,7 +59,7 @@ internal static class JobsVerb
             from latency in LoopOptions.ParseNumbers(result.GetValue(Latency))
             from duration in LoopOptions.ParseNumbers(result.GetValue(Duration))
             select new JobLoad(latency, duration);
-        PostgresServer.PlanLatencies(loads.Select(load => load.LatencyMilliseconds));
+        BenchmarkServer.PlanLatencies(loads.Select(load => load.LatencyMilliseconds));
         var clusters = new List<(string Name, ContenderCluster Cluster)>();
         try
         {
@@ -83,7 +83,7 @@ internal static class JobsVerb
         }
         finally
         {
-            PostgresServer.SetLatency(TimeSpan.Zero);
+            BenchmarkServer.SetLatency(TimeSpan.Zero);
             await Task.WhenAll(clusters.Select(turn => turn.Cluster.DisposeAsync().AsTask()));
         }
     }
@@ -91,7 +91,7 @@ internal static class JobsVerb
     private static async Task<JobSample> MeasureAsync(
         string name, NodeProcess node, JobLoad load, int count, CancellationToken cancellationToken)
     {
-        PostgresServer.SetLatency(TimeSpan.FromMilliseconds(load.LatencyMilliseconds));
+        BenchmarkServer.SetLatency(TimeSpan.FromMilliseconds(load.LatencyMilliseconds));
         var watch = Stopwatch.StartNew();
         var before = ReadProcessorSeconds(node);
         var results = await node.AskAsync<JobResults>(new RunJobs(count, load.JobMilliseconds), Patience).WaitAsync(cancellationToken);
@@ -111,6 +111,6 @@ internal static class JobsVerb
 
     private static (double Node, double Database, double Machine) ReadProcessorSeconds(NodeProcess node) => (
         Footprint.ProcessorSeconds([node.Id]),
-        PostgresServer.ProcessId is { } server ? Footprint.FamilySeconds(server) : 0,
+        BenchmarkServer.ProcessId is { } server ? Footprint.FamilySeconds(server) : 0,
         Footprint.MachineSeconds());
 }

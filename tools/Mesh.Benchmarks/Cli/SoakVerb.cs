@@ -25,7 +25,7 @@ internal static class SoakVerb
         };
         command.SetAction(async (result, cancellationToken) =>
         {
-            PostgresServer.PlanLatencies([result.GetValue(Latency)]);
+            BenchmarkServer.PlanLatencies([result.GetValue(Latency)]);
             var load = new Cell(Inside: true, result.GetValue(InFlight)) { LatencyMilliseconds = result.GetValue(Latency) };
             var (intervals, seconds) = result.GetValue(Quick) ? (3, 2) : (result.GetValue(Minutes), 60);
             var samples = await SoakRun.RunAsync(load, intervals, seconds, Console.Error, cancellationToken);

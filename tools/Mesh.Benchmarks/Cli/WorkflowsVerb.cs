@@ -23,7 +23,7 @@ internal static class WorkflowsVerb
     {
         await using var mesh = new WorkflowNode();
         await mesh.StartAsync(cancellationToken);
-        List<string> lines = ["# Workflows", "", .. Surroundings.Lines(), $"- database: {PostgresServer.Version} on the same machine; each commit waits for the disk"];
+        List<string> lines = ["# Workflows", "", .. Surroundings.Lines(), $"- database: {BenchmarkServer.Version} on the same machine; each commit waits for the disk"];
         var isQuick = result.GetValue(Quick);
         if (result.GetValue(Sleeping) == 0)
         {

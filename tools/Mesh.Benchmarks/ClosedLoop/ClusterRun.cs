@@ -24,7 +24,7 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
     /// <summary>Measures all contenders. A contender that fails is reported, and is missing from its run.</summary>
     internal async Task RunAsync(CancellationToken cancellationToken)
     {
-        PostgresServer.PlanLatencies(plan.Cells.Select(cell => cell.LatencyMilliseconds ?? 0));
+        BenchmarkServer.PlanLatencies(plan.Cells.Select(cell => cell.LatencyMilliseconds ?? 0));
         ImmutableArray<IContender>[] batches = plan.Interleaving == Interleaving.Restarts
             ? [.. plan.Contenders.Select(contender => ImmutableArray.Create(contender))]
             : [plan.Contenders];
@@ -81,7 +81,7 @@ internal sealed class ClusterRun(Plan plan, TextWriter progress)
         {
             if (HasDatabase)
             {
-                PostgresServer.SetLatency(TimeSpan.Zero);
+                BenchmarkServer.SetLatency(TimeSpan.Zero);
             }
 
             await Task.WhenAll(clusters.Select(cluster => cluster.DisposeAsync().AsTask()));

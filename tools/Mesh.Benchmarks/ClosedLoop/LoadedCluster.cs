@@ -68,7 +68,7 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
     {
         if (cell.LatencyMilliseconds is { } latency)
         {
-            PostgresServer.SetLatency(TimeSpan.FromMilliseconds(latency));
+            BenchmarkServer.SetLatency(TimeSpan.FromMilliseconds(latency));
         }
 
         var command = new RunClosedLoop(cell.InFlight, seconds, [.. cluster.Nodes.Select(node => node.Id)], caller.Id)
@@ -76,7 +76,7 @@ internal sealed class LoadedCluster(ContenderCluster cluster, NodeProcess caller
             Keys = _keys,
             LeadInSeconds = cell.LatencyMilliseconds is null ? 0 : LeadInSeconds,
             ColdKeyPrefix = cell.IsCold ? $"cold-{++_coldLoops}" : null,
-            DatabaseProcess = PostgresServer.ProcessId,
+            DatabaseProcess = BenchmarkServer.ProcessId,
         };
         var jitSeconds = await GetJitSecondsAsync(cancellationToken);
         var figures = await caller.AskAsync<LoopFigures>(command, TimeSpan.FromSeconds(seconds) + Plan.Timeout + Slack)

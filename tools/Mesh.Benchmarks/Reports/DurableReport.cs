@@ -10,9 +10,9 @@ internal static class DurableReport
 {
     /// <summary>The list item that describes PostgreSQL.</summary>
     internal static string DatabaseLine =>
-        $"- database: {PostgresServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS,"
+        $"- database: {BenchmarkServer.Version} with default settings (synchronous_commit = on) except max_connections, without TLS,"
         + " on the same machine as the nodes; "
-        + (PostgresServer.HasProxy
+        + (BenchmarkServer.HasProxy
             ? "a proxy delays its answers by the milliseconds of a load, and counts among the other processes"
             : "connections are direct");
 

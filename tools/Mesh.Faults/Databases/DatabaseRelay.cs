@@ -25,7 +25,7 @@ internal sealed class DatabaseRelay : IAsyncDisposable
         _cut = new Tripwire(CutAtNextAnswer);
         _listener = new TcpListener(IPAddress.Parse(host), 0);
         _listener.Start();
-        ConnectionString = PostgresServer.ConnectionTo(host, ((IPEndPoint)_listener.LocalEndpoint).Port);
+        ConnectionString = ScenarioDatabase.ConnectionTo(host, ((IPEndPoint)_listener.LocalEndpoint).Port);
         _accepting = AcceptAsync();
     }
 

@@ -25,7 +25,7 @@ internal sealed class PgBouncer : IAsyncDisposable
     /// <param name="database">The database.</param>
     /// <param name="servers">How many connections to the database all its clients share.</param>
     /// <param name="output">The file with its log.</param>
-    internal static async Task<PgBouncer> StartAsync(PostgresServer database, int servers, string output)
+    internal static async Task<PgBouncer> StartAsync(ScenarioDatabase database, int servers, string output)
     {
         var settings = Path.Combine(database.Host, "pgbouncer.ini");
         await File.WriteAllTextAsync(settings, $"""
@@ -52,7 +52,7 @@ internal sealed class PgBouncer : IAsyncDisposable
             await Task.Delay(TimeSpan.FromMilliseconds(20)).ConfigureAwait(false);
         }
 
-        return new(process, PostgresServer.ConnectionTo(database.Host, Port));
+        return new(process, ScenarioDatabase.ConnectionTo(database.Host, Port));
     }
 
     public ValueTask DisposeAsync() => _process.DisposeAsync();

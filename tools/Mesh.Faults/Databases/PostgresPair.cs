@@ -5,13 +5,13 @@ namespace Mesh.Faults.Databases;
 internal sealed class PostgresPair(string folder) : IAsyncDisposable
 {
     /// <summary>The server that takes writes, until <see cref="FailOverAsync"/>.</summary>
-    internal PostgresServer Primary { get; private set; } = new(Path.Combine(folder, "primary.log"));
+    internal ScenarioDatabase Primary { get; private set; } = new(Path.Combine(folder, "primary.log"));
 
     /// <summary>The server that takes over.</summary>
-    internal PostgresServer Standby { get; private set; } = new(Path.Combine(folder, "standby.log"));
+    internal ScenarioDatabase Standby { get; private set; } = new(Path.Combine(folder, "standby.log"));
 
     /// <summary>How nodes reach the two.</summary>
-    internal string ConnectionString => PostgresServer.ConnectionTo($"{Primary.Host},{Standby.Host}");
+    internal string ConnectionString => ScenarioDatabase.ConnectionTo($"{Primary.Host},{Standby.Host}");
 
     /// <summary>Starts both.</summary>
     /// <param name="isSynchronous">Whether each commit waits for the standby.</param>

@@ -7,7 +7,7 @@ namespace Mesh.Faults.Databases;
 /// A trigger notes each claim and commit in a setting of its session, which survives only if that transaction commits. A second trigger
 /// recognizes the take that follows, and sends a notice. The relay holds up the connection's answers from that notice on.
 /// </remarks>
-internal sealed class TakeTrap(PostgresServer database, DatabaseRelay relay)
+internal sealed class TakeTrap(ScenarioDatabase database, DatabaseRelay relay)
 {
     /// <summary>The key whose commits count as <see cref="TakeCarrier.SenderCommit"/>.</summary>
     internal const string SenderKey = "sender";

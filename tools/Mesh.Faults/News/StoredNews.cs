@@ -16,13 +16,13 @@ internal sealed record StoredNews(
     IReadOnlyDictionary<string, NewsReader> Readers)
 {
     /// <summary>Reads it from the database, not from nodes: what these have only in memory does not count.</summary>
-    internal static async Task<StoredNews> ReadAsync(PostgresServer database) => new(
+    internal static async Task<StoredNews> ReadAsync(ScenarioDatabase database) => new(
         await ReadAsync<Newsroom>(database, "newsroom").ConfigureAwait(false),
         await ReadAsync<NewsArchive>(database, NewsArchive.Service).ConfigureAwait(false),
         await ReadAsync<NewsReader>(database, NewsReader.ByContract).ConfigureAwait(false),
         await ReadAsync<NewsReader>(database, NewsReader.ByRequest).ConfigureAwait(false));
 
-    private static async Task<Dictionary<string, T>> ReadAsync<T>(PostgresServer database, string service)
+    private static async Task<Dictionary<string, T>> ReadAsync<T>(ScenarioDatabase database, string service)
     {
         var json = await database.ReadTextAsync(
             $"select coalesce(json_object_agg(key, state)::text, '{{}}') from mesh_state where service = '{service}' and state is not null")

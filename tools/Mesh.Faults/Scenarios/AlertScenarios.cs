@@ -23,7 +23,7 @@ internal static class AlertScenarios
 
     private static async Task RunAsync(ScenarioContext context)
     {
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var certificates = ClusterCertificates.Make(
             Path.Combine(context.Folder, "certs"), Enumerable.Range(1, Nodes).Select(number => $"node{number}"), CertificatesLast);
@@ -134,7 +134,7 @@ internal static class AlertScenarios
     }
 
     /// <summary>A message's ten tries take eight minutes, so the database says, while it waits for the next one, that nine were made.</summary>
-    private static Task RaiseMailAsync(ScenarioContext context, AlertStage alerts, FaultyNode node, PostgresServer database) => alerts.RaiseAsync(
+    private static Task RaiseMailAsync(ScenarioContext context, AlertStage alerts, FaultyNode node, ScenarioDatabase database) => alerts.RaiseAsync(
         "a message fails for the tenth time",
         ["MeshMessagesParked"],
         async () =>

@@ -25,7 +25,7 @@ internal static class ApplicationScenarios
         }),
     ];
 
-    private static NodeSetup WithTallies(NodeSetup setup, PostgresServer database)
+    private static NodeSetup WithTallies(NodeSetup setup, ScenarioDatabase database)
     {
         var stored = setup.WithStore(database.ConnectionString);
         return stored with { Variables = stored.Variables.SetItem(TallyService.Variable, "on") };

@@ -7,7 +7,7 @@ using Mesh.Faults.Traffic;
 namespace Mesh.Faults.Scenarios;
 
 /// <summary>Replicas with <see cref="BacklogServices"/> and their database. Messages and jobs are numbered from 0.</summary>
-internal sealed class BacklogStage(ScenarioContext context, PostgresServer database, Cluster cluster)
+internal sealed class BacklogStage(ScenarioContext context, ScenarioDatabase database, Cluster cluster)
 {
     /// <summary>Counts the messages that are neither handled nor parked.</summary>
     internal const string WaitingMessages = "select count(*) from mesh_message where not parked or due is not null";
@@ -19,7 +19,7 @@ internal sealed class BacklogStage(ScenarioContext context, PostgresServer datab
 
     private static readonly TimeSpan DefaultTimeLimit = TimeSpan.FromMinutes(12);
 
-    internal PostgresServer Database => database;
+    internal ScenarioDatabase Database => database;
 
     internal Cluster Cluster => cluster;
 

@@ -15,7 +15,7 @@ namespace Mesh.Faults.Scenarios;
 /// <param name="relays">The way of each node to it.</param>
 /// <param name="book">The accounts; null if there are none, and no late commits are caused.</param>
 internal sealed class BankFaults(
-    ScenarioContext context, Cluster cluster, PostgresServer database, ImmutableArray<DatabaseRelay> relays, BankBook? book)
+    ScenarioContext context, Cluster cluster, ScenarioDatabase database, ImmutableArray<DatabaseRelay> relays, BankBook? book)
 {
     private const double RemovedAfter = 16;
     private const double BackWithin = 90;

@@ -24,7 +24,7 @@ internal static class BankScenarios
     private static async Task BreakAsync(ScenarioContext context, int busyPayers)
     {
         var lasts = context.For ?? TimeSpan.FromSeconds(context.FullOrShort(600, 0));
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         ImmutableArray<DatabaseRelay> relays =
             [.. Enumerable.Range(0, Nodes).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];

@@ -27,7 +27,7 @@ internal static class CartScenarios
     private static async Task OwnerIsKilledAsync(ScenarioContext context, bool restarts)
     {
         var keepFor = context.FullOrShort(30, 20);
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString));
         using var caller = new RepeatingCaller([cluster[1].Address.Gateway, cluster[2].Address.Gateway]);

@@ -76,7 +76,7 @@ internal static class DatabaseScenarios
     private static async Task PooledAsync(ScenarioContext context)
     {
         const int Servers = 10;
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var pooler = context.DisposeAtEnd(await PgBouncer.StartAsync(database, Servers, Path.Combine(context.Folder, "pgbouncer.log")));
         var cluster = await context.StartAsync(Nodes, setUp: (setup, _) => setup.WithStore(pooler.ConnectionString));

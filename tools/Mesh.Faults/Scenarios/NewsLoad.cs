@@ -9,7 +9,7 @@ namespace Mesh.Faults.Scenarios;
 /// <param name="context">The run.</param>
 /// <param name="cluster">The nodes.</param>
 /// <param name="database">Their database.</param>
-internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, PostgresServer database)
+internal sealed class NewsLoad(ScenarioContext context, Cluster cluster, ScenarioDatabase database)
 {
     /// <summary>The promise that the order of mailboxes keeps.</summary>
     internal const string InOrder = "events arrive in order for each topic key and each publisher";

@@ -31,7 +31,7 @@ internal static class NewsScenarios
     {
         var lasts = context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0));
         var first = context.IsShort ? SelfProcess.Assembly : await OtherBuild.OfCommitAsync(WithoutEvents);
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         ImmutableArray<DatabaseRelay> relays =
             [.. Enumerable.Range(0, Nodes).Select(_ => context.DisposeAtEnd(new DatabaseRelay(context.OwnAddress.Host, database.Socket)))];

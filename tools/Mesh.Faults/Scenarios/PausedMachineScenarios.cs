@@ -28,7 +28,7 @@ internal static class PausedMachineScenarios
     {
         var lasts = context.For ?? TimeSpan.FromSeconds(context.FullOrShort(300, 0));
         var clocks = await MovableClock.MakeAsync(context.Folder, Nodes);
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(
             Nodes, setUp: (setup, number) => setup.WithStore(database.ConnectionString) with { Clock = clocks[number - 1] });

@@ -32,9 +32,9 @@ internal static class ReplicaScenarios
     ];
 
     /// <summary>Starts a database that lasts as long as the scenario.</summary>
-    internal static async Task<PostgresServer> StartDatabaseAsync(ScenarioContext context, string name = "postgres")
+    internal static async Task<ScenarioDatabase> StartDatabaseAsync(ScenarioContext context, string name = "postgres")
     {
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, $"{name}.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, $"{name}.log")));
         await database.StartAsync();
         return database;
     }
@@ -49,7 +49,7 @@ internal static class ReplicaScenarios
         });
     }
 
-    private static async Task<(PostgresServer Database, Cluster Cluster)> StartAsync(ScenarioContext context, int nodes)
+    private static async Task<(ScenarioDatabase Database, Cluster Cluster)> StartAsync(ScenarioContext context, int nodes)
     {
         context.IsReplicaMode = true;
         var database = await StartDatabaseAsync(context);
@@ -57,7 +57,7 @@ internal static class ReplicaScenarios
     }
 
     /// <summary>A request can fail when two clusters keep taking its key from each other. Its caller then repeats it.</summary>
-    private static BankLoad CreateLoad(ScenarioContext context, Cluster cluster, PostgresServer database) =>
+    private static BankLoad CreateLoad(ScenarioContext context, Cluster cluster, ScenarioDatabase database) =>
         new(context, cluster, database.AskAsync) { RemindEvery = RemindEvery, IsAlwaysAnswered = false };
 
     private static async Task PartitionTwoAsync(ScenarioContext context)
@@ -128,7 +128,7 @@ internal static class ReplicaScenarios
     private static async Task StagingAsync(ScenarioContext context)
     {
         var (database, cluster) = await StartAsync(context, nodes: 2);
-        var copy = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "copy.log")));
+        var copy = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "copy.log")));
         var staging = context.Prepare(3, setUp: (setup, _) => setup.WithStore(copy.ConnectionString));
         await new BankLoad(context, cluster, database.AskAsync) { RemindEvery = RemindEvery }.RunAsync(async _ =>
         {

@@ -32,7 +32,7 @@ internal sealed class ScenarioRunner(string? network, string without, bool isSho
     /// <summary>Returns what a scenario needs and this machine lacks. Unless that is nothing, the scenario has to be reported as skipped.</summary>
     internal Needs MissingFor(Scenario scenario) => scenario.Needs & ~(
         (network is null ? 0 : Needs.Network)
-        | (PostgresServer.IsInstalled ? Needs.Postgres : 0)
+        | (ScenarioDatabase.IsInstalled ? Needs.Postgres : 0)
         | (PrometheusServer.IsInstalled ? Needs.Prometheus : 0)
         | (PgBouncer.IsInstalled ? Needs.PgBouncer : 0)
         | (scenario.Needs.HasFlag(Needs.Docker) && network is null && NodeContainer.IsAvailable ? Needs.Docker : 0)

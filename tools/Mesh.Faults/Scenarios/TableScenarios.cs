@@ -164,7 +164,7 @@ internal static class TableScenarios
     }
 
     private static async Task PromiseAgreementAsync(
-        ScenarioContext context, PostgresServer database, ConcurrentDictionary<int, CallResult> results)
+        ScenarioContext context, ScenarioDatabase database, ConcurrentDictionary<int, CallResult> results)
     {
         var unanswered = results.Values.Count(result => !result.IsReplied);
         context.Promise("each call is answered", unanswered == 0, $"{results.Count - unanswered} of {results.Count}");
@@ -186,5 +186,5 @@ internal static class TableScenarios
         }
     }
 
-    private sealed record Stage(ScenarioContext Context, Cluster Cluster, PostgresServer Database, ImmutableArray<DatabaseRelay> Relays);
+    private sealed record Stage(ScenarioContext Context, Cluster Cluster, ScenarioDatabase Database, ImmutableArray<DatabaseRelay> Relays);
 }

@@ -43,7 +43,7 @@ internal static class TakeScenarios
     }
 
     /// <summary>One sender numbers its messages from 0. Each round has a new receiver, whose key is its first number.</summary>
-    private sealed class Stage(ScenarioContext context, Cluster cluster, PostgresServer database, TakeTrap trap, RepeatingCaller caller)
+    private sealed class Stage(ScenarioContext context, Cluster cluster, ScenarioDatabase database, TakeTrap trap, RepeatingCaller caller)
     {
         private int _sent;
 

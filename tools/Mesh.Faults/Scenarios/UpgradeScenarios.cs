@@ -117,7 +117,7 @@ internal static class UpgradeScenarios
     private static async Task WithVaultsAsync(ScenarioContext context)
     {
         var older = await BuildAsync("0.6.0");
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(
             3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
@@ -135,7 +135,7 @@ internal static class UpgradeScenarios
     private static async Task WithBankAsync(ScenarioContext context, string release)
     {
         var older = await BuildAsync(release);
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
         await new BankLoad(context, cluster, database.AskAsync) { KeepsLedgers = false }.RunAsync(_ => ReplaceAndReturnAsync(context, cluster, older));
@@ -146,7 +146,7 @@ internal static class UpgradeScenarios
     {
         const string Version1 = "drop index mesh_state_due; update mesh_schema set version = 1; select 1";
         var older = await BuildAsync(WithTables2);
-        var database = context.DisposeAtEnd(new PostgresServer(Path.Combine(context.Folder, "postgres.log")));
+        var database = context.DisposeAtEnd(new ScenarioDatabase(Path.Combine(context.Folder, "postgres.log")));
         await database.StartAsync();
         var cluster = await context.StartAsync(3, setUp: (setup, _) => setup.WithStore(database.ConnectionString) with { Assembly = older });
         for (var million = 0; million < context.FullOrShort(7, 1); million++)

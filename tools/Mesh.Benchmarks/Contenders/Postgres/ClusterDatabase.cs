@@ -39,7 +39,7 @@ internal sealed class ClusterDatabase : IDisposable
 
     private static string NameOf(ContenderPlace place) => $"cluster_{place.BasePort}";
 
-    private static string ConnectionTo(string database) => $"{PostgresServer.Address};Database={database}";
+    private static string ConnectionTo(string database) => $"{BenchmarkServer.Address};Database={database}";
 
     private static void Execute(string database, string sql)
     {

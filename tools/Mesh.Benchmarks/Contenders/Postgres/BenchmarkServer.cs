@@ -6,7 +6,7 @@ namespace Mesh.Benchmarks.Contenders.Postgres;
 
 /// <summary>The PostgreSQL server that all contenders share, with its default settings.</summary>
 /// <remarks>The controlling process starts the server on first use. The server stops when that process exits.</remarks>
-internal static class PostgresServer
+internal static class BenchmarkServer
 {
     internal const int DefaultMaxConnections = 100;
 

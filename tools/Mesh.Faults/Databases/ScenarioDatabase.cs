@@ -11,7 +11,7 @@ internal delegate Task<long?> AskDatabase(string sql);
 
 /// <summary>A scenario's PostgreSQL server, which the scenario can query, crash and restart.</summary>
 /// <param name="logFile">The file for the server's log.</param>
-internal sealed class PostgresServer(string logFile) : IAsyncDisposable
+internal sealed class ScenarioDatabase(string logFile) : IAsyncDisposable
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
@@ -52,7 +52,7 @@ internal sealed class PostgresServer(string logFile) : IAsyncDisposable
     }
 
     /// <summary>Starts the server as a standby, which replicates the primary until it is promoted.</summary>
-    internal async Task FollowAsync(PostgresServer primary)
+    internal async Task FollowAsync(ScenarioDatabase primary)
     {
         await _process.CreateStandbyAsync(primary._process).ConfigureAwait(false);
         await StartAsync().ConfigureAwait(false);
